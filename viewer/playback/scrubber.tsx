@@ -18,9 +18,14 @@ import { painted, type Pen } from "../ring/stamp.ts";
 const [TOP, BOTTOM] = [17, 17];
 /** The y coordinate of the middle of the caption. */
 const CAPTION_Y = 8;
-/** At this width or less, the scrubber uses the short caption. */
+/**
+ * The width in pixels at or below which the scrubber uses the short caption.
+ */
 const NARROW = 420;
-/** The minimum range of the y axis, so that small counts look small. */
+/**
+ * The minimum range of the y axis, which keeps a small count from filling the
+ * whole height.
+ */
 const MIN_Y_RANGE = 4;
 
 export function Scrubber({ shape, player }: {

@@ -1,6 +1,7 @@
 /**
- * Computes a run's shape: a curve that shows over time how far the nodes are
- * from agreement, such as the number of missing values.
+ * Computes a run's shape, which is a curve of how much the nodes disagree over
+ * time. For example, the curve of a broadcast run shows the number of missing
+ * values.
  *
  * @module
  */
@@ -45,7 +46,10 @@ export interface FaultRange extends TimeRange {
 
 type Curve = Pick<Shape, "caption" | "shortCaption" | "steps">;
 
-/** The curve of each workload. Other workloads plot requests per second. */
+/**
+ * The function that computes each workload's curve. For workloads not listed
+ * here, the curve shows requests per second.
+ */
 const curves: Readonly<Record<string, (run: RunDocument) => Curve>> = {
   "broadcast": missingValues,
   "g-set": missingValues,
@@ -176,13 +180,15 @@ function requests({ operations, duration }: RunDocument): Curve {
 }
 
 /**
- * The minimum length of a collapsed range, in ms and as a fraction of the run.
+ * The minimum length that an idle range must have to be collapsed, both in ms
+ * and as a fraction of the run's duration.
  */
 const [MIN_FOLD_MS, MIN_FOLD_FRACTION] = [2000, 0.25];
 
 /**
- * Returns the longest range without requests or faults, less a margin, if it is
- * long enough to collapse.
+ * Returns the longest time range in which no request or fault starts or ends,
+ * with a margin trimmed from each side. Returns undefined if that range is too
+ * short to collapse.
  */
 function longestIdleRange({ operations, faults, duration }: RunDocument) {
   const times = [...operations, ...faults].flatMap(({ start, end = start }) => [

@@ -38,8 +38,8 @@ interface Key {
 }
 
 /**
- * Counts, over time, the acknowledged writes that the latest read of each key
- * missed.
+ * Counts, over time, the acknowledged writes that are missing from the most
+ * recent read of each key.
  */
 export function missedWrites({ operations }: RunDocument): Step[] {
   const ended = operations.filter(({ type, end }) =>
@@ -75,8 +75,8 @@ export function missedWrites({ operations }: RunDocument): Step[] {
 }
 
 /**
- * Counts the writes that were acknowledged before a read started but that the
- * read missed.
+ * Counts the writes that a read missed even though they were acknowledged
+ * before the read started.
  */
 function missedBy(key: Key | undefined, seen: unknown, start: number): number {
   if (key === undefined) return 0;

@@ -19,8 +19,8 @@ export function bucketsOf(duration: number, wanted = 60): Buckets {
   const power = 10 ** Math.floor(Math.log10(minWidth));
   const width = [1, 2, 5, 10].map((n) => n * power)
     .find((candidate) => candidate >= minWidth * 0.999) ?? 10 * power;
-  // Add the remainder to the last bucket, because a short bucket would give a
-  // noisy rate.
+  // Extend the last bucket to cover the remaining time, because a separate,
+  // shorter bucket would give a noisy rate.
   return { width, count: Math.max(1, Math.floor(end / width + 1e-9)), end };
 }
 

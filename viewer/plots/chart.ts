@@ -17,15 +17,18 @@ export const FONT = "12px system-ui, sans-serif";
 /** The width that fits on a printed page, in CSS pixels. */
 const PRINT_WIDTH = 680;
 
-/** The options and the data of a chart. Its element determines the width. */
+/**
+ * The options and data of a chart. The width is omitted because it is taken
+ * from the containing element.
+ */
 export interface Chart {
   readonly options: Omit<uPlot.Options, "width">;
   readonly data: uPlot.AlignedData;
 }
 
 /**
- * Draws a chart into an element and follows changes of its width. The chart is
- * created again when the theme or one of the inputs changes.
+ * Draws a chart in an element and resizes the chart when the element's width
+ * changes. The chart is recreated when the theme or one of the inputs changes.
  */
 export function useChart(
   ref: RefObject<HTMLElement>,

@@ -1,6 +1,6 @@
 /**
- * The Latency tab, which plots each operation's latency and quantiles over
- * time.
+ * The Latency tab, which plots the latency of each operation and the latency
+ * quantiles over time.
  *
  * @module
  */
@@ -29,8 +29,8 @@ import {
 import { type Column, Plot } from "./plot.tsx";
 
 /**
- * The lowest latency on the logarithmic axis, in ms. Lower values are rounded
- * up.
+ * The lowest latency on the logarithmic axis, in ms. Lower latencies are
+ * plotted at this value.
  */
 const SHORTEST = 0.1;
 /**
@@ -140,7 +140,7 @@ export function Latency(props: TabProps) {
         pick={pick}
       />
       <h3>
-        Latency quantiles of successful operations, per{" "}
+        Latency quantiles of successful operations, in intervals of{" "}
         {duration(buckets.width)}
         {hovered !== undefined &&
           `: at ${duration(quantiles.times[hovered])}`}

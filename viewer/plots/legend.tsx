@@ -45,8 +45,8 @@ export function ShapeSwatch({ kind, outcome }: {
 }
 
 /**
- * Lists the run's kinds of faults with the patterns that the plots use for
- * them.
+ * Lists the kinds of faults in the run, each with the pattern that represents
+ * it in the plots.
  */
 export function FaultLegend({ run }: { readonly run: RunDocument }) {
   const kinds = faultKinds(run.faults);

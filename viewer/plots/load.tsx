@@ -64,8 +64,8 @@ export function Load({ run }: TabProps) {
       </table>
       <p class="grey small">
         The sent and received columns count messages between servers. A lost
-        message counts only as sent, and a duplicated message counts as received
-        twice.
+        message counts only as sent, and a duplicated message counts as two
+        received messages.
         {messages.sampling > 1 &&
           ` The counts are estimates, because only one in ${messages.sampling} of these messages was kept.`}
       </p>

@@ -1,7 +1,7 @@
 /**
- * Plot styles that can be distinguished without color. The shape shows an
- * operation's kind, the fill shows its outcome, and lines differ in their
- * dashes.
+ * Plot styles that can be distinguished without color. A point's shape shows
+ * the kind of operation, and its fill shows the outcome. Lines have different
+ * dash patterns.
  *
  * @module
  */
@@ -82,7 +82,10 @@ export interface PointStyle {
   readonly color: keyof Colors;
   /** The opacity, from 0 to 1. @default 1 */
   readonly opacity?: number;
-  /** Adds a point at (x, y), in device pixels, to the paths. */
+  /**
+   * Adds a marker at (x, y), in device pixels, to the `fill` and `outline`
+   * paths.
+   */
   mark(fill: Path2D, outline: Path2D, x: number, y: number): void;
 }
 

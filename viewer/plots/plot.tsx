@@ -1,5 +1,6 @@
 /**
- * A plot of series over the whole run, aligned with the overview above it.
+ * A time-series plot of the whole run. Its time axis is aligned with that of
+ * the run overview shown above the plot.
  *
  * @module
  */
@@ -30,8 +31,8 @@ export interface PlotProps extends TabProps {
   /** Whether the y axis is logarithmic, which requires positive values. */
   readonly isLog?: boolean;
   /**
-   * Called with the index of the time under the pointer, or with undefined if
-   * there is none.
+   * Called with the index into `times` at the pointer's position, or with
+   * undefined if the pointer is not over any data.
    */
   hover?(at: number | undefined): void;
   /** Selects the point near a click. Returns false if there is none. */
@@ -158,7 +159,10 @@ function seriesOf({ style }: Column, colors: Colors): uPlot.Series {
   };
 }
 
-/** Returns a range between powers of ten that contains all values. */
+/**
+ * Returns an axis range that contains all values, rounded outward to powers of
+ * ten.
+ */
 function decades(low: number | null, high: number | null): [number, number] {
   const first = Math.floor(Math.log10(low ?? 1) + 1e-9);
   const last = Math.ceil(Math.log10((high ?? 1) * 1.05));
@@ -173,8 +177,9 @@ function powers(low: number, high: number): number[] {
 }
 
 /**
- * Handles the pointer. Dragging zooms the diagram to a range, and clicking
- * selects a point or centers the diagram.
+ * Installs the plot's pointer handlers. Dragging zooms the space-time diagram
+ * to the dragged time range. Clicking selects a nearby point or, if there is
+ * none, centers the diagram on the clicked time.
  */
 function handlePointer(plot: uPlot, latest: Latest): () => void {
   const { over } = plot;

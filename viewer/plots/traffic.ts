@@ -15,7 +15,10 @@ export interface Stream {
   readonly rates: readonly number[];
 }
 
-/** Returns 1 for each message that does not involve a client. */
+/**
+ * Returns one flag per message, which is 1 if the message is between two
+ * servers and 0 if it involves a client.
+ */
 function betweenServers({ names, from, to, count }: Messages): Uint8Array {
   const isServer = names.map((name) => !isClient(name));
   return Uint8Array.from(
@@ -27,8 +30,8 @@ function betweenServers({ names, from, to, count }: Messages): Uint8Array {
 /**
  * Groups the messages between servers by type, most frequent first.
  *
- * @param maxStreams The maximum number of groups. Rarer types share the last
- * group.
+ * @param maxStreams The maximum number of groups. If there are more types than
+ * this, the rarest types are combined into the last group.
  */
 export function streamsOf(
   messages: Messages,
@@ -69,7 +72,10 @@ export interface Load {
   readonly received: number;
   /** Messages exchanged with clients. */
   readonly withClients: number;
-  /** Messages sent and received per second, including those of clients. */
+  /**
+   * Messages sent and received per second, including messages exchanged with
+   * clients.
+   */
   readonly perSecond: number;
   /** This server's fraction of the total load, from 0 to 1. */
   readonly share: number;

@@ -7,17 +7,17 @@ import { type RunDocument } from "../run/document.ts";
 import { type Selection } from "../diagram/scene.ts";
 import { type View } from "../diagram/view.ts";
 
-/** Actions with which components control the diagram. */
+/** The actions that components call to control the space-time diagram. */
 export interface Actions {
   setView(view: View): void;
   select(selection: Selection | undefined): void;
   /** Selects an item and brings it into view. */
   show(selection: Selection): void;
   /**
-   * Highlights the spread of a value.
+   * Highlights how a value spread from node to node.
    *
-   * @param times The times at which nodes first had the value. The view moves
-   * to them.
+   * @param times The time at which each node first had the value. The diagram
+   * moves to show the range that these times cover.
    */
   trace(value: string | number, times: readonly number[]): void;
 }

@@ -7,8 +7,9 @@ import { type Cause } from "../../checkers/findings/finding.ts";
 import { SentenceText } from "./sentence.tsx";
 
 /**
- * Renders a cause. The lesson is a link only in the lab, because a standalone
- * report has no lessons.
+ * Renders the likely cause of a finding. The related lesson is linked only when
+ * the report is shown in the lab, because a standalone report does not include
+ * the lessons.
  */
 export function CauseText({ cause: { type, text, lesson }, isInLab }: {
   readonly cause: Cause;

@@ -26,15 +26,15 @@ const keys: readonly Key[] = [
   ["Highlight", ["c"], "Possible causes and effects of the selection"],
   ["", ["v"], "The route of the finding's value"],
   ["Step", ["["], "Select the last message that the sender received"],
-  ["", ["]"], "Select the first message that the receiver sent next"],
+  ["", ["]"], "Select the next message that the receiver sent"],
   ["", ["<", ">"], "Select the sender's previous or next message"],
-  ["", ["esc"], "Clear the highlight, then the selection"],
+  ["", ["esc"], "Clear the highlight or, if there is none, the selection"],
   ["Help", ["?"], "Show this list"],
 ];
 
 /** Shows the keyboard shortcuts in a modal dialog. */
 export function Keys({ more = [], close }: {
-  /** Additional shortcuts of the host page. */
+  /** Additional shortcuts provided by the page that embeds the report. */
   readonly more?: readonly Key[];
   readonly close: () => void;
 }) {
@@ -65,11 +65,12 @@ export function Keys({ more = [], close }: {
         </tbody>
       </table>
       <p class="grey">
-        From an operation, <kbd>[</kbd> goes to its request and <kbd>]</kbd>
-        {" "}
-        to its reply. Use the mouse wheel or pinch to zoom. Drag to pan, or hold
-        Shift to pan with the wheel and Alt to scroll the lanes. The URL stores
-        the current view, so you can copy it to share what you see.
+        When an operation is selected, <kbd>[</kbd> selects its request and{" "}
+        <kbd>]</kbd>{" "}
+        selects its reply. To zoom, use the mouse wheel or pinch. To pan, drag
+        or hold Shift while turning the wheel. To scroll the lanes, hold Alt
+        while turning the wheel. The URL stores the current view, so you can
+        copy the URL to share what you see.
       </p>
       <button type="button" class="link" onClick={() => ref.current?.close()}>
         Close

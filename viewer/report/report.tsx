@@ -18,9 +18,9 @@ function ErrorPage({ error }: { readonly error: unknown }) {
         {error instanceof Error ? error.message : String(error)}
       </p>
       <p>
-        To generate it again, run <code>workbench report</code>{" "}
-        on the run's folder in store/. If the error persists, this browser may
-        be too old.
+        To regenerate the report, run{" "}
+        <code>workbench report FOLDER</code>, where FOLDER is the run's folder
+        under store/. If the error persists, this browser may be too old.
       </p>
     </div>
   );

@@ -1,6 +1,6 @@
 /**
- * The first screen of a report: the finding on the left, the cluster on the
- * right and the playback controls below it.
+ * The first screen of a report. It shows the finding on the left and the
+ * cluster on the right, with the playback controls below the cluster.
  *
  * @module
  */
@@ -50,7 +50,10 @@ import { Requests } from "../workloads/requests.tsx";
 import { unbroken } from "../ui/number_format.ts";
 import { verdictAttributes } from "./verdict_attributes.ts";
 
-/** The minimum height of the diagram of a value's route, in pixels. */
+/**
+ * The minimum height, in pixels, of the diagram that shows a value's route
+ * through the cluster.
+ */
 const ROUTE_HEIGHT = 232;
 
 export interface RunScreenProps {
@@ -62,9 +65,12 @@ export interface RunScreenProps {
   /** The index of the finding that is shown. */
   readonly at: number;
   readonly go: (at: number) => void;
-  /** The value that is followed, or undefined to show all values. */
+  /** The value whose route is highlighted, or undefined to show all values. */
   readonly subject: unknown;
-  /** Follows a value, or all values if the argument is undefined. */
+  /**
+   * Highlights the route of a value, or shows all values if the argument is
+   * undefined.
+   */
   readonly follow: (value: string | number | undefined) => void;
   /** Sets the message filter. */
   readonly filter: (words: string) => void;
@@ -218,8 +224,9 @@ export function RunScreen(props: RunScreenProps) {
 }
 
 /**
- * Returns the workload's own visualization, unless the run shows the routes of
- * values instead.
+ * Returns the visualization that is specific to the run's workload. Returns
+ * undefined if there is none, or if the report shows the routes of values in
+ * its place.
  */
 export function explanationOf(run: RunDocument): WorkloadPicture | undefined {
   const hasRoutes = run.nodes.length > 0 && ValuesNow.of(run) !== undefined;
@@ -229,8 +236,8 @@ export function explanationOf(run: RunDocument): WorkloadPicture | undefined {
 }
 
 /**
- * Scrolls to a link's target without changing the URL fragment, which stores
- * the diagram's state.
+ * Scrolls to a link's target. It leaves the URL fragment unchanged, because the
+ * fragment stores the diagram's state.
  */
 function jump(event: MouseEvent): void {
   event.preventDefault();
@@ -253,7 +260,10 @@ const describeClick = (target: Target): string =>
     ? `show messages between ${target.link.join(" and ")}`
     : "show this message";
 
-/** Shows the verdict and the cost of a run. */
+/**
+ * Shows a run's verdict and its first measurement, which is normally messages
+ * per operation.
+ */
 function Verdict({ run }: { readonly run: RunDocument }) {
   const [cost] = factsOf(run);
   const tokens = tokensOf(run);
@@ -280,7 +290,10 @@ function Limits({ of }: { readonly of: readonly Limit[] }) {
   ));
 }
 
-/** Lists the remaining measurements and the best published results. */
+/**
+ * Lists the measurements that `Verdict` does not show, followed by the best
+ * published results.
+ */
 function Facts({ run }: { readonly run: RunDocument }) {
   const [, ...others] = factsOf(run);
   return (
@@ -389,8 +402,8 @@ export const openingOf = (run: RunDocument, finding = 0): number =>
   momentOf(run, run.findings.at(finding) ?? slowestStory(run));
 
 /**
- * Returns the time of a finding's first step that involves a message, or else
- * of its first step.
+ * Returns the playhead time of the first step in a finding that involves a
+ * message. If no step involves a message, uses the first step.
  */
 function momentOf(run: RunDocument, finding: Finding | undefined): number {
   const steps = seenSteps(run, finding?.steps ?? []);
@@ -402,7 +415,10 @@ function momentOf(run: RunDocument, finding: Finding | undefined): number {
 /** The number of other lost values listed before the user expands the list. */
 const MAX_OTHER_VALUES = 24;
 
-/** The fraction of a message's flight at which its loss is easiest to see. */
+/**
+ * The point in a message's flight, from 0 (sender) to 1 (receiver), at which a
+ * dropped message is easiest to see.
+ */
 const BEST_VISIBLE_AT = 0.62;
 
 /**

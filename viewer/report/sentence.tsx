@@ -52,8 +52,8 @@ export function TokenButton({ value, isLost = false, choose }: {
 }
 
 /**
- * Prevents line breaks before a final node name and between numbers and their
- * units.
+ * Prevents line breaks between "and" and a node name, as in "n1 and n2", and
+ * between a number and its unit.
  */
 const preventBreaks = (text: string): string =>
   unbroken(text)

@@ -19,7 +19,10 @@ import { SentenceText } from "./sentence.tsx";
 const ROUNDING = 0.01;
 
 export interface ShownStep extends Step {
-  /** The time at which the event is easiest to see, such as in mid-flight. */
+  /**
+   * The time at which the event is easiest to see, such as while its message is
+   * in flight.
+   */
   readonly playhead: number;
 }
 
@@ -30,8 +33,8 @@ export function Steps({ steps, player, choose }: {
   readonly choose?: (step: Step) => void;
 }) {
   /**
-   * The step that was clicked. It is highlighted in preference to other steps
-   * at the same time.
+   * The step that was last clicked. If several steps have the same time, this
+   * step is the one that is highlighted.
    */
   const clickedStep = useRef<ShownStep>();
   const at = useCallback(({ time }: Player) => {

@@ -1,5 +1,6 @@
 /**
- * The summary of a run: its verdict, its cost and its conditions.
+ * The summary of a run: its verdict, its message cost and latencies, and the
+ * conditions under which it ran.
  *
  * @module
  */
@@ -49,8 +50,8 @@ export function headlineWithoutFindings(
 }
 
 /**
- * Explains why some lost values are not treated as errors, if there are any
- * such values.
+ * Explains why some lost values were not treated as errors. Returns undefined
+ * if no loss was excused.
  */
 export function whyForgiven({ forgiven }: RunDocument): string | undefined {
   return forgiven &&
@@ -80,13 +81,16 @@ export function verdictOf(run: RunDocument): string {
     : `${verdict}: ${counted(findings.length, "finding")}`;
 }
 
-/** Explains the labels of a run's tokens, if they abbreviate the values. */
+/**
+ * Returns a note that explains how values are abbreviated in the cluster view,
+ * or undefined if they are shown in full.
+ */
 export function tokensOf(run: RunDocument): string | undefined {
   const values = ValuesNow.of(run)?.spread.values ?? [];
   return explainAbbreviation(values.map(({ value }) => value));
 }
 
-/** A measurement in words, with the limits that apply to it. */
+/** A measurement formatted as text, with the limits that apply to it. */
 export interface Fact {
   readonly text: string;
   readonly beside: readonly Limit[];
@@ -99,7 +103,10 @@ export interface Limit {
   readonly isMissed: boolean;
 }
 
-/** Returns the cost and the latencies of a run, as far as they are meaningful. */
+/**
+ * Returns a run's message cost and latencies, omitting any that are unavailable
+ * or would be misleading.
+ */
 export function factsOf(run: RunDocument): Fact[] {
   return [costOf(run), propagationOf(run), latencyOf(run)]
     .filter((fact) => fact !== undefined);
@@ -110,8 +117,8 @@ function figureOf({ figures }: RunDocument, id: FigureId): Figure | undefined {
 }
 
 /**
- * The number of messages per operation per node above which the summary shows a
- * warning.
+ * The threshold for a warning about message cost. The warning appears if
+ * messages per operation exceed this number times the number of nodes.
  */
 const MAX_MESSAGES_PER_NODE = 5;
 
@@ -135,8 +142,8 @@ function propagationOf(run: RunDocument): Fact | undefined {
   const median = figureOf(run, "median-stable-latency");
   const max = figureOf(run, "max-stable-latency");
   if (median === undefined || max === undefined) return undefined;
-  // The figures exclude lost values, so they would make a failed run look
-  // better than it was.
+  // These latencies exclude lost values, so showing them would make a failed
+  // run look better than it was.
   if (run.valid !== true && lostValues(run).length > 0) return undefined;
   const values = run.forgiven ? "surviving values" : "values";
   return {
@@ -178,7 +185,7 @@ function byChallenge(figures: readonly Figure[]): Map<string, Comparison[]> {
   return Map.groupBy(comparisons, ({ challenge }) => challenge);
 }
 
-/** Returns each challenge's targets for some related figures. */
+/** Returns the targets that each challenge sets for the given measurements. */
 function limitsOf(figures: readonly Figure[]): Limit[] {
   return [...byChallenge(figures)].flatMap(([challenge, comparisons]) => {
     const targets = comparisons.flatMap(({ asked, unit }) =>
@@ -193,7 +200,9 @@ function limitsOf(figures: readonly Figure[]): Limit[] {
   });
 }
 
-/** Returns a line with the best published figures of each challenge. */
+/**
+ * Returns one line of text per challenge, listing its best published results.
+ */
 export function bestOf({ figures }: Pick<RunDocument, "figures">): string[] {
   return [...byChallenge(figures)].flatMap(([challenge, comparisons]) => {
     const results = comparisons.flatMap(({ best, unit }) => {
@@ -213,7 +222,10 @@ const FAULT_NAMES: ReadonlyMap<Fault["kind"], string> = new Map([
   ["pause", "pauses"],
 ]);
 
-/** Returns the conditions of a run: `5 nodes, 10 requests per second`. */
+/**
+ * Describes the conditions of a run, for example `5 nodes, 10 requests per
+ * second`.
+ */
 export function describeConditions(
   { nodes, settings, faults }: RunDocument,
 ): string {

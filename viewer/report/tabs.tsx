@@ -30,7 +30,8 @@ interface Tab {
 }
 
 /**
- * Renders the tabs. In print, their contents appear one after another.
+ * Renders the tabs. When the page is printed, their contents appear in
+ * sequence.
  *
  * @param first The index of the tab that is open initially.
  */
@@ -111,14 +112,15 @@ export function Tabs({ first = 0, ...props }: TabProps & {
 }
 
 /**
- * The number of frames to wait, because the diagram is measured in one frame
- * and drawn in the next.
+ * The number of animation frames to wait for the diagram to appear. One frame
+ * is not enough, because the diagram is measured in one frame and drawn in the
+ * next.
  */
 const FIRST_FRAMES = 3;
 
 /**
- * Returns whether the diagram has been painted, so that slow content can wait
- * for it.
+ * Returns whether the diagram has been painted, so that tabs that are slow to
+ * render can be deferred until then.
  */
 function useFirstFrame(): boolean {
   const [isPainted, setPainted] = useState(false);
@@ -127,8 +129,8 @@ function useFirstFrame(): boolean {
     const wait = (frames: number) => {
       frame = requestAnimationFrame(() => {
         if (frames > 1) wait(frames - 1);
-        // Frame callbacks run before the paint, whereas a timeout runs after
-        // it.
+        // Animation frame callbacks run before the browser paints, so use a
+        // timeout to continue after the paint.
         else setTimeout(() => setPainted(true));
       });
     };

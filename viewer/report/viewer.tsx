@@ -39,14 +39,14 @@ import { shapeOf } from "../playback/shape.ts";
 import { Tabs } from "./tabs.tsx";
 
 /**
- * How long the view must be unchanged before the tabs and the URL update, in
- * ms.
+ * The debounce delay in ms. The tabs and the URL are updated once the view has
+ * been unchanged for this long.
  */
 const SETTLE_MS = 150;
 
 /**
- * The part of the view in which a moving playhead is kept, as fractions of its
- * width.
+ * The left and right bounds within which the playhead is kept during playback,
+ * as fractions of the view's width.
  */
 const [NEAREST, FARTHEST] = [0.1, 0.85];
 
@@ -55,7 +55,7 @@ const SCROLL_STEP = 60;
 
 /** A page that embeds the report and manages the URL itself. */
 export interface Host {
-  /** The host's player, whose time the report follows. */
+  /** The host's player, which controls the report's playback time. */
   readonly player: Player;
 }
 
@@ -72,7 +72,8 @@ export function Report({ run, host }: {
   const [scroll, setScroll] = useState(0);
   const [traced, setTraced] = useState<string | number | undefined>();
   const subject = traced ?? subjectOf(run.findings[finding]);
-  // The selection affects the highlight only in the cone mode.
+  // The selection affects the highlight only in "cone" mode, which highlights
+  // the selection's causes and effects.
   const chosen = lighting === "cone" ? selection : undefined;
   const light = useMemo(
     () => computeHighlight(lighting, scene, chosen, subject),
@@ -162,7 +163,8 @@ export function Report({ run, host }: {
         keys.ArrowLeft = keys.a;
         keys.ArrowRight = keys.d;
       }
-      // If all lanes are visible, leave these keys to scroll the page.
+      // Scroll the lanes with the up and down keys only if some lanes are out
+      // of view. Otherwise, let these keys scroll the page.
       if (
         target === document.body && document.querySelector(".scrollbar")
       ) {
@@ -195,15 +197,16 @@ export function Report({ run, host }: {
       if (moved.start !== start) go({ view: moved });
     }), [player, run, go, latest]);
 
-  // Notify the player only of the initial view, because later changes come from
-  // the user.
+  // Set the time at which a replay begins to the start of the initial view.
+  // Later changes to the view do not affect this time.
   useEffect(() => player.opened(latest.current.view.start), [
     player,
     latest,
   ]);
   const isHost = host !== undefined;
-  // When the report is embedded, the host's playhead can be at any time, so it
-  // must still be moved to the first finding.
+  // In an embedded report, the host may have left the playhead anywhere.
+  // Starting at -1 makes the effect below move the playhead to the first
+  // finding.
   const shownFinding = useRef(isHost && run.findings.length > 0 ? -1 : 0);
   useEffect(() => {
     const isMotionReduced =
@@ -333,8 +336,8 @@ export function Report({ run, host }: {
 }
 
 /**
- * Holds the diagram's state and, if the report owns the URL, syncs it with the
- * fragment.
+ * Holds the diagram's state. If the report manages the URL, also keeps the
+ * state in sync with the URL fragment.
  */
 function usePlace(scene: Scene, hasAddress: boolean) {
   const { run } = scene;
@@ -377,8 +380,8 @@ function useSettled<T>(value: T, ms: number): T {
 }
 
 /**
- * Returns the state that shows a finding: its time range, its operation and its
- * value's spread.
+ * Returns the diagram state for a finding. The state shows the finding's time
+ * range, selects its operation and highlights the route of its value.
  */
 const placeOfFinding = (scene: Scene, finding: number): DiagramState => ({
   finding,

@@ -1,7 +1,7 @@
 /**
- * Computes the badge that is shown beside a node in the cluster view when the
- * node has no rim (the outer circle that displays a set of values). The badge
- * shows the last value that clients exchanged with the node.
+ * Computes the badge beside a node in the cluster view. The badge shows the
+ * last value that the node exchanged with a client. It is used for nodes that
+ * have no rim (the outer circle that displays a set of values).
  *
  * @module
  */
@@ -13,8 +13,8 @@ import { lastWritten, tokenText } from "./token_text.ts";
 interface BadgeRule {
   readonly label: string;
   /**
-   * Whether the badge appears when the request is sent, regardless of the
-   * outcome.
+   * Whether the badge is updated as soon as a request is sent, rather than when
+   * the operation succeeds.
    */
   readonly showsRequest?: boolean;
   readonly of: (operation: Operation) => unknown;

@@ -1,6 +1,6 @@
 /**
- * Draws the ring, which shows the nodes, their values and the messages in
- * flight at one moment.
+ * Draws the ring, a circular view of the cluster that shows the nodes, their
+ * values and the messages in flight at one moment.
  *
  * @module
  */
@@ -56,7 +56,8 @@ export function drawRing(pen: Pen, picture: RingPicture): void {
   for (const name of moment.services ?? []) drawService(pen, picture, name);
   for (const node of moment.nodes) drawNode(pen, picture, node);
   for (const node of moment.nodes) drawBadge(pen, picture, node);
-  // Draw tokens last so that they appear on top.
+  // Draw messages that have a token (a label that shows their value) last, so
+  // that they appear on top.
   for (const isToken of [false, true]) {
     for (const { message, at } of places) {
       if ((message.token !== undefined) !== isToken) continue;
@@ -107,7 +108,8 @@ function circle(
 }
 
 /**
- * Draws all links. Ordinary links share one path, so they take a single stroke.
+ * Draws all links. Links that are neither partitioned nor hovered are combined
+ * into one path and drawn with a single `stroke()` call.
  */
 function drawWires(pen: Pen, picture: RingPicture): void {
   const { moment: { links }, layout, colors, over } = picture;
@@ -247,7 +249,10 @@ function drawNode(
   });
 }
 
-/** Draws a badge at the outer edge of its node, clear of the messages. */
+/**
+ * Draws a badge on the side of its node that faces away from the ring's center,
+ * where it does not overlap the messages between nodes.
+ */
 function drawBadge(
   pen: Pen,
   { layout, colors }: RingPicture,
@@ -268,8 +273,8 @@ function drawBadge(
 }
 
 /**
- * The number of steps to which a rim's fill is rounded, so that nodes can share
- * cached images.
+ * The number of distinct fill levels of a rim (the circle around a node that
+ * shows its values). Rounding to these levels lets nodes share cached images.
  */
 const RIM_STEPS = 120;
 
@@ -286,7 +291,7 @@ function drawCircle(
 ): void {
   const { radius, rimThickness } = layout;
   const textStyle = { size: Math.max(9, radius * 0.56), weight: 650 };
-  // Only the number fits in a small circle.
+  // A small circle has room only for the node's number, so omit the "n" prefix.
   const label = radius < 13 ? name.replace(/^n(?=\d)/, "") : name;
   pen.beginPath();
   pen.arc(0, 0, radius, 0, 2 * Math.PI);
@@ -325,12 +330,12 @@ function drawCircle(
 }
 
 /**
- * The fraction of values above which a node is drawn as having all values. The
- * remaining values are assumed to be in flight.
+ * The fraction of all values above which a node's rim gets the color that means
+ * complete. The remaining values are assumed to be in flight.
  */
 const NEARLY_ALL = 0.97;
 
-/** The angle at which a rim starts. It fills clockwise. */
+/** The angle from which a rim fills clockwise. */
 const TOP = -Math.PI / 2;
 
 /**

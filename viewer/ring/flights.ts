@@ -16,27 +16,31 @@ import {
 import { isClient } from "../run/recording.ts";
 import { Spans } from "../diagram/operations/spans.ts";
 
-/** A message in flight, as the ring displays it. */
+/**
+ * A message in flight, as displayed in the ring (the circular view of the
+ * cluster).
+ */
 export interface Flight {
   /** The index into the run's messages. */
   readonly message: number;
   /** The position, from 0 (sender) to 1 (receiver). */
   readonly share: number;
-  /** Whether the message has been lost at this position. */
+  /** Whether the message has already been lost at the displayed time. */
   readonly isLost: boolean;
   /** The progress of a lost message's fade-out, from 0 to 1. */
   readonly lost: number;
 }
 
 /**
- * The positions along a link at which a lost message stops (`LOST_AT`) and at
- * which an undeliverable message stops (`WAITS_AT`).
+ * The positions along a link, from 0 to 1, at which messages stop. A message
+ * that the network drops stops at `LOST_AT`. A message that its receiver cannot
+ * accept stops at `WAITS_AT`.
  */
 export const LOST_AT = 0.45;
 const WAITS_AT = 0.92;
 /**
- * A message that takes this many times the median latency is shown waiting at
- * its receiver.
+ * A message whose latency exceeds this multiple of the median is shown waiting
+ * in front of its receiver.
  */
 const WAIT_FACTOR = 8;
 
@@ -98,8 +102,8 @@ export class Flights {
   }
 
   /**
-   * Returns the messages that are in flight at a time or that have just been
-   * lost.
+   * Returns the messages that are in flight at the given time or were lost
+   * shortly before it.
    *
    * @param linger The minimum virtual time (in ms) for which a message or its
    * loss stays visible. Without it, messages with zero latency would never
@@ -112,7 +116,8 @@ export class Flights {
     const addFlight = (message: number, end: number, isLost: boolean) => {
       const begin = sent[message];
       const until = Math.max(end, begin + linger);
-      // Such a long delay means that the message is waiting for its receiver.
+      // Assume that a message with an unusually long latency spent most of that
+      // time waiting for its receiver.
       const waits = end - begin > WAIT_FACTOR * usual;
       const flies = waits ? usual : until - begin;
       const isCut = isLost &&

@@ -8,12 +8,16 @@ import { type Spread } from "../workloads/values/values.ts";
 import { ARRIVED, type RunDocument } from "../run/document.ts";
 import { type TimeRange } from "../playback/step_function.ts";
 
-/** The periods without a value, indexed by node and then by value. */
+/**
+ * The periods in which a node was missing a value, indexed by node and then by
+ * value.
+ */
 export type Forgotten = readonly ReadonlyMap<number, readonly TimeRange[]>[];
 
 /**
- * Computes the periods. A node that has a value at the end without receiving it
- * again is assumed to have kept it on disk.
+ * Computes the periods in which restarted nodes were missing values. If a node
+ * has a value at the end of the run but did not receive it again after
+ * restarting, the node is assumed to have kept the value on disk.
  */
 export function forgottenBy(run: RunDocument, spread: Spread): Forgotten {
   return run.nodes.map((name, node) => {
@@ -42,7 +46,10 @@ export function forgottenBy(run: RunDocument, spread: Spread): Forgotten {
   });
 }
 
-/** Returns the values that arrived at a node, in order of time. */
+/**
+ * Returns the time and the values of each message that arrived at a node, in
+ * chronological order.
+ */
 function arrivalsAt(
   { messages }: RunDocument,
   { valuesByMessage: valuesByMessage = [] }: Spread,

@@ -32,11 +32,14 @@ export interface Layout {
   readonly spots: ReadonlyMap<string, Spot>;
   /** The radius of a node's circle. */
   readonly radius: number;
-  /** The radius of the center line of a node's rim. */
+  /**
+   * The radius of a node's rim (the outer circle that shows its values),
+   * measured to the middle of the stroke.
+   */
   readonly rim: number;
   /** The thickness of the rim. */
   readonly rimThickness: number;
-  /** The font size of tokens. */
+  /** The font size of tokens, the labels that show values. */
   readonly size: number;
 }
 
@@ -44,7 +47,10 @@ export interface Layout {
 const [MIN_RADIUS, MAX_RADIUS] = [8, 44];
 /** Below this height, the ring uses smaller margins. */
 const COMPACT_HEIGHT = 300;
-/** The ring's maximum aspect ratio, normally and in the compact layout. */
+/**
+ * The ring's maximum aspect ratio in the normal layout and in the compact
+ * layout.
+ */
 const [ROUND, WIDE] = [1.28, 1.6];
 
 export function layoutOf(
@@ -81,7 +87,7 @@ export function layoutOf(
   const angles = isCrowd
     ? evenlySpacedAngles(count, wide, down)
     : nodes.map((_, i) =>
-      // Place two nodes side by side.
+      // If there are exactly two nodes, place them side by side.
       (count === 2 ? Math.PI : TOP) + i * 2 * Math.PI / count
     );
   const middle = count <= 2 ? height / 2 : radius + edge + down;
@@ -149,8 +155,8 @@ function evenlySpacedAngles(
 const GAP = 6;
 
 /**
- * Interpolates between two spots, from the rim of `a` (0) to the rim of `b`
- * (1).
+ * Returns a point on the line between two spots. `share` ranges from 0 at the
+ * rim of `a` to 1 at the rim of `b`.
  */
 export function between(
   { radius, rim }: Layout,
@@ -169,8 +175,8 @@ export function between(
 const CLIENT_DISTANCE = 38;
 
 /**
- * Returns a message's endpoints. A client has no fixed spot, so it is placed
- * outside the ring next to its node.
+ * Returns a message's endpoints. A client has no fixed position, so it is
+ * placed outside the ring, next to the node that it communicates with.
  */
 function endsOf(
   layout: Layout,
@@ -188,8 +194,8 @@ function endsOf(
 }
 
 /**
- * Places a client outside the ring, moving it along the edge if its token would
- * be clipped.
+ * Returns a client's position outside the ring. If a token at that position
+ * would be clipped, shifts the position along the edge of the canvas.
  */
 function clientOf(
   { width, height, rim, size }: Layout,
@@ -222,8 +228,8 @@ export const clamp = (value: number, min: number, max: number): number =>
   Math.max(min, Math.min(max, value));
 
 /**
- * The gap between a blocked message and the bars of a partitioned link, in
- * pixels.
+ * The gap in pixels between a blocked message and the two bars that mark a link
+ * as partitioned.
  */
 const WALL = 13;
 

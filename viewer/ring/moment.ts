@@ -1,6 +1,6 @@
 /**
- * The data that the ring draws: a snapshot of the cluster at one moment.
- * Recorded runs and live runs both produce this format.
+ * A snapshot of the cluster at one moment, as drawn by the ring (the circular
+ * view of the cluster). Recorded runs and live runs both produce this format.
  *
  * @module
  */
@@ -18,9 +18,9 @@
 export type Slot = "has" | "all" | "lacks" | "none";
 
 /**
- * The values that a node has: either one slot per value, in order of time, or
- * the fraction of all values, from 0 to 1. When one value is followed, its slot
- * fills the whole rim.
+ * The values that a node has, either as one slot per value in chronological
+ * order or as a fraction of all values, from 0 to 1. When the user highlights a
+ * single value, that value's slot fills the whole rim.
  */
 export type Rim = readonly Slot[] | number;
 
@@ -43,11 +43,11 @@ export interface NodeNow {
 export interface LinkNow {
   readonly between: readonly [string, string];
   /**
-   * Whether a random or a manual fault partitioned the link. Absent if the link
-   * works.
+   * The origin of the fault that partitioned the link. Absent if the link is
+   * not partitioned.
    */
   readonly cut?: "random" | "manual";
-  /** Whether the link is irrelevant to the value that is followed. */
+  /** Whether the link is irrelevant to the highlighted value. */
   readonly isAside?: boolean;
 }
 
@@ -60,8 +60,8 @@ export interface MessageNow {
   /** The progress along the link, from 0 to 1. */
   readonly share: number;
   /**
-   * A short form of the payload, such as `32` or `+3`. Without it, the message
-   * is a dot.
+   * A short label for the payload, such as `32` or `+3`. A message without a
+   * label is drawn as a dot.
    */
   readonly token?: string;
   /** Whether the message requests a value instead of carrying one. */

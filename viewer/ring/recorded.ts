@@ -22,8 +22,8 @@ import { payloadOf, tokenText } from "./token_text.ts";
 import { ValuesNow } from "./values_now.ts";
 
 /**
- * The default and minimum display time of a message, in ms. The default applies
- * if no latency was measured.
+ * The default and minimum display time, in ms. The display time is how long a
+ * message is shown in flight. The default applies if no latency was measured.
  */
 const [NO_FLIGHT, LEAST_FLIGHT] = [20, 1];
 
@@ -31,9 +31,7 @@ const [NO_FLIGHT, LEAST_FLIGHT] = [20, 1];
  * The display time of a client's message, relative to that of other messages.
  */
 const CLIENT_FLIGHT_SHARE = 0.35;
-/**
- * The name of the spot that represents all clients in a single-node cluster.
- */
+/** The name of the box that represents all clients in a single-node cluster. */
 const CLIENTS = "clients";
 /** The maximum display time of a message in a single-node cluster, in ms. */
 const SINGLE_NODE_FLIGHT = 100;
@@ -65,7 +63,8 @@ export class Recorded {
     const isAlone = nodes.length === 1;
     this.#clientShare = isAlone ? 1 : CLIENT_FLIGHT_SHARE;
     this.flight = isAlone
-      // Show at most about two requests at once.
+      // Choose a display time at which about two requests at most are visible
+      // at once.
       ? Math.max(
         LEAST_FLIGHT,
         Math.min(
@@ -102,9 +101,10 @@ export class Recorded {
   }
 
   /**
-   * Returns the time at which a client message appears. A request is shown
-   * before its arrival, and a reply after it was sent. With a single node, the
-   * reply is delayed so that it follows the request.
+   * Returns the time at which a client message appears. A request's animation
+   * ends when the request arrives, and a reply's animation begins when the
+   * reply is sent. In a single-node cluster, the request's animation instead
+   * begins when it is sent, and the reply's animation is delayed to follow it.
    */
   #seenFrom(i: number): number {
     const { names, to, sent, ended } = this.run.messages ?? NO_MESSAGES;
@@ -118,8 +118,8 @@ export class Recorded {
   }
 
   /**
-   * Returns the snapshot at a time. If `subject` is given, only that value is
-   * shown.
+   * Returns a snapshot of the cluster at the given time. If `subject` is given,
+   * the snapshot shows only that value.
    */
   at(time: number, subject?: unknown): Moment {
     const { run, flight } = this;

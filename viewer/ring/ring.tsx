@@ -1,6 +1,7 @@
 /**
- * The ring component, which shows the nodes with their values and the messages
- * in flight. Its nodes and links respond to the pointer and the keyboard.
+ * The ring component, a circular view of the cluster that shows the nodes,
+ * their values and the messages in flight. The user can select nodes and links
+ * with the pointer or the keyboard.
  *
  * @module
  */
@@ -30,14 +31,20 @@ export interface RingProps {
   readonly menu?: (target: Target, at: Point) => void;
   /** A node that the user is prompted to click, with the prompt's text. */
   readonly invite?: RingPicture["invite"];
-  /** The color scheme. The colors are read again when it changes. */
+  /**
+   * The color scheme. When it changes, the component reloads its colors from
+   * CSS.
+   */
   readonly mood?: string;
 }
 
-/** The duration of a long press, which opens the menu, in ms. */
+/** How long a touch must be held to open the context menu, in ms. */
 const LONG_PRESS = 500;
 
-/** With more nodes than this, the corners have no room for text. */
+/**
+ * The largest number of nodes at which the ring leaves room for text in the
+ * corners of its container.
+ */
 const MAX_NODES_WITH_FREE_CORNERS = 5;
 
 export function Ring(props: RingProps) {

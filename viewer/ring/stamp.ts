@@ -1,5 +1,6 @@
 /**
- * Caches small images that are drawn in every frame, such as nodes and tokens.
+ * Caches small images that are drawn in every frame, such as nodes and value
+ * labels.
  *
  * @module
  */
@@ -8,13 +9,16 @@ import { type Colors } from "../ui/colors.ts";
 
 export type Pen = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
 
-/** The cache is cleared when it reaches this number of images. */
+/** The number of cached images at which the cache is cleared. */
 const MAX_CACHED_IMAGES = 500;
 
 const cache = new WeakMap<Colors, Map<string, OffscreenCanvas>>();
 
 export interface Stamp {
-  /** The cache key. It must cover every input except the colors. */
+  /**
+   * The cache key. It must include everything that affects the image, except
+   * the colors.
+   */
   readonly key: string;
   /** Returns half the image's width and height. */
   readonly reach: (pen: Pen) => Point;
@@ -58,7 +62,7 @@ function pictureOf(
   });
 }
 
-/** Creates an offscreen image with a size in device pixels. */
+/** Creates an offscreen image of the given size, in device pixels. */
 export function painted(
   width: number,
   height: number,

@@ -9,7 +9,10 @@ import { lowerBound } from "../diagram/operations/spans.ts";
 
 export interface NodeState {
   readonly is: "up" | "down" | "paused";
-  /** The node's incarnation, counted from 1. */
+  /**
+   * The node's incarnation number, which starts at 1 and increases with each
+   * restart.
+   */
   readonly incarnation: number;
   /** Whether the node was killed or paused manually. */
   readonly byHand: boolean;

@@ -21,13 +21,14 @@ const PAYLOAD_FIELDS: readonly string[] = [
 ];
 
 /**
- * The maximum length of a word, and the length of the suffix shown for longer
- * words.
+ * The maximum length of a word that is shown in full, and the number of
+ * trailing characters that are shown for a longer word.
  */
 const [LONGEST, END] = [8, 4];
 
 /**
- * Returns the last word of a value, which is usually the distinguishing part.
+ * Returns the last word of a value, which usually distinguishes it from other
+ * values. A long word is abbreviated.
  *
  * @returns undefined if the value is neither a string nor a number
  */
@@ -38,8 +39,8 @@ export function tokenText(value: unknown): string | undefined {
 }
 
 /**
- * Returns an example that explains the abbreviation, if any value is
- * abbreviated.
+ * Returns a note that shows one abbreviated value next to its full form, or
+ * undefined if no value is abbreviated.
  */
 export function explainAbbreviation(
   values: readonly unknown[],
@@ -81,8 +82,8 @@ function payloadIn(parsed: unknown): string | number | undefined {
 }
 
 /**
- * Returns the last value written in `[["w", key, value], ["r", key, null]]` or
- * `[[key, value]]`.
+ * Returns the last value written by a list of micro-operations, such as `[["w",
+ * key, value], ["r", key, null]]`, or by a list of `[key, value]` pairs.
  */
 export function lastWritten(parts: unknown): string | number | undefined {
   if (!Array.isArray(parts)) return undefined;

@@ -26,8 +26,8 @@ export class ValuesNow {
   static readonly #cache = new WeakMap<RunDocument, ValuesNow | undefined>();
 
   /**
-   * Returns the cached instance for this run, or undefined if the run spreads
-   * no values.
+   * Returns the cached instance for this run, or undefined if the workload is
+   * not a broadcast or set workload or the run has no values.
    */
   static of(run: RunDocument): ValuesNow | undefined {
     return ValuesNow.#cache.getOrInsertComputed(run, () => {
@@ -45,8 +45,8 @@ export class ValuesNow {
   readonly #forgot: readonly Float64Array[];
   readonly forgotten: Forgotten;
   /**
-   * The time at which each node first missed each value, or Infinity if it
-   * never did.
+   * For each value and node, the time at which the value first failed to reach
+   * the node, or Infinity if no delivery failed.
    */
   readonly #missed: Float64Array;
   readonly #nodeOf: ReadonlyMap<string, number>;
@@ -100,7 +100,7 @@ export class ValuesNow {
     return missed;
   }
 
-  /** Returns whether a node has a value at a time. */
+  /** Returns whether a node has a value at the given time. */
   has(row: number, node: number, time: number): boolean {
     return this.spread.values[row].had[node] <= time &&
       !this.forgotten[node].get(row)?.some(({ start, end }) =>
@@ -109,7 +109,8 @@ export class ValuesNow {
   }
 
   /**
-   * Returns the periods in which a node has a value. A kill can end a period.
+   * Returns the periods in which a node has a value. A period ends if the node
+   * is killed and loses the value.
    */
   known(row: number, node: number): TimeRange[] {
     const first = this.spread.values[row].had[node];
@@ -155,10 +156,11 @@ export class ValuesNow {
   }
 
   /**
-   * Returns the rim of each node, in node order.
+   * Returns the data for each node's rim (the circle that shows which values
+   * the node has), in node order.
    *
-   * @param isDown Whether each node is down. Such nodes are not expected to
-   * have values.
+   * @param isDown Whether each node is down. Nodes that are down are ignored
+   * when deciding whether a value has reached all nodes.
    * @param follow The index of the only value to show, or -1 to show all
    * values.
    */
@@ -198,7 +200,10 @@ export class ValuesNow {
     return slots;
   }
 
-  /** Whether the run is small enough for each value to have its own slot. */
+  /**
+   * Whether the run has few enough nodes and values for a rim to show each
+   * value as a separate segment.
+   */
   get hasSlots(): boolean {
     return this.run.nodes.length <= MAX_DETAILED_NODES &&
       this.spread.values.length <= MAX_SLOTS;

@@ -1,5 +1,6 @@
 /**
- * Builds a report's document from the results of a run.
+ * Builds the `RunDocument`, which holds the data that a report displays, from
+ * the results of a run.
  *
  * @module
  */
@@ -41,7 +42,7 @@ export interface RunResults {
   readonly forgiven?: Forgiven;
   /** The findings as the checkers reported them, before causes are added. */
   readonly findings: readonly Finding[];
-  /** The problems in the nodes' logs. */
+  /** The problems that were found in the nodes' logs. */
   readonly logged?: readonly LoggedProblem[];
   /** The checker's evidence, which refers to operations by history index. */
   readonly evidence?: readonly Evidence[];
@@ -53,7 +54,8 @@ export interface RunResults {
   /** The node IDs. If the list is empty, they are taken from the history. */
   readonly nodes: readonly string[];
   /**
-   * The number of client threads. By default, each process is its own thread.
+   * The number of client threads. If absent, each `process` in the history is
+   * treated as a separate thread.
    */
   readonly concurrency?: number;
   readonly history: History;
@@ -63,14 +65,17 @@ export interface RunResults {
   readonly end: number;
 }
 
-/** Builds the document of a run, with the diagnosis of its findings. */
+/** Builds the document of a run and adds likely causes to its findings. */
 export function compose(results: RunResults): RunDocument {
   const run = composeUndiagnosed(results);
   const { findings, notes } = diagnose(run, results.logged);
   return { ...run, findings, notes: [...new Set([...notes, ...run.notes])] };
 }
 
-/** Builds the document of a run, with the findings of its verdict. */
+/**
+ * Builds the document of a run with the findings as the checkers reported them,
+ * without likely causes.
+ */
 export function composeUndiagnosed(results: RunResults): RunDocument {
   const { history, messages, findings } = results;
   const operations = operationsOf(history);
@@ -106,8 +111,8 @@ export function composeUndiagnosed(results: RunResults): RunDocument {
         : [describeEarlyRetries(messages, operations.length)]
           .filter((note) => note !== undefined),
       ...omitted === 0 ? [] : [
-        `The results are too large to include in full, so this report omits ` +
-        `${omitted} of ${operations.length}.`,
+        `The operation results are too large to include in full, so this report omits ` +
+        `${omitted} of ${operations.length} results.`,
       ],
     ],
     command: results.command,
@@ -186,8 +191,8 @@ const MAX_ELEMENTS = 1_000_000;
 const SHORT = 100;
 
 /**
- * Omits long results if their total size is too large. It keeps an evenly
- * spaced sample and all final reads.
+ * Omits long operation results if their total size is too large. An evenly
+ * spaced sample of the long results is kept, as are all final reads.
  *
  * @returns the number of omitted results
  */
@@ -215,9 +220,10 @@ const sizeOf = (value: unknown): number =>
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 /**
- * Shortens the details of a finding. A finding that was converted from the text
- * of an older stored run has no subject. In that case, the first value that its
- * operations wrote becomes the subject, so that the page can trace it.
+ * Prepares a finding for the report by truncating its details. A finding that
+ * was converted from the text of an older stored run has no subject. In that
+ * case, the first value that its operations wrote becomes the subject, so that
+ * the report can show that value's route.
  */
 function forDocument(
   finding: Finding,
@@ -265,9 +271,10 @@ function positioned(
 }
 
 /**
- * Groups processes into client threads and finds their network IDs. The history
- * does not record these IDs, but a client sends its first request when its
- * process starts its first operation.
+ * Groups the history's processes into client threads and finds their network
+ * IDs. The history does not record these IDs, so they are inferred from timing:
+ * a client sends its first request at the moment when its process starts its
+ * first operation.
  */
 function clientsOf(
   operations: readonly Unassigned[],
@@ -299,7 +306,9 @@ function clientsOf(
     .map(([, thread]) => ({ name: laneName(thread.processes), ...thread }));
 }
 
-/** Names a lane after the first clients that use it. */
+/**
+ * Names a thread's lane in the diagram after the thread's first two clients.
+ */
 function laneName(processes: ReadonlySet<number>): string {
   const [first, second] = processes;
   if (second === undefined) return `client ${first}`;
@@ -323,14 +332,14 @@ function matchIds(
   for (let i = 0; i < messages.count; i++) {
     if (seen.has(from[i]) || !isClient(names[from[i]])) continue;
     seen.add(from[i]);
-    // Skip the clients that only set up a node, because their requests may be
-    // sent at the same instant as the first operation.
+    // Skip the clients that only set up a node. Their requests may be sent at
+    // the same instant as the first operation and could be mistaken for it.
     if (SETUP_TYPES.has(messages.types[messages.type[i]])) continue;
     requests.getOrInsertComputed(names[to[i]], () => [])
       .push({ id: names[from[i]], at: sent[i] });
   }
-  // Processes are in order of their start times, so a request that is too early
-  // for one process is also too early for the rest.
+  // Processes are ordered by start time, so a request that was sent before one
+  // process started cannot belong to any later process.
   const queues = new Map(
     [...requests].map(([node, nodeRequests]) => [node, nodeRequests.values()]),
   );
@@ -406,8 +415,9 @@ function grudgeOf(value: unknown): Record<string, string[]> {
 }
 
 /**
- * Describes a partition by its sides (`n1 | n0, n2`) or, for a ring of
- * majorities, by how many nodes each can reach.
+ * Describes a partition by listing its sides (`n1 | n0, n2`). If the groups
+ * overlap, as in a majorities-ring partition, states how many nodes each node
+ * can reach instead.
  */
 function describePartition(unheard: BlockedSenders): string {
   const ids = Object.keys(unheard);

@@ -2,7 +2,8 @@
  * The data model of a report. This module does not depend on Deno or browser
  * APIs.
  *
- * Times are in ms since the run began, unless a name says otherwise.
+ * Times are in ms since the run began, unless a field's name indicates another
+ * unit.
  *
  * @module
  */
@@ -17,13 +18,20 @@ export interface RunDocument {
   readonly workload: string;
   readonly valid: Validity;
   readonly forgiven?: Forgiven;
-  /** The problems, with their causes. `references.ts` resolves their indices. */
+  /**
+   * The problems that were found, with their likely causes. Findings refer to
+   * history indices, which `references.ts` converts to positions in this
+   * document's lists.
+   */
   readonly findings: readonly Finding[];
   /**
    * Remarks on unusual but allowed behavior, and on data that the report omits.
    */
   readonly notes: readonly string[];
-  /** The command that repeats the run; undefined if it can't be repeated. */
+  /**
+   * The command that reproduces the run, or undefined if the run cannot be
+   * reproduced.
+   */
   readonly command?: string;
   /** The start of the run, as an ISO 8601 date. */
   readonly date?: string;
@@ -54,7 +62,7 @@ export interface Setting {
   readonly value: string;
 }
 
-/** The stable identifier of a figure. */
+/** The stable identifier of a measurement (a `Figure`). */
 export type FigureId =
   | "messages-per-operation"
   | "median-latency"
@@ -88,7 +96,10 @@ export interface Standard {
  * thread.
  */
 export interface Client {
-  /** The label of the lane: `client 3`, or `client 3, 13…` if 3 was replaced. */
+  /**
+   * The label of the thread's lane in the diagram, such as `client 3`, or
+   * `client 3, 13…` if client 3 was replaced.
+   */
   readonly name: string;
   /** The node that the thread sends its requests to. */
   readonly node: string;
@@ -113,7 +124,10 @@ export interface Operation {
   readonly value?: unknown;
   /** The result. Absent if the operation did not complete. */
   readonly result?: unknown;
-  /** The number of elements in the result, if the report omits it. */
+  /**
+   * The number of elements in the result. Present only if the result was
+   * omitted because of its size.
+   */
   readonly omitted?: number;
   readonly error?: unknown;
   /**
@@ -136,8 +150,8 @@ export interface Operation {
 export interface Fault {
   readonly kind: "partition" | "pause" | "kill" | "other";
   /**
-   * The name in the history, such as `start-partition`, `start-one-way` or, for
-   * a manual partition, `cut`.
+   * The fault's name in the history, such as `start-partition` or
+   * `start-one-way`. A manual partition is named `cut`.
    */
   readonly f: string;
   /** The indices in the history of the events that begin and end the fault. */
@@ -146,11 +160,14 @@ export interface Fault {
   /** The `f` of the event that ends the fault, such as `stop-partition`. */
   readonly endF?: string;
   /**
-   * Whether the fault was injected manually or by a fault script, not by the
-   * nemesis.
+   * Whether the fault was injected manually or by a fault script, rather than
+   * by the nemesis (the random fault injector).
    */
   readonly byHand?: true;
-  /** The reason, if the node exited by itself instead of being killed. */
+  /**
+   * The reason why the node exited. Present only if the node exited on its own
+   * instead of being killed.
+   */
   readonly why?: string;
   readonly start: number;
   /**
@@ -208,14 +225,20 @@ export const [
   DROPPED_BY_HAND,
 ] = fates.keys();
 
-/** All messages, as columns of equal length, in the order of sending. */
+/**
+ * All messages in the order in which they were sent, stored as columns of equal
+ * length.
+ */
 export interface Messages {
   readonly count: number;
   /** The names of senders and receivers, indexed by `from` and `to`. */
   readonly names: readonly string[];
   /** The message types, indexed by `type`. */
   readonly types: readonly string[];
-  /** The IDs in the journal. If absent, they equal the positions. */
+  /**
+   * The messages' IDs in the journal. If absent, each message's ID equals its
+   * position in the columns.
+   */
   readonly ids?: Uint32Array;
   readonly from: Uint16Array;
   readonly to: Uint16Array;
@@ -226,7 +249,7 @@ export interface Messages {
    * unknown.
    */
   readonly ended: Float64Array;
-  /** Positions in {@linkcode fates}. */
+  /** The outcome of each message, as an index into {@linkcode fates}. */
   readonly fate: Uint8Array;
   /** Bodies as JSON. */
   readonly bodies: readonly string[];

@@ -23,8 +23,8 @@ export interface ListedRun {
   readonly valid?: Validity;
   readonly forgiven?: Forgiven;
   /**
-   * `under way` means that the run is in progress, and `unread` that the server
-   * has not read it yet.
+   * The status of the stored run. `under way` means that the run is in
+   * progress. `unread` means that the server has not read the run's files yet.
    */
   readonly state: "judged" | "under way" | "damaged" | "unread";
   /** The tool that wrote the run. */
@@ -34,7 +34,7 @@ export interface ListedRun {
   readonly seed?: string;
   /** The kinds of fault that were injected, separated by commas. */
   readonly nemesis?: string;
-  /** The same kinds as a list. */
+  /** The kinds of fault in `nemesis`, as an array. */
   readonly faults?: readonly string[];
   /**
    * Descriptions of the faults that lasted for the whole run, such as `5%
@@ -43,12 +43,15 @@ export interface ListedRun {
   readonly mishaps?: readonly string[];
   readonly msgsPerOp?: number;
   /**
-   * The median latency in ms. For broadcast, it is the time until a value was
-   * on all nodes.
+   * The median latency in ms. For broadcast, latency is the time that a value
+   * took to reach all nodes.
    */
   readonly median?: number;
   readonly max?: number;
-  /** The first problem, as plain text. */
+  /**
+   * A plain-text description of the first problem, or of why the run has no
+   * verdict.
+   */
   readonly told?: string;
   /** The headline of the first finding. */
   readonly headline?: Sentence;
@@ -56,7 +59,10 @@ export interface ListedRun {
   readonly program?: string;
 }
 
-/** The data for a thumbnail of a run's shape (see `playback/shape.ts`). */
+/**
+ * The data for a thumbnail of the curve that summarizes a run (see
+ * `playback/shape.ts`).
+ */
 export interface Signature {
   readonly mood?: "good" | "bad";
   /** The curve's heights, from 0 to 1, at evenly spaced times. */

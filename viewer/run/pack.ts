@@ -21,12 +21,15 @@ interface PackedMessages {
   readonly names: readonly string[];
   readonly types: readonly string[];
   /**
-   * Pairs of a message's position and the duplicate's delay in whole
-   * microseconds.
+   * One pair per duplicate delivery: the message's position, and the time from
+   * sending to that delivery in whole microseconds.
    */
   readonly duplicates: readonly (readonly [number, number])[];
   readonly sampling: number;
-  /** The differences between consecutive IDs, unless IDs equal positions. */
+  /**
+   * The differences between consecutive message IDs. Absent if every message's
+   * ID equals its position.
+   */
   readonly idGaps?: readonly number[];
 }
 
@@ -39,8 +42,9 @@ type Packed = Omit<RunDocument, "messages" | "operations"> & {
 };
 
 /**
- * Prefix-compressed strings. Successive reads and messages of one kind often
- * repeat a growing list, so they share long prefixes.
+ * Prefix-compressed strings. This saves space because successive read results,
+ * and successive messages of the same kind, often repeat a growing list and
+ * therefore share long prefixes.
  */
 interface PrefixCompressed {
   /**
@@ -52,8 +56,8 @@ interface PrefixCompressed {
 }
 
 /**
- * Compresses each string against the previous string for which `kindOf` returns
- * the same kind.
+ * Removes from each string the prefix that it shares with the previous string
+ * of the same kind, as determined by `kindOf`.
  */
 function compressPrefixes(
   texts: readonly string[],
@@ -87,8 +91,8 @@ function commonPrefix(a: string, b: string): number {
   while (length < maxLength && a.charCodeAt(length) === b.charCodeAt(length)) {
     length++;
   }
-  // Do not split a surrogate pair, because half of one cannot be encoded as
-  // UTF-8.
+  // Do not split a surrogate pair, because a lone surrogate cannot be encoded
+  // as UTF-8.
   const last = a.charCodeAt(length - 1);
   return last >= 0xd800 && last < 0xdc00 ? length - 1 : length;
 }
@@ -135,7 +139,9 @@ export async function unpack(text: string): Promise<RunDocument> {
   const [head, columns, bodies] = split(bytes);
   const packed: Packed = JSON.parse(new TextDecoder().decode(head));
   if (packed.format !== 1) {
-    throw new TypeError(`this run has format ${packed.format}, not 1`);
+    throw new TypeError(
+      `the run data has format version ${packed.format}, but only version 1 is supported`,
+    );
   }
   const { messages, operations, results: shared, ...rest } = packed;
   const results = expandPrefixes(shared, (i) => kindOfOperation(operations[i]));
@@ -177,7 +183,8 @@ function split(bytes: Uint8Array): Uint8Array[] {
 }
 
 /**
- * Groups messages by sender and type, because their bodies tend to be similar.
+ * Groups messages by sender and type, because messages in such a group tend to
+ * have similar bodies.
  */
 const kindOfMessage =
   ({ from, type, types }: Pick<Messages, "from" | "type" | "types">) =>
@@ -205,8 +212,8 @@ const headOf = (
 });
 
 /**
- * Writes the message columns and returns the concatenated suffixes of the
- * bodies.
+ * Writes the message columns. Returns the parts of the bodies that remain after
+ * prefix compression, concatenated.
  */
 function writeMessages(columns: ColumnWriter, messages: Messages): string {
   const { from, to, type, sent, ended, fate } = messages;

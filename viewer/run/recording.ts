@@ -13,21 +13,21 @@ import {
 } from "./document.ts";
 
 /**
- * The number of messages above which messages between servers are sampled.
- * Client messages are always kept because they show the reply to each
- * operation. Sampling starts only when more than half of the kept messages are
- * between servers.
+ * The number of stored messages above which only a sample of the messages
+ * between servers is kept. Client messages are always kept because they show
+ * the reply to each operation. Sampling starts only when more than half of the
+ * stored messages are between servers.
  */
 const MAX_MESSAGES = 300_000;
 /** The maximum length of a stored text, in characters. */
 const MAX_TEXT = 10_000;
 /**
- * The limit on the total length of all bodies, and the maximum length of a body
- * once that limit is reached.
+ * The limit on the total length of all message bodies, and the length to which
+ * further bodies are truncated once that limit is reached.
  */
 const [MAX_BODIES, MAX_LATE_BODY] = [100_000_000, 200];
 
-/** An event of the network. */
+/** A network event: a message was sent, received or dropped. */
 export interface NetworkEvent {
   /** The time since the start of the run, in ms. */
   readonly time: number;
@@ -119,9 +119,9 @@ export class Recording {
   }
 
   /**
-   * Discards half of the messages between servers. They are the majority, so
-   * each pass removes at least about a quarter of the rows, and passes are
-   * rare.
+   * Discards half of the stored messages between servers. This runs only when
+   * such messages are the majority, so each call removes roughly a quarter of
+   * the rows or more and is rarely needed.
    */
   #thinOut(): void {
     this.#sampling *= 2;
@@ -174,7 +174,10 @@ class Names {
 /** Returns whether a network ID belongs to a client. */
 export const isClient = (id: string) => /^c\d+$/.test(id);
 
-/** Scatters consecutive IDs, using Knuth's multiplicative hash. */
+/**
+ * Hashes an ID with Knuth's multiplicative method, so that consecutive IDs get
+ * unrelated values.
+ */
 const hash = (id: number) => Math.imul(id, 2654435761) >>> 16;
 
 /** Truncates a text that is stored in a report. */

@@ -1,6 +1,7 @@
 /**
- * Resolves the references of a finding. A finding uses indices in the history and
- * IDs in the journal, whereas a page uses positions in a document's lists.
+ * Looks up the operations, faults and messages that a finding refers to. A
+ * finding identifies them by history index or journal ID, whereas the report
+ * identifies them by their position in the lists of a `RunDocument`.
  *
  * @module
  */
@@ -12,7 +13,10 @@ type Operations = readonly Pick<Operation, "index" | "completed">[];
 
 const positionsCache = new WeakMap<Operations, ReadonlyMap<number, number>>();
 
-/** Returns the position of the operation that an event starts or completes. */
+/**
+ * Returns the position of the operation whose invocation or completion has the
+ * given history index.
+ */
 export function operationPosition(
   { operations }: { readonly operations: Operations },
   index: number | undefined,
@@ -31,8 +35,8 @@ function positionsOf(operations: Operations): ReadonlyMap<number, number> {
 }
 
 /**
- * Returns the distinct positions of the operations that contain the given
- * events.
+ * Returns the positions of the operations that the given history indices belong
+ * to, without duplicates.
  */
 export function operationPositions(
   run: { readonly operations: Operations },
@@ -44,7 +48,10 @@ export function operationPositions(
   return [...new Set(positions)];
 }
 
-/** Returns the position of the fault that an event begins or ends. */
+/**
+ * Returns the position of the fault that begins or ends at the given history
+ * index.
+ */
 export function faultPosition(
   { faults }: Pick<RunDocument, "faults">,
   event: number | undefined,
@@ -56,12 +63,15 @@ export function faultPosition(
   return position < 0 ? undefined : position;
 }
 
-/** Returns the journal's ID of the message at a position. */
+/** Returns the journal ID of the message at the given position. */
 export function messageId({ ids }: Messages, position: number): number {
   return ids?.[position] ?? position;
 }
 
-/** Returns the position of a message, unless the document omits the message. */
+/**
+ * Returns the position of the message with the given journal ID, or undefined
+ * if the document omits that message.
+ */
 export function messagePosition(
   { messages }: Pick<RunDocument, "messages">,
   id: number | undefined,
@@ -73,7 +83,10 @@ export function messagePosition(
   return exists ? position : undefined;
 }
 
-/** Returns the value that a finding is about, if a page can trace it. */
+/**
+ * Returns the value that a finding is about, if it is a number or a string. The
+ * report can show the route of only such values.
+ */
 export function subjectOf(
   finding: Finding | undefined,
 ): string | number | undefined {

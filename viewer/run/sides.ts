@@ -1,9 +1,15 @@
-/** Describes partitions and finds their sides. @module */
+/**
+ * Describes network partitions and finds the groups of nodes that they
+ * separate. @module
+ */
 
 /** For each node, the senders from which it cannot receive. */
 export type BlockedSenders = Readonly<Record<string, readonly string[]>>;
 
-/** A list of more nodes than this is replaced by a count. */
+/**
+ * The maximum number of nodes that are listed by name. A longer list is
+ * replaced by a count.
+ */
 const MAX_NAMES = 8;
 /** The maximum number of groups that are described individually. */
 const MAX_GROUPS = 3;
@@ -36,8 +42,8 @@ export function describeOneWayPartition(unheard: BlockedSenders): string {
 /**
  * Returns the groups into which a partition splits the nodes, smallest first.
  *
- * @returns undefined if there are no disjoint groups, as in a ring of
- * majorities or a one-way partition
+ * @returns undefined if the nodes do not form disjoint groups, as in a one-way
+ * partition or a ring of overlapping majorities
  */
 export function sidesOf(unheard: BlockedSenders): string[][] | undefined {
   const ids = Object.keys(unheard);

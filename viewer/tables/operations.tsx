@@ -123,8 +123,8 @@ const outcomeLabels = {
 };
 
 /**
- * Formats an operation's request, followed by its error or by its result if the
- * result differs from the request.
+ * Formats an operation's request, followed by its result if it succeeded or by
+ * its error if it did not. A result that equals the request is omitted.
  */
 function formatValues(
   { value, result, error, type }: TabProps["run"]["operations"][number],

@@ -18,8 +18,9 @@ export const operationColumns = [
 export type OperationColumn = typeof operationColumns[number];
 
 /**
- * `not ok` selects failed, indeterminate and incomplete operations. `named`
- * selects those in findings.
+ * A filter for the operations table. `in sight` selects operations in the
+ * visible time range, `not ok` selects failed, indeterminate and incomplete
+ * operations, and `named` selects operations that a finding refers to.
  */
 export type OperationFilter = "all" | "in sight" | "not ok" | "named";
 

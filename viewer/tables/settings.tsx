@@ -46,8 +46,8 @@ export function Settings({ run }: TabProps) {
 }
 
 /**
- * Links to the run's other files. The links work only while the report is in
- * the run's folder.
+ * Renders links to the run's other files. The links are relative, so they work
+ * only if the report file is in the run's folder.
  */
 function Files({ names }: { readonly names: readonly string[] }) {
   if (names.length === 0) return null;
@@ -55,7 +55,7 @@ function Files({ names }: { readonly names: readonly string[] }) {
     name.split("/").map(encodeURIComponent).join("/");
   return (
     <>
-      <h3>Files of this run</h3>
+      <h3>Files from this run</h3>
       <ul>
         {names.map((name) => (
           <li key={name}>

@@ -3,8 +3,8 @@ import { type RefObject } from "preact";
 import { useEffect, useState } from "preact/hooks";
 
 /**
- * The left margin of the minimap and the plots, in CSS pixels. They share it so
- * that their time axes line up.
+ * The left margin of the minimap and the plots, in CSS pixels. Using the same
+ * margin aligns their time axes.
  */
 export const MARGIN = 84;
 
