@@ -1,6 +1,6 @@
 /**
- * Polyfills for features that the pages and checkers use but that Node.js 20
- * and browsers of the last two years may lack.
+ * Polyfills for JavaScript features that the web pages and checkers use, but
+ * that may be missing from Node.js 20 and from browsers up to two years old.
  *
  * @module
  */

@@ -11,7 +11,10 @@ export interface RepeatedRequest {
   readonly recipient: string;
   /** A clause that states how the request came to be repeated. */
   readonly description: string;
-  /** Whether the replies differ, which proves two executions. */
+  /**
+   * Whether the replies differ, which proves that the request was executed more
+   * than once.
+   */
   readonly repliesDiffer: boolean;
   readonly facts: readonly Fact[];
 }

@@ -1,6 +1,6 @@
 /**
- * Describes the value that took longest to spread. A report shows it for a run
- * that has no findings.
+ * Describes the value that took longest to reach every node. The report shows
+ * this description if the run has no findings.
  *
  * @module
  */
@@ -24,12 +24,15 @@ import {
 import { hopsCause, pathTo } from "./values/hops.ts";
 import { originStep } from "./values/timeline.ts";
 
-/** The number of hops that the timeline shows before the last one. */
+/**
+ * The maximum number of hops that the timeline shows in addition to the final
+ * hop.
+ */
 const MAX_EARLIER_HOPS = 3;
 
 /**
- * Describes the slowest value. Returns undefined unless the messages show how
- * it reached every node.
+ * Describes the slowest of the values whose delivery to every node is visible
+ * in the recorded messages. Returns undefined if there is no such value.
  */
 export function slowestStory(run: RunDocument): Finding | undefined {
   const { values = [], valuesByMessage: valuesByMessage = [] } =

@@ -1,6 +1,8 @@
 /**
- * Builds facts and timeline steps from the events of a run. Each step gets the
- * time, the reference and the first fact of the event that it describes.
+ * Builds facts and timeline steps from the events of a run. A fact is a
+ * checkable claim that supports an explanation. Each step records the time of
+ * an event, the message or operation involved, and the fact that the event
+ * occurred.
  *
  * @module
  */
@@ -35,7 +37,10 @@ export function droppedFact({ id, fate }: Message): Fact {
   return { kind: "dropped", message: id, reason: fate };
 }
 
-/** Returns the fact that an operation completed or, if it did not, began. */
+/**
+ * Returns the fact that an operation completed, or the fact that it was invoked
+ * if it never completed.
+ */
 export function outcomeFact({ index, completed, type }: Operation): Fact {
   return completed === undefined || type === "open"
     ? { kind: "invoked", operation: index }
@@ -51,7 +56,10 @@ export function readFact(
   return { kind, operation: completed, value };
 }
 
-/** Returns the fact that a fault began and affected some nodes. */
+/**
+ * Returns the fact that a fault began and, if `nodes` is given, that it
+ * affected those nodes.
+ */
 export function faultFact(
   { index, f }: Fault,
   nodes?: readonly string[],
@@ -111,7 +119,7 @@ export function describeDrop(group: readonly Message[]): string {
     case "dropped by hand":
       return `An injected fault dropped the ${subject}.`;
     default:
-      return `The ${subject} found the recipient down.`;
+      return `The ${subject} arrived while the recipient was down.`;
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Explains why two operations took the same number, such as an ID or an offset,
- * from a counter in a key-value store.
+ * Explains why two operations obtained the same number, such as an ID or an
+ * offset, from a counter in a key-value store.
  *
  * @module
  */
@@ -11,7 +11,10 @@ import { outcomeFact } from "./steps.ts";
 import { storeFacts, StoreLog, type StoreRequest } from "./store_requests.ts";
 import { formatStoredValue } from "./store_steps.ts";
 
-/** A read of a key, and the next request of the same node to update it. */
+/**
+ * A node's read of a key, paired with its subsequent request to update that
+ * key.
+ */
 interface ReadModifyWrite {
   readonly operation: Operation;
   readonly read: StoreRequest;
@@ -42,7 +45,10 @@ export function raceInStore(
   return undefined;
 }
 
-/** Returns the size of a counter or a list. A missing key counts as 0. */
+/**
+ * Returns the value of a counter or the length of a list. A missing key counts
+ * as 0.
+ */
 function sizeOf(value: unknown): number {
   if (value === undefined || value === null) return 0;
   if (Array.isArray(value)) return value.length;
@@ -63,8 +69,8 @@ function readModifyWrites(
   return log.readsDuring(operation).flatMap((read) => {
     const size = sizeOf(read.value);
     if (size !== number && size + 1 !== number) return [];
-    // There may be several candidates, because an update for a concurrent
-    // operation on the same node is indistinguishable.
+    // There may be several candidates, because the messages do not show which
+    // of a node's concurrent operations an update belongs to.
     const updates = requests.filter(({ type, location, request, value }) =>
       type !== "read" && location === read.location &&
       request.id > read.reply.id && sizeOf(value) === size + 1
@@ -101,7 +107,7 @@ function causeOf(a: ReadModifyWrite, b: ReadModifyWrite): Cause | undefined {
   return loser && {
     type: "cas-not-retried",
     text:
-      say`${both}. The compare-and-set of ${loser.read.node} failed, but it used the number anyway. After a failure, read the key again and retry.`,
+      say`${both}. The compare-and-set of ${loser.read.node} failed, but the node used the number anyway. After a failure, read the key again and retry.`,
     lesson: "counter/2_compare_and_set",
     facts,
   };

@@ -18,7 +18,10 @@ export interface StoreRequest {
   readonly key: unknown;
   /** The store and the key as one string, for comparisons. */
   readonly location: string;
-  /** Whether it succeeded. A read of a missing key counts as successful. */
+  /**
+   * Whether the request succeeded. A read of a missing key counts as
+   * successful.
+   */
   readonly isOk: boolean;
   /** The value that a `cas` expected. */
   readonly from?: unknown;
@@ -27,7 +30,10 @@ export interface StoreRequest {
   /** The last successful `write` or `cas` of the key before this request. */
   readonly previous?: StoreRequest;
   readonly request: Message;
-  /** The reply, which was sent at the time of the execution. */
+  /**
+   * The store's reply. Its send time is also the time at which the request was
+   * executed.
+   */
   readonly reply: Message;
 }
 
@@ -86,7 +92,9 @@ export function isUpdate({ type, isOk }: StoreRequest): boolean {
   return isOk && type !== "read";
 }
 
-/** Returns the facts that some requests and their replies were sent. */
+/**
+ * Returns facts stating that the given requests and their replies were sent.
+ */
 export function storeFacts(...requests: readonly StoreRequest[]): Fact[] {
   return requests.flatMap(({ request, reply }) => [
     sentFact(request),
@@ -103,7 +111,8 @@ function executedRequests(journal: JournalView): StoreRequest[] {
     const request = journal.requestOf(reply);
     if (request === undefined) {
       if (reply.type === "error") continue;
-      // A truncated body hides a result, so the later states are unknown.
+      // The reply cannot be matched to its request, for example because a body
+      // was truncated, so the store's state is unknown from here on.
       return [];
     }
     const { type, key, from, to, value } = request.body;

@@ -53,7 +53,10 @@ export function explainAnomaly(run: RunDocument, finding: Finding): Finding {
   };
 }
 
-/** Detects nodes that never communicate but are each correct in isolation. */
+/**
+ * Detects the case in which the nodes never communicate, and each node behaves
+ * correctly as a standalone store.
+ */
 function localStateOnly(
   run: RunDocument,
   operations: readonly Operation[],
@@ -88,8 +91,9 @@ function localStateOnly(
 }
 
 /**
- * Detects a `lin-kv` read that returned a stale value from a weaker store. The
- * value must have been replaced before the read began.
+ * Detects a read in the `lin-kv` workload that returned a stale value because
+ * the node fetched it from a store with weaker consistency. A value counts as
+ * stale only if it was overwritten before the read began.
  */
 function staleStore(
   run: RunDocument,
@@ -119,8 +123,8 @@ function staleStore(
 }
 
 /**
- * Finds a request that was sent for a transaction with writes and was answered
- * twice.
+ * Finds a request that a node sent on behalf of a writing transaction and that
+ * was answered more than once.
  */
 function repeatOf(
   run: RunDocument,

@@ -15,7 +15,10 @@ import { isSet } from "./setting.ts";
 import { faultFact, faultStep, inOrder, operationsOf } from "./steps.ts";
 import { raceInStore } from "./store_races.ts";
 
-/** Adds a cause to a finding about a duplicate ID, if one is proven. */
+/**
+ * Adds a cause to a finding about a duplicate ID, if the run's evidence proves
+ * a cause.
+ */
 export function explainDuplicateId(
   run: RunDocument,
   finding: Finding,
@@ -83,7 +86,8 @@ function independent(
 }
 
 /**
- * The interval in ms within which two requests may see the same clock value.
+ * The clock resolution, in ms. Two requests that are closer together than this
+ * may see the same clock value.
  */
 const CLOCK_TICK = 1;
 
@@ -101,7 +105,7 @@ function repeatedByOneNode(
       return {
         type: "same-tick",
         text:
-          say`${node}'s IDs follow its clock, and it handled both requests within a millisecond. Add a counter to the ID.`,
+          say`${node}'s IDs are based on its clock, and it handled both requests within a millisecond. Add a counter to the ID.`,
         lesson: "unique_ids/3_name_and_time",
         facts,
       };
@@ -116,7 +120,7 @@ function repeatedByOneNode(
         : "which was changed between the two requests";
       return {
         type: "clock-jumped",
-        text: say`${node}'s IDs follow its clock, ${reason}.`,
+        text: say`${node}'s IDs are based on its clock, ${reason}.`,
         lesson: "unique_ids/3_name_and_time",
         facts: jump === undefined ? facts : [...facts, faultFact(jump, [node])],
       };
@@ -171,11 +175,15 @@ const CLOCK_RATES: readonly number[] = [1, 1e3, 1e6];
  * from a counter.
  */
 const MIN_INTERVAL = 4;
-/** The number of intervals below which the IDs prove nothing. */
+/**
+ * The minimum number of intervals between IDs needed to conclude that the IDs
+ * are based on a clock.
+ */
 const MIN_SAMPLES = 5;
 /**
- * The fraction of intervals that must match the clock. It is low because a node
- * may fall back to a counter after its clock jumps.
+ * The minimum fraction of intervals in which the ID must increase in step with
+ * the clock. The fraction is low because a node may fall back to a counter
+ * after its clock jumps.
  */
 const MIN_MATCHES = 0.3;
 

@@ -1,5 +1,5 @@
 /**
- * The cause analysis of each workload.
+ * Selects the cause analysis for a run's workload.
  *
  * @module
  */
@@ -12,7 +12,10 @@ import { explainAnomaly } from "./transactions.ts";
 import { explainDuplicateId } from "./unique_ids.ts";
 import { explainLostValue } from "./values/lost_values.ts";
 
-/** A function that adds a cause to a finding, or returns it unchanged. */
+/**
+ * A function that adds a cause to a finding, or returns the finding unchanged
+ * if it finds no cause.
+ */
 type Explainer = (run: RunDocument, finding: Finding) => Finding;
 
 const explainers: ReadonlyMap<string, Explainer> = new Map([
@@ -27,7 +30,10 @@ const explainers: ReadonlyMap<string, Explainer> = new Map([
   ["txn-rw-register", explainAnomaly],
 ]);
 
-/** Adds to a finding about wrong replies the cause that the journal proves. */
+/**
+ * Adds a cause to a finding about incorrect replies, if the journal proves a
+ * cause.
+ */
 export function explainByWorkload(run: RunDocument, finding: Finding): Finding {
   return explainers.get(run.workload)?.(run, finding) ?? finding;
 }

@@ -57,7 +57,10 @@ function labelOf(fault: Fault): string {
   }
 }
 
-/** Maps each node to its side of a partition. Side 0 is the smallest. */
+/**
+ * Maps each node to the index of its side of a partition. Index 0 is the side
+ * with the fewest nodes.
+ */
 export function sideOf({ unheard }: Fault): ReadonlyMap<string, number> {
   const sides = unheard && sidesOf(unheard);
   return new Map(
@@ -77,7 +80,10 @@ export function describeBlockedSenders(
   return others && `${node} cannot receive from ${others.join(" ")}`;
 }
 
-/** Returns a node's incarnations, each from a start to the next kill. */
+/**
+ * Returns a node's incarnations: the intervals from each start or restart to
+ * the next kill or the end of the run.
+ */
 export function incarnationsOf(
   { faults, duration }: RunDocument,
   node: string,

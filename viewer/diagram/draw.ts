@@ -79,7 +79,7 @@ function drawTimes({ canvas, frame, colors }: DrawContext): void {
   canvas.globalAlpha = 1;
 }
 
-/** The maximum number of labels. More would be unreadable. */
+/** The maximum number of labels to draw, which keeps the diagram readable. */
 const MAX_LABELS = 250;
 
 /** Draws the labels in order of priority, omitting those that do not fit. */

@@ -7,7 +7,8 @@ import { type Colors } from "../ui/colors.ts";
 export const FONT = "12px system-ui, sans-serif";
 
 /**
- * A label that is drawn at the first of its candidate positions that is free.
+ * A text label with several candidate positions. It is drawn at the first
+ * unoccupied position.
  */
 export interface Label {
   readonly text: string;
@@ -42,7 +43,8 @@ export interface DrawContext {
   readonly looks: DisplayState;
   readonly colors: Colors;
   /**
-   * Labels collected while the shapes are drawn, to be drawn on top of them.
+   * The labels collected while drawing the shapes. The labels are drawn last,
+   * so that they appear on top.
    */
   readonly labels: Label[];
 }

@@ -42,7 +42,10 @@ export function drawBands(
   }
 }
 
-/** Draws the dashed edge that marks a manual fault without relying on color. */
+/**
+ * Draws a dashed edge, which identifies a manual fault even to users who cannot
+ * distinguish the colors.
+ */
 function drawDashedEdge(
   canvas: CanvasRenderingContext2D,
   x1: number,
@@ -66,7 +69,7 @@ export function drawFaults(picture: DrawContext): void {
     const from = xOf(frame, fault.start);
     const to = xOf(frame, fault.end ?? run.duration);
     if (to < frame.left || from > frame.width) return;
-    // Clip the pattern to the visible area.
+    // Fill only the visible part of the fault's time range.
     const x1 = Math.max(from, frame.left - 10);
     const x2 = Math.max(x1 + 1, Math.min(to, frame.width + 10));
     const { selection } = looks;
@@ -102,9 +105,9 @@ export function drawFaults(picture: DrawContext): void {
         stripes(picture, color, x1, x2, y, tall);
       } else if (fault.kind === "partition") {
         const text = describeBlockedSenders(fault, node);
-        // The band's label normally lists the sides of the partition. A
-        // partition into overlapping majorities has no distinct sides, so label
-        // each lane instead.
+        // The band's label normally lists the sides of the partition. Label
+        // each lane as well if the fault is selected, or if the partition has
+        // no distinct sides, as with overlapping majorities.
         if (text !== undefined && (isSelected || sides.size === 0)) {
           labels.push({
             text,
@@ -114,7 +117,8 @@ export function drawFaults(picture: DrawContext): void {
             places: [10, -10].map((dy) => ({ x: x1 + 4, y: ys[lane] + dy })),
           });
         }
-        // Mark the smaller side with lines above and below.
+        // Draw a line above each lane, and double lines above and below the
+        // lanes on the smaller side of the partition.
         canvas.fillRect(x1, y, x2 - x1, 1);
         if (sides.get(node) === 0) {
           canvas.fillRect(x1, y + 2, x2 - x1, 1);

@@ -1,5 +1,7 @@
 /**
- * Draws the lanes and their names, with one line segment per incarnation.
+ * Draws the lanes and their names. A node's lane has one line segment for each
+ * incarnation, that is, for each period of uptime.
+ *
  * @module
  */
 import { incarnationsOf } from "./bands.ts";
@@ -46,7 +48,10 @@ export function drawLanes(picture: DrawContext): void {
   });
 }
 
-/** The minimum vertical distance between readable names, in pixels. */
+/**
+ * The minimum vertical distance that keeps two lane names from overlapping, in
+ * pixels.
+ */
 const NAME_HEIGHT = 13;
 
 export function drawNames(picture: DrawContext): void {

@@ -43,7 +43,8 @@ export const minHeight = ({ height }: Lanes, top: number): number =>
   Math.ceil(height * MIN_LANE_HEIGHT + top + HEAD + FOOT);
 
 /**
- * Returns a gutter width that fits the longest name, up to 30% of the width.
+ * Returns a gutter width that fits the longest lane name, limited to 190 pixels
+ * and to 30% of the diagram's width.
  */
 export function gutterOf({ all }: Lanes, width: number): number {
   const longest = Math.max(0, ...all.map(({ name }) => name.length));

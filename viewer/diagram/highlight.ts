@@ -1,5 +1,5 @@
 /**
- * Decides which messages and lanes are highlighted. The rest is dimmed.
+ * Decides which messages and lanes are highlighted. All others are dimmed.
  *
  * @module
  */
@@ -8,8 +8,8 @@ import { type Scene, type Selection } from "./scene.ts";
 import { spreadOf } from "./messages/spread.ts";
 
 /**
- * The highlight mode: everything, the causal cone of the selection, or the
- * spread of a value.
+ * The part of the diagram to highlight: everything, the causal past and future
+ * of the selection (its cone), or the spread of a value.
  */
 export type HighlightMode = "all" | "cone" | "value";
 
@@ -43,7 +43,8 @@ export function computeHighlight(
   const { node = "", start, end = start } = run.operations[at];
   const lane = lanes.byId.get(node);
   if (lane === undefined) return undefined;
-  // An operation can read anything written before its end, and its writes can
-  // be visible from its start.
+  // Trace the past from the operation's end and the future from its start,
+  // because an operation can read anything written before it ends, and its
+  // writes can be visible as soon as it starts.
   return cone(events, { lane, time: end }, { lane, time: start });
 }

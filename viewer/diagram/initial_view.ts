@@ -12,7 +12,10 @@ import { slowestStory } from "../causes/slowest.ts";
 import { spreadOf } from "./messages/spread.ts";
 import { around, type View, whole } from "./view.ts";
 
-/** The initial view covers at most this much of a value's spread, in ms. */
+/**
+ * The maximum time after an operation's start for which the initial view
+ * follows a value's spread, in ms.
+ */
 const MAX_INITIAL_SPAN = 3000;
 
 /** With this many messages or more, a view of the whole run is unreadable. */
@@ -57,8 +60,8 @@ export function windowOf({ run, events }: Scene, finding: number): View {
 const operation = (at: number): Selection => ({ kind: "operation", at });
 
 /**
- * Returns the operation to select for a finding: an operation that cannot be
- * linearized, or otherwise the finding's first operation.
+ * Returns the operation to select for a finding. Prefers an operation that
+ * cannot be linearized, and falls back to the finding's first operation.
  */
 export function operationOf(
   run: RunDocument,

@@ -16,8 +16,8 @@ export class Labels {
   readonly #rows = new Map<number, Box[]>();
 
   /**
-   * Reserves and returns the first free box, or returns undefined if none is
-   * free.
+   * Reserves and returns the first candidate box that overlaps no existing
+   * label. Returns undefined if every candidate overlaps a label.
    */
   place(places: readonly Box[]): Box | undefined {
     const free = places.find((box) =>

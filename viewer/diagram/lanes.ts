@@ -1,5 +1,6 @@
 /**
- * Orders the lanes: each node is below its clients, and the services come last.
+ * Arranges the diagram's horizontal lanes. Each node's lane is below the lanes
+ * of its clients, and the lanes of the services are at the bottom.
  *
  * @module
  */
@@ -27,12 +28,18 @@ export interface Lanes {
   readonly all: readonly Lane[];
   /** Maps a network ID to the index of its lane. */
   readonly byId: ReadonlyMap<string, number>;
-  /** The middle of each lane, from 0 to {@linkcode height}. */
+  /**
+   * The vertical center of each lane, in units of a node lane's height, between
+   * 0 and {@linkcode height}.
+   */
   readonly middles: readonly number[];
   readonly height: number;
 }
 
-/** With more lanes than this, clients share their node's lane. */
+/**
+ * The lane limit. If a run would need more lanes, each client is drawn on its
+ * node's lane.
+ */
 export const MAX_LANES = 60;
 
 export function lanesOf(run: RunDocument): Lanes {

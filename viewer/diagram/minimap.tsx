@@ -1,6 +1,7 @@
 /**
- * An overview of the whole run that shows the message rate, the faults, the
- * operations in findings and the visible time range.
+ * An overview of the whole run. It shows the message rate, the faults, the
+ * operations that findings refer to, and the time range that is visible in the
+ * diagram.
  *
  * @module
  */

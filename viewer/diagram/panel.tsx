@@ -195,7 +195,7 @@ function FaultText({ run, at }: {
         {!isPoint && (
           <>
             <dt>to</dt>
-            <dd>{end === undefined ? "the end" : seconds(end)}</dd>
+            <dd>{end === undefined ? "the end of the run" : seconds(end)}</dd>
           </>
         )}
         <dt>{isPoint ? "action" : "affects"}</dt>

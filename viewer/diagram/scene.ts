@@ -1,5 +1,6 @@
 /**
- * The diagram's model of a run (lanes, bands and indexes), and hit testing.
+ * Builds the diagram's model of a run (lanes, fault bands and search indexes)
+ * and finds the item under the pointer.
  *
  * @module
  */
@@ -30,7 +31,10 @@ export interface Scene {
   readonly lanes: Lanes;
   readonly bands: readonly Band[];
   readonly operations: OperationIndex;
-  /** Returns 1 for each late message. Computed on first use. */
+  /**
+   * Returns a mask with 1 for each message that arrived late. The mask is
+   * computed on first use.
+   */
   readonly late: () => Uint8Array;
   /** The message index. Absent if the run has no journal. */
   readonly index?: MessageIndex;
@@ -69,7 +73,10 @@ export function sceneOf(run: RunDocument): Scene {
 /** The maximum number of messages that are drawn individually. */
 export const MAX_LINES = 1500;
 
-/** The top of the fault bands and the height of one row, in pixels. */
+/**
+ * The y coordinate at which the fault bands begin, and the height of one row of
+ * bands, in pixels.
+ */
 export const [BANDS_TOP, BAND_ROW] = [24, 17];
 
 /** The maximum distance at which the pointer hits a message, in pixels. */

@@ -50,7 +50,9 @@ function within(view: View, duration: number): View {
   return { start, end: start + length };
 }
 
-/** Returns a view that contains the given times and some context. */
+/**
+ * Returns a view that contains the given times, with a margin on both sides.
+ */
 export function around(times: readonly number[], duration: number): View {
   const [first, last] = [Math.min(...times), Math.max(...times)];
   const length = Math.max((last - first) * 1.3, Math.min(duration, 400));

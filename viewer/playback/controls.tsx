@@ -13,8 +13,9 @@ import { Scrubber } from "./scrubber.tsx";
 const [SLOWEST, FASTEST] = [1 / 16, 64];
 
 /**
- * A selector for the elements that handle key presses themselves, so that
- * playback shortcuts must not apply. It does not match the scrubber.
+ * A selector for elements that handle key presses themselves. Playback
+ * shortcuts are disabled while such an element has focus. The selector does not
+ * match the scrubber (the seek bar).
  */
 const TAKES_KEYS = "input, select, textarea, [contenteditable]";
 

@@ -10,9 +10,9 @@ import { lowerBound } from "../diagram/operations/spans.ts";
 const TOLERANCE = 1e-3;
 
 /**
- * Returns the times of all events, in ascending order. Histories and journals
- * round times differently, so nearly equal times are merged into the latest of
- * them.
+ * Returns the times of all events, in ascending order. Operation times and
+ * message times are rounded differently, so each group of nearly equal times is
+ * replaced by the latest time in the group.
  */
 export function momentsOf({ messages, ...run }: RunDocument): Float64Array {
   const others = [...run.operations, ...run.faults].flatMap((

@@ -11,15 +11,24 @@ import { Recorded } from "../ring/recorded.ts";
 import { type TimeRange } from "./step_function.ts";
 import { ValuesNow } from "../ring/values_now.ts";
 
-/** The real time that a typical message takes to cross the screen, in ms. */
+/** The wall-clock time that the animation of a typical message takes, in ms. */
 const TRAVEL = 1100;
-/** Virtual ms per real ms while the run is idle. */
+/**
+ * The playback speed while the run is idle, in ms of run time per ms of
+ * wall-clock time.
+ */
 const QUIET = 0.5;
-/** The maximum real time spent on a run's busy periods, in ms. */
+/**
+ * The target maximum for the wall-clock time spent playing all of a run's busy
+ * periods, in ms.
+ */
 const LONGEST = 120_000;
 
 export class Pace {
-  /** Virtual ms per real ms during busy periods. */
+  /**
+   * The playback speed during busy periods, in ms of run time per ms of
+   * wall-clock time.
+   */
   readonly #slow: number;
   /** The start and end times of the busy periods, which do not overlap. */
   readonly #starts: Float64Array;
@@ -41,7 +50,10 @@ export class Pace {
     );
   }
 
-  /** Returns the virtual time after `passed` ms of playback from `time`. */
+  /**
+   * Returns the time in the run that playback reaches `passed` ms after
+   * starting from `time`.
+   */
   after(time: number, passed: number): number {
     const next = lowerBound(this.#ends, time, true);
     const start = this.#starts[next] ?? Infinity;
@@ -66,8 +78,8 @@ function busyPeriods(run: RunDocument, flight: number): [number, number][] {
   const periods: [number, number][] = [];
   for (let i = 0; i < count; i++) {
     const isOfClient = isOutside[from[i]] || isOutside[to[i]];
-    // Do not slow down for messages whose receiver already has all their
-    // values.
+    // Do not slow down for a message that carries only values that its receiver
+    // already has.
     if (knowsWords && values.newValuesIn(i).length === 0) continue;
     if (isOfClient && values !== undefined && isOutside[to[i]]) continue;
     const start = sent[i] - (isOfClient ? before : 0);

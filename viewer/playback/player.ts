@@ -8,15 +8,19 @@ import { type Playhead } from "./playhead.ts";
 /** How long playback waits at the end before it restarts, in ms. */
 const RESTART_DELAY = 4000;
 /**
- * The maximum time in ms by which one frame advances playback, so that a page
- * that was hidden resumes where it stopped.
+ * The maximum elapsed time that is counted for one animation frame, in ms.
+ * Browsers deliver no frames to a hidden page, so without this limit playback
+ * would jump ahead when the page becomes visible again.
  */
 const LONGEST_FRAME = 60;
 
 /** Anything that can be played, such as a run. */
 export interface Playable {
   readonly duration: number;
-  /** Returns the virtual time after `passed` ms of playback from `time`. */
+  /**
+   * Returns the time in the run that playback reaches `passed` ms after
+   * starting from `time`.
+   */
   after(time: number, passed: number): number;
 }
 
@@ -44,7 +48,10 @@ export class Player implements Playhead {
     return this.#isPlaying;
   }
 
-  /** The speed factor. The default of 1 is slow enough to follow. */
+  /**
+   * The playback speed multiplier. The default of 1 is slow enough for the user
+   * to follow individual messages.
+   */
   get speed(): number {
     return this.#speed;
   }

@@ -6,7 +6,8 @@ import { type Player } from "./player.ts";
 const THROTTLE_MS = 100;
 
 /**
- * Returns `select(player)` and rerenders when it changes, at a limited rate.
+ * Returns `select(player)` and rerenders the component when the result changes.
+ * Rerendering is throttled during playback.
  */
 export function usePlayhead<T>(
   player: Player,

@@ -8,7 +8,10 @@ import { type Operation, type RunDocument } from "../../run/document.ts";
 import { JournalView, type Message } from "../journal_view.ts";
 import { Carriers } from "./carriers.ts";
 
-/** A cause, and the events between the client's request and the last read. */
+/**
+ * The reason that a value stopped spreading, with the relevant events between
+ * the client's request and the last read.
+ */
 export interface BreakPoint {
   readonly cause: Cause;
   readonly steps: readonly Step[];
@@ -20,8 +23,8 @@ export interface Pattern<Sample> {
 }
 
 /**
- * The minimum number of lost samples, and of other samples, needed to rule out
- * a coincidence.
+ * The minimum number of samples needed in each group, lost and kept, to rule
+ * out a coincidence.
  */
 const MIN_SAMPLES = 3;
 
@@ -55,8 +58,8 @@ export function arrivalOf(run: RunDocument, origin: Operation): number {
 }
 
 /**
- * Returns whether any node was killed. A kill can produce the same symptoms as
- * many bugs.
+ * Returns whether any node was killed. This matters because the effects of a
+ * kill can be mistaken for a bug in the node program.
  */
 export function hasKills({ faults }: RunDocument): boolean {
   return faults.some(({ kind }) => kind === "kill");

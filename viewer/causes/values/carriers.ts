@@ -38,12 +38,12 @@ const indexes = new WeakMap<RunDocument, Carriers>();
 
 /** An index of how a program's messages carry values. */
 export class Carriers {
-  /** The first operation that gave each value to a node. */
+  /** For each value, the first client operation that submitted it to a node. */
   readonly origins: ReadonlyMap<ValueText, Operation>;
   /**
-   * Whether values appear unencoded in messages. This requires that the journal
-   * is complete and that each value that a node returned occurs in a message
-   * that the node had received.
+   * Whether values appear unencoded in messages. This is true only if the
+   * journal is complete and every value in a node's read results appears in a
+   * message that the node had already received.
    */
   readonly isLiteral: boolean;
   /**
@@ -92,9 +92,10 @@ export class Carriers {
     this.keepsRemoteValues = reads.some(({ node, result }) =>
       result.some((value) => this.#isRemote(`${value}`, node))
     );
-    // If values never spread, the reads cannot reveal that they are encoded.
-    // Therefore, require at least one message with a recognizable value, unless
-    // there are no messages at all.
+    // The check below detects encoded values only if a node returns a value
+    // from another node, which never happens if replication is broken.
+    // Therefore, also require at least one message with a recognizable value,
+    // unless there are no messages at all.
     const isDemonstrated = this.#messages.length === 0 ||
       this.#messages.some((message) => this.#valuesIn(message).length > 0);
     this.isLiteral = this.#journal.isComplete && isDemonstrated &&

@@ -1,6 +1,7 @@
 /**
- * The causes of a lost value. Each function returns a cause only if the trace of
- * the value proves it.
+ * Determines why a value was lost. Each function returns a cause only if the
+ * value's trace proves that cause. The source is the node that received the
+ * value from a client.
  *
  * @module
  */
@@ -32,8 +33,8 @@ import { Carriers } from "./carriers.ts";
 import { type Gap, gapsOf, type Trace } from "./trace.ts";
 
 /**
- * Returns the cause for the nodes that lack the value for one kind of reason (a
- * "gap").
+ * Returns the cause of the trace's gaps of the given kind. A gap is a node that
+ * lacks the value.
  */
 export function causeOf(trace: Trace, kind: Gap["kind"]): Cause | undefined {
   const { run } = trace;
@@ -91,7 +92,10 @@ export function neverSentTo(
     : undefined;
 }
 
-/** Returns the facts if all of them are proven. */
+/**
+ * Returns the facts, or undefined if any fact is undefined because it could not
+ * be proven.
+ */
 export function allProven(
   facts: readonly (Fact | undefined)[],
 ): readonly Fact[] | undefined {
@@ -99,8 +103,8 @@ export function allProven(
 }
 
 /**
- * Detects that the source restarted without an acknowledged value despite a
- * reliable disk.
+ * Detects that the source acknowledged a value and then restarted without it,
+ * even though the source had a reliable disk.
  */
 function notStored(trace: Trace): Cause | undefined {
   const { run, value, origin, source } = trace;
@@ -126,14 +130,17 @@ function notStored(trace: Trace): Cause | undefined {
   };
 }
 
-/** Returns the time of the source's first kill after it got the value. */
+/**
+ * Returns the time at which the source was first killed after it received the
+ * value.
+ */
 function firstKill({ run, source, origin }: Trace): number {
   return run.faults.find(({ kind, nodes, start }) =>
     kind === "kill" && nodes.includes(source) && start >= origin.start
   )?.start ?? Infinity;
 }
 
-/** Detects that every node that had the value lost it in a kill. */
+/** Detects that every node that had the value was killed and lost the value. */
 function noCopyLeft(trace: Trace): Cause | undefined {
   const { run, value, gaps } = trace;
   const isEverywhereLost = gaps.length === run.nodes.length &&
@@ -145,7 +152,7 @@ function noCopyLeft(trace: Trace): Cause | undefined {
   }) ${wasKilled(killed[0].kill)}, and none recovered it.`;
   const hasStorage = run.services.length > 0 || isSet(run, "disk");
   const remedy = wereAllDown(run, trace.origin.start)
-    ? "All nodes were down at once, so keep values in a store or on a disk"
+    ? "All nodes were down at the same time. To survive that, keep values in a store or on a disk"
     : "Send values to restarted nodes, keep them in a store or on a disk";
   return {
     type: "no-copy",
@@ -223,7 +230,7 @@ function notKept(trace: Trace): Cause {
     type: "not-kept",
     text: say`${formatNodes(alike.map(({ to }) => to))} received ${
       token(value)
-    } in a message of type \`${type}\` but did not return it in later reads. Check that the handler stores the value where \`read\` finds it.`,
+    } in a message of type \`${type}\` but did not return it in later reads. Check that the handler adds the value to the set that \`read\` returns.`,
     facts: [...alike.map(deliveredFact), ...missedFacts(trace, gaps)],
   };
 }
@@ -246,7 +253,7 @@ function describeLoss(messages: readonly Message[]): string {
   const be = messages.length === 1 ? "was" : "were";
   const fates = new Set(messages.map(({ fate }) => fate));
   if (fates.isSubsetOf(new Set(["arrived", "undelivered"]))) {
-    return "found the recipient down";
+    return "arrived while the recipient was down";
   }
   if (fates.size > 1) return `${be} lost`;
   if (fates.has("cut off")) return `${be} dropped by a partition`;
@@ -328,7 +335,7 @@ function sentNothing(trace: Trace): Cause | undefined {
       text:
         say`The nodes never sent each other any message, so only ${source} knew of ${
           token(value)
-        }. If they are meant to communicate, check that the list of recipients is not empty and that any timer starts.`,
+        }. If the nodes are meant to communicate, check that the list of recipients is not empty and that any timer for sending messages is started.`,
       lesson: "broadcast/1_tell_all",
       facts: [silence, outcomeFact(origin)],
     };
@@ -340,7 +347,7 @@ function sentNothing(trace: Trace): Cause | undefined {
   });
   return absence && {
     type: "never-sent",
-    text: say`After ${source} got ${
+    text: say`After ${source} received ${
       token(value)
     }, it never sent another node any message.`,
     facts: [absence, outcomeFact(origin)],
@@ -380,7 +387,9 @@ function notSent(trace: Trace): Cause | undefined {
   const absences = allProven(nodes.map((node) => neverSentTo(trace, node)));
   const elsewhere = messages.length === 0
     ? ""
-    : `, although it was in ${counted(messages.length, "message")} to others`;
+    : `, although it was in ${
+      counted(messages.length, "message")
+    } to other nodes`;
   return absences && {
     type: "never-sent",
     text: say`No message to ${formatNodes(nodes)} contained ${

@@ -29,7 +29,7 @@ interface Delivery {
    * another sender.
    */
   readonly hasKnownId: boolean;
-  /** Whether the node had received a greater value. */
+  /** Whether the node had already received a value greater than this value. */
   readonly isSmaller: boolean;
 }
 
@@ -42,11 +42,13 @@ interface Filter extends Pattern<readonly Delivery[]> {
 const FILTERS: readonly Filter[] = [{
   type: "only-first-kept",
   matches: (deliveries) => deliveries.every(({ isFirst }) => !isFirst),
-  text: "Nodes kept only the first value of each message. Store all of them.",
+  text:
+    "Nodes kept only the first value of each message. Store every value in the message.",
 }, {
   type: "only-last-kept",
   matches: (deliveries) => deliveries.every(({ isLast }) => !isLast),
-  text: "Nodes kept only the last value of each message. Store all of them.",
+  text:
+    "Nodes kept only the last value of each message. Store every value in the message.",
 }, {
   type: "deduplicated-by-id",
   matches: (deliveries) => deliveries.every(({ hasKnownId }) => hasKnownId),
@@ -55,7 +57,8 @@ const FILTERS: readonly Filter[] = [{
 }, {
   type: "smaller-ignored",
   matches: (deliveries) => deliveries.every(({ isSmaller }) => isSmaller),
-  text: "Every ignored value came after a greater one. Values come in any " +
+  text:
+    "Every ignored value arrived after a greater value. Values can arrive in any " +
     "order, so test membership in the set instead of comparing with a maximum.",
 }];
 
@@ -88,7 +91,7 @@ export function filtered(trace: Trace): BreakPoint | undefined {
       type: filter.type,
       text: say`${gap.node} received ${
         token(value)
-      } in \`${gap.message.type}\` but did not return it. ${filter.text}`,
+      } in a message of type \`${gap.message.type}\` but did not return it. ${filter.text}`,
       facts: [deliveredFact(gap.message), readFact("missed", gap.read, value)],
     },
     steps: deliverySteps([gap.message]),
@@ -133,7 +136,8 @@ function deliveriesOf(
       maximum = Math.max(maximum, Number(value));
     }
   }
-  // The order of a message and a client's request that arrive together is unknown.
+  // Skip values that arrived at the same time as a client's request, because
+  // the order in which the node handled the two is unknown.
   for (const value of tied) deliveries.delete(value);
   return deliveries;
 }

@@ -1,5 +1,6 @@
 /**
- * Recognizes a node that stopped sending, or whose messages have no contents.
+ * Detects a node that stopped sending messages, or that always sends the same
+ * message body.
  *
  * @module
  */
@@ -13,7 +14,10 @@ import { type BreakPoint, hasKills } from "./break_point.ts";
 import { Carriers } from "./carriers.ts";
 import { gapsOf, type Trace } from "./trace.ts";
 
-/** The length above which a body is not quoted. */
+/**
+ * The maximum length of a message body that an explanation quotes, in
+ * characters.
+ */
 const MAX_QUOTED = 80;
 
 /** Returns the source's messages to other nodes, apart from replies. */
@@ -34,19 +38,21 @@ export function stoppedSending(trace: Trace): BreakPoint | undefined {
   for (const { node } of gapsOf(trace, "unsent")) {
     const last = requests.findLast(({ to }) => to === node);
     if (last === undefined || last.sent > after) continue;
-    // A node that sent the value elsewhere may merely have chosen other peers.
+    // If the value was sent to other nodes, the source may simply have chosen
+    // other peers, so blame it only if its last message to this peer was
+    // dropped.
     if (messages.length > 0 && !last.isDropped) continue;
     const { type } = last;
     const absence = neverSent(run, { from: [source], to: [node], type, after });
     if (absence === undefined) continue;
     const advice = last.isDropped
-      ? "That message was lost. Check that sending continues after a missing reply."
-      : "Check that a repeating timer sends whatever is waiting.";
+      ? "That message was lost. Check that the node keeps sending even if a reply never arrives."
+      : "Check that a repeating timer sends the pending values.";
     return {
       cause: {
         type: "stopped-sending",
         text:
-          say`${source} sent its last \`${type}\` to ${node} before it got ${
+          say`${source} sent its last \`${type}\` to ${node} before it received ${
             token(value)
           }, and never sent another. ${advice}`,
         facts: [outcomeFact(origin), sentFact(last), absence],
@@ -74,7 +80,7 @@ function onlyReplied(trace: Trace): BreakPoint | undefined {
       type: "stopped-sending",
       text: say`${source} had ${
         token(value)
-      } but never sent any \`${type}\`, the message in which other nodes pass on values. Check its list of recipients, and that its timer starts and repeats.`,
+      } but never sent any \`${type}\`, the message type that other nodes use to send values. Check the node's list of recipients, and check that its timer starts and repeats.`,
       facts: [outcomeFact(origin), absence],
     },
     steps: [],
@@ -103,13 +109,13 @@ export function constantBody(trace: Trace): BreakPoint | undefined {
       type: "constant-body",
       text: say`${source} never sent ${token(value)}: all ${
         counted(requests.length, "request")
-      } to its peers had the body \`${body}\`. Check that the body is built from the current values, that they are not cleared first, and that they can be encoded as JSON.`,
+      } to its peers had the body \`${body}\`. Check that the body is built from the current values, that the values are not cleared before sending, and that they can be encoded as JSON.`,
       facts: [outcomeFact(origin), sentFact(next), absence],
     },
     steps: [
       sentStep(
         next,
-        say`${source} sent ${next.to} \`${next.type}\`, without the value.`,
+        say`${source} sent \`${next.type}\` to ${next.to}, without the value.`,
       ),
     ],
   };

@@ -76,7 +76,7 @@ function breakPointOf(trace: Trace, kind: Gap["kind"]): BreakPoint | undefined {
   }
 }
 
-/** Finds the node that had the value and skipped a recipient. */
+/** Finds a node that had the value but did not send it to one of its peers. */
 function omission(trace: Trace): BreakPoint | undefined {
   return skipped(trace) ?? neighborOmitted(trace);
 }
@@ -110,7 +110,7 @@ function focusOf({ run, gaps }: Trace, finding: Finding): Gap | undefined {
     gaps.at(0);
 }
 
-/** The kinds of gap that keep a node from forwarding the value. */
+/** The kinds of gap that prevent a node from forwarding the value. */
 const UPSTREAM_KINDS: readonly Gap["kind"][] = [
   "dropped",
   "killed",
@@ -126,7 +126,8 @@ function rootKind(trace: Trace, focus: Gap): Gap["kind"] {
   const { keepsRemoteValues, forwards } = Carriers.of(trace.run);
   const isUnreached = focus.kind === "dropped" || focus.kind === "unsent";
   const isIgnored = gapsOf(trace, "ignored").some(({ message }) => message);
-  // A delivery would not have helped if no node ever keeps what it receives.
+  // If nodes never keep the values that they receive from peers, that is the
+  // root cause, because delivering the value would not have helped.
   if (isUnreached && isIgnored && !keepsRemoteValues) return "ignored";
   if (focus.kind !== "unsent") return focus.kind;
   const upstream = trace.gaps.filter(({ node }) =>
@@ -154,8 +155,8 @@ function headlineOf({ run, value, gaps }: Trace): Sentence {
 }
 
 /**
- * Returns a remark that lists the nodes to which the value was never sent,
- * unless the cause already lists them.
+ * Returns a remark that lists the nodes to which the value was never sent, or
+ * undefined if there are no such nodes or the journal cannot prove the claim.
  */
 function neverSentRemark(
   trace: Trace,

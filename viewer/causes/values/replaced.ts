@@ -1,5 +1,6 @@
 /**
- * Recognizes a node that replaces its set with the contents of a message.
+ * Detects a node that replaces its set of values with the contents of a message
+ * instead of merging the two.
  *
  * @module
  */
@@ -19,7 +20,10 @@ import { Carriers, isRead, type Read } from "./carriers.ts";
 import { seenStep } from "./timeline.ts";
 import { gapsOf, type Trace } from "./trace.ts";
 
-/** The maximum number of `Shrink` pairs that are tested for a replacement. */
+/**
+ * The maximum number of `Shrink` pairs to check for evidence that the node
+ * replaced its set.
+ */
 const MAX_SHRINKS = 20;
 
 /**
@@ -32,8 +36,9 @@ interface Shrink {
 }
 
 /**
- * Explains a lost value by a node replacing its set, provided that replacements
- * explain every read in which values disappeared.
+ * Explains a lost value as the result of a node replacing its set. The
+ * explanation applies only if a replacement accounts for every examined read in
+ * which values disappeared.
  */
 export function replaced(trace: Trace): BreakPoint | undefined {
   const { run, value, origin, source } = trace;
@@ -104,8 +109,9 @@ function* shrinksOf(run: RunDocument): Generator<Shrink> {
 }
 
 /**
- * Finds a message such that a read returned exactly the values in that message
- * plus the values that clients added later.
+ * Finds a message that appears to have replaced the node's set, meaning that
+ * `read` returned only the message's values and values that clients added
+ * later.
  */
 function replacementOf(
   run: RunDocument,

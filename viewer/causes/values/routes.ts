@@ -18,7 +18,7 @@ import { gapsOf, type Trace } from "./trace.ts";
 /** A list of nodes for each node. */
 type Graph = ReadonlyMap<string, readonly string[]>;
 
-/** The `topology` message of each node. */
+/** Returns the `topology` message that each node was sent. */
 function topologyMessages(run: RunDocument): Map<string, Message> {
   return new Map(
     JournalView.of(run).messages
@@ -48,8 +48,8 @@ function routesOf(run: RunDocument): Graph {
 }
 
 /**
- * Explains a gap at a node that is unreachable over the links that the nodes
- * used.
+ * Explains why a node lacks the value when the links over which values were
+ * sent form no path from the source to that node.
  */
 export function noRoute(trace: Trace): BreakPoint | undefined {
   const { run, value, source, messages } = trace;
@@ -103,8 +103,8 @@ interface Mistake {
 }
 
 /**
- * Finds a common mistake that predicts the recipients of every node that sent a
- * value.
+ * Finds a common programming mistake that would produce exactly the recipients
+ * observed for every node that sent a value.
  */
 function mistakeIn(run: RunDocument, routes: Graph): Mistake | undefined {
   if (routes.size < 2) return undefined;
@@ -138,12 +138,13 @@ function mistakeIn(run: RunDocument, routes: Graph): Mistake | undefined {
       return {
         type: "last-recipient-only",
         text: `Nodes sent values only to their last ${noun}. Check for a ` +
-          "callback or message that all iterations of a loop share.",
+          "callback or message object that is shared by all iterations of a loop.",
       };
     }
   }
-  // If a node's topology entry lists all other nodes, using that entry is
-  // indistinguishable from simply never sending to that node.
+  // If a node's topology entry lists all other nodes, a program that wrongly
+  // uses that entry everywhere looks the same as a program that never sends to
+  // that node.
   const isDistinctive = (owner: string): boolean =>
     neighbors(owner).length < peers(owner).length;
   const owner = topology.keys().find((owner) =>
@@ -154,7 +155,7 @@ function mistakeIn(run: RunDocument, routes: Graph): Mistake | undefined {
     type: "wrong-neighbors",
     text: `Nodes sent values only to ${
       formatNodes(neighbors(owner))
-    }, the topology's entry for ${owner}. Look up each node's own ID in the topology.`,
+    }, the topology's entry for ${owner}. Each node must look up its own ID in the topology.`,
   };
 }
 
@@ -175,7 +176,8 @@ export function neighborOmitted(trace: Trace): BreakPoint | undefined {
     const absences = allProven(omitted.map((to) => neverSentTo(trace, to)));
     if (omitted.length === 0 || absences === undefined) continue;
     const isSource = node === source;
-    // If no node forwards anything, that is the more general cause.
+    // If no node ever forwards values, leave the explanation to that more
+    // general cause.
     if (!isSource && !Carriers.of(run).forwards) return undefined;
     const delivery = deliveries.find(({ to }) => to === node && !isSource);
     const sent = messages.filter(({ from }) => from === node);

@@ -20,7 +20,10 @@ import { Carriers } from "./carriers.ts";
 import { neverSentTo } from "./causes.ts";
 import { gapsOf, type Trace } from "./trace.ts";
 
-/** A value that a client gave to a node, and the node's messages to one peer. */
+/**
+ * A record of whether a node sent one client's value to one peer, and of when
+ * the value arrived relative to the node's messages to that peer.
+ */
 interface Sample {
   readonly isSent: boolean;
   /** A batch that was in flight when the value arrived, and the reply to it. */
@@ -41,13 +44,14 @@ interface SkipPattern extends Pattern<Sample> {
 const PATTERNS: readonly SkipPattern[] = [{
   type: "skipped-in-flight",
   matches: ({ pending }) => pending !== undefined,
-  text: "Every omitted value came while an earlier batch awaited its reply. " +
-    "When the reply comes, remove only that batch's values from the queue.",
+  text:
+    "Every omitted value arrived while an earlier batch was awaiting its reply. " +
+    "When the reply arrives, remove only that batch's values from the queue.",
 }, {
   type: "skipped-all-but-last",
   matches: ({ isLast }) => !isLast,
-  text: "Of several new values from clients, only the newest was sent. " +
-    "Collect values between messages instead of overwriting them.",
+  text: "When several values arrived from clients, only the newest was sent. " +
+    "Add each new value to the pending batch instead of overwriting the previous value.",
 }, {
   type: "skipped-first",
   matches: ({ isFirst }) => isFirst,
@@ -97,7 +101,7 @@ export function skipped(trace: Trace): BreakPoint | undefined {
         type: pattern?.type ?? "skipped",
         text: say`${source} had ${token(value)} and then sent ${node} ${
           counted(later.length, "message")
-        } with other values, but never sent it this one. ${
+        } with other values, but none with this value. ${
           pattern?.text ?? GENERAL_ADVICE
         }`,
         facts: [outcomeFact(origin), sentFact(next), absence],
@@ -124,8 +128,8 @@ function pendingSteps(
 ): Step[] {
   const { from, to, type } = request;
   const asked = JournalView.of(run).clientRequest(origin);
-  // If the client's request was invoked before the batch was sent, add a step
-  // to show that it arrived only afterwards.
+  // If the client sent its request before the node sent the batch, add a step
+  // to show that the request reached the node only after the batch had left.
   const arrival = asked && origin.start < request.sent
     ? [deliveredStep(asked, say`${from} received the client's request.`)]
     : [];
@@ -136,7 +140,10 @@ function pendingSteps(
   ];
 }
 
-/** Returns the exchange that was in progress when a client's value arrived. */
+/**
+ * Returns the batch that was awaiting its reply when a client's value arrived,
+ * together with that reply.
+ */
 function pendingAt(
   run: RunDocument,
   link: readonly Message[],
@@ -157,7 +164,8 @@ function pendingAt(
 function samplesOf(run: RunDocument, link: readonly Message[]): Sample[] {
   const carriers = Carriers.of(run);
   const sent = new Set(link.flatMap((message) => carriers.valuesOf(message)));
-  // The order of a value and a reply that arrive together is unknown.
+  // If a value and a reply arrive at the same time, the order in which the node
+  // handled them is unknown.
   const isTied = (origin: Operation): boolean =>
     pendingAt(run, link, origin)?.[1].ended === arrivalOf(run, origin);
   const origins = carriers.origins.values()

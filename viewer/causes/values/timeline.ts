@@ -39,7 +39,7 @@ const MAX_ALIKE = 2;
  *
  * @param kind the kind of gap whose events are shown
  * @param focus the gap whose read ends the timeline
- * @param events the steps to show instead of those of `kind`
+ * @param events the steps to show in place of the default steps for `kind`
  */
 export function timelineOf(
   trace: Trace,
@@ -84,7 +84,10 @@ export function originStep(origin: Operation): Step {
   );
 }
 
-/** Returns the read that shows that an unacknowledged value took effect. */
+/**
+ * Returns a step for the first read that returned an unacknowledged value, as
+ * evidence that the request took effect.
+ */
 function confirmation({ origin, firstSeen, value }: Trace): Step[] {
   return origin.type === "ok" || firstSeen === undefined
     ? []
@@ -126,7 +129,10 @@ function stepsOfKind(trace: Trace, kind: Gap["kind"]): Step[] {
   }
 }
 
-/** Returns the first few groups of messages that one step can describe. */
+/**
+ * Groups messages by sender, type and `keyOf`, so that one step can describe
+ * each group. Returns at most `MAX_ALIKE` groups.
+ */
 function simultaneous(
   messages: readonly Message[],
   keyOf: (message: Message) => string,
@@ -141,7 +147,10 @@ function simultaneous(
 const recipientsOf = (messages: readonly Message[]): string =>
   formatNodes(distinctNodes(messages.map(({ to }) => to)));
 
-/** Returns the step for simultaneous messages of one sender and type. */
+/**
+ * Returns a single step for messages of one type that a node sent at the same
+ * time.
+ */
 function sendStep(messages: readonly Message[]): Step {
   const [first, ...others] = messages;
   return sentStep(
@@ -189,7 +198,10 @@ function lossSteps(trace: Trace): Step[] {
   ];
 }
 
-/** Returns the last attempt to send the value, and the end of its partition. */
+/**
+ * Returns steps for the last attempt to resend the value and, if a partition
+ * dropped the last message, for the end of that partition.
+ */
 function retrySteps(trace: Trace): Step[] {
   const [{ messages }] = gapsOf(trace, "dropped");
   const last = messages[messages.length - 1];

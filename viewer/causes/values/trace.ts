@@ -20,7 +20,7 @@ export interface Trace {
   readonly value: string | number;
   /** The operation that gave the value to a node. */
   readonly origin: Operation;
-  /** The node of {@linkcode Trace.origin}. */
+  /** The node to which the client sent {@linkcode Trace.origin}. */
   readonly source: string;
   /** The first read that returned the value. */
   readonly firstSeen?: Read;
@@ -32,13 +32,19 @@ export interface Trace {
   readonly holders: readonly string[];
 }
 
-/** A node that lacks the value, its last read, and the reason. */
+/**
+ * A node that lacks the value, with the node's last read and the reason that
+ * the value is missing.
+ */
 export type Gap = { readonly node: string; readonly read: Read } & Reason;
 
 type Reason =
   /** The node had the value until it was killed. */
   | { readonly kind: "killed"; readonly kill: Fault; readonly proof: Fact }
-  /** The node returned the value and later did not, with no kill in between. */
+  /**
+   * One of the node's reads returned the value and a later read did not,
+   * although the node was not killed in between.
+   */
   | { readonly kind: "discarded"; readonly seen: Read; readonly missed: Read }
   /**
    * The node received the value, from a client or in `message`, but ignored it.
@@ -49,7 +55,10 @@ type Reason =
    * was down.
    */
   | { readonly kind: "dropped"; readonly messages: readonly Message[] }
-  /** A message with the value had not arrived when the node was read. */
+  /**
+   * A message carrying the value had not yet arrived when the node's last read
+   * began.
+   */
   | { readonly kind: "late"; readonly message: Message }
   /** No message to the node is known to have carried the value. */
   | { readonly kind: "unsent" }

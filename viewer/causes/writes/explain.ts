@@ -51,9 +51,9 @@ const LOSS_TYPES: ReadonlySet<string> = new Set([
 
 /**
  * Adds evidence from the journal about a finding's writes. The evidence becomes
- * the finding's cause if the finding is about the loss or exposure of the same
- * write. Otherwise, it becomes a remark, because something else may have led to
- * the anomaly.
+ * the finding's cause if it explains the lost write or dirty read that the
+ * finding reports. Otherwise, the evidence becomes a remark, because something
+ * else may have led to the anomaly.
  */
 export function explainWrites(run: RunDocument, finding: Finding): Finding {
   const { type, subject } = finding;

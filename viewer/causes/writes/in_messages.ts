@@ -28,7 +28,9 @@ import {
   writesOf,
 } from "./writes.ts";
 
-/** Returns the messages from nodes to a peer that contain a write. */
+/**
+ * Returns the messages that contain `write` and that any node sent to `peer`.
+ */
 function copiesOf(run: RunDocument, write: Write, peer: string): Message[] {
   return sentDuring(JournalView.of(run).sentTo(peer), write.operation.start)
     .filter(({ from, isReadable, payload }) =>
@@ -37,8 +39,8 @@ function copiesOf(run: RunDocument, write: Write, peer: string): Message[] {
 }
 
 /**
- * Returns the nodes of a finding's operations, except the node that made
- * `write`.
+ * Returns the nodes that handled a finding's operations, except the node that
+ * handled `write`.
  */
 function peersOf(run: RunDocument, write: Write, finding: Finding): string[] {
   const nodes = operationsOf(run, finding).flatMap(({ node }) => node ?? []);
@@ -99,9 +101,9 @@ export function crossedCopies(
       type: "copies-crossed",
       text: say`${back.to} acknowledged ${
         describeWrite(write)
-      } and ${there.to} ${
+      } and ${there.to} acknowledged ${
         describeWrite(other)
-      }, and each received the other's write only afterwards. Check that the nodes agree on one order for concurrent writes.`,
+      }, and each node received the other's write only afterward. Check that the nodes agree on one order for concurrent writes.`,
       facts: [
         outcomeFact(write.operation),
         outcomeFact(other.operation),
@@ -117,8 +119,8 @@ export function crossedCopies(
 }
 
 /**
- * Detects that a write was replicated in a message that did not include a later
- * write of the same transaction.
+ * Detects that two writes of the same transaction were replicated in separate
+ * messages.
  */
 export function splitCopies(
   run: RunDocument,
@@ -143,7 +145,7 @@ export function splitCopies(
           describeWrite(other)
         } to ${peer} in separate messages, although both belong to one transaction of ${
           who(operation)
-        }. Replicate a transaction in one message.`,
+        }. Replicate all of a transaction's writes in one message.`,
         facts: [outcomeFact(operation), sentFact(copy), sentFact(second)],
         steps: [],
       };
@@ -153,8 +155,8 @@ export function splitCopies(
 }
 
 /**
- * Detects that a node answered one of the finding's operations while a write
- * was in flight to it.
+ * Detects that a node answered one of the finding's operations before it had
+ * received a write that another node had already acknowledged.
  */
 export function lateCopy(
   run: RunDocument,
@@ -174,7 +176,7 @@ export function lateCopy(
       type: "copy-late",
       text: say`${writer ?? ""} acknowledged ${
         describeWrite(write)
-      } before its copy reached ${node}, which answered ${
+      } before the write was replicated to ${node}, which answered ${
         who(operation)
       } in the meantime.`,
       facts: [

@@ -25,7 +25,10 @@ import {
   writesOf,
 } from "./writes.ts";
 
-/** Returns whether a value stored under a request's key includes a write. */
+/**
+ * Returns whether `contents`, a value stored under the request's key, reflects
+ * `write`.
+ */
 function includes(
   { key }: StoreRequest,
   contents: unknown,
@@ -68,7 +71,7 @@ export function rejectedWrite(
     type: isEarly ? "acknowledged-early" : "cas-not-retried",
     text: isEarly
       ? say`${acknowledged} without waiting for the result of its compare-and-set, which ${store} rejected.`
-      : say`${acknowledged} although ${store} had rejected its compare-and-set. After a failure, read the key again and retry until it succeeds.`,
+      : say`${acknowledged} although ${store} had rejected its compare-and-set. After a failure, read the key again and retry until the compare-and-set succeeds.`,
     lesson: "counter/2_compare_and_set",
     facts: [outcomeFact(operation), ...storeFacts(attempt)],
     steps: [storeStep(attempt)],
@@ -112,9 +115,11 @@ export function overwrittenWrite(
   const { node, store, key } = eraser;
   return {
     type: "lost-update",
-    text: say`${node} read ${formatStoredValue(key)} from ${store} without ${
+    text: say`${node} read ${
+      formatStoredValue(key)
+    } from ${store} and did not see ${
       describeWrite(write)
-    }, and then overwrote that key and erased it. A read followed by a write is not atomic, so use compare-and-set, with \`create_if_not_exists\` for a new key.${staleness}`,
+    }. It then overwrote that key, which erased the change. A read followed by a write is not atomic, so use compare-and-set, with \`create_if_not_exists\` for a new key.${staleness}`,
     lesson: "counter/1_read_then_write",
     facts: storeFacts(read, stored, eraser),
     steps: [stored, eraser].map(storeStep),
@@ -122,8 +127,8 @@ export function overwrittenWrite(
 }
 
 /**
- * Detects a write that reached the store although its transaction failed or
- * later overwrote it.
+ * Detects a write that reached the store even though its transaction failed, or
+ * even though the transaction later wrote another value to the same key.
  */
 export function uncommittedWrite(
   run: RunDocument,
@@ -135,12 +140,12 @@ export function uncommittedWrite(
   if (!stored || !(hasFailed || isIntermediate(write))) return undefined;
   const outcome = hasFailed
     ? "the operation failed"
-    : "the same transaction replaces that value";
+    : "the same transaction later overwrites that value";
   return {
     type: "stored-before-commit",
     text: say`${stored.node} stored ${
       describeWrite(write)
-    } in ${stored.store}, where others can read it, although ${outcome}. Store all of an operation's writes in one atomic step.`,
+    } in ${stored.store}, where other operations can read it, although ${outcome}. Store all of an operation's writes in one atomic step.`,
     facts: [outcomeFact(operation), ...storeFacts(stored)],
     steps: [storeStep(stored)],
   };
@@ -169,9 +174,9 @@ export function staleRead(
     type: "old-answer",
     text: say`${read.store} served ${read.node} a stale value of ${
       formatStoredValue(read.key)
-    }, without ${
+    }. The value lacked ${
       describeWrite(write)
-    } that it had already applied. Only lin-kv guarantees the latest value.`,
+    }, which the store had already applied. Only lin-kv guarantees the latest value.`,
     facts: storeFacts(stored, read),
     steps: [stored, read].map(storeStep),
   };
@@ -194,7 +199,7 @@ export function separateKeys(
     type: "separate-keys",
     text: say`${stored.node} stored ${
       describeWrite(write)
-    } in a ${stored.store} key of its own, while the transaction of ${
+    } under a separate ${stored.store} key, although the transaction of ${
       who(operation)
     } has ${steps.length} steps. The store makes each request atomic, but not a sequence of requests.`,
     facts: [outcomeFact(operation), ...storeFacts(stored)],

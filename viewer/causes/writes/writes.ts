@@ -18,7 +18,7 @@ export interface Write {
   readonly value: unknown;
 }
 
-/** The number of a finding's operations whose writes are traced. */
+/** The maximum number of operations per finding whose writes are traced. */
 const MAX_OPERATIONS = 10;
 
 export function writesOf(operation: Operation): Write[] {
@@ -32,7 +32,10 @@ export function writesOf(operation: Operation): Write[] {
   );
 }
 
-/** Returns the writes of a finding's operations, to its key if it has one. */
+/**
+ * Returns the writes of a finding's operations. If the finding is about one
+ * key, returns only the writes to that key.
+ */
 export function writesIn(run: RunDocument, finding: Finding): Write[] {
   return [...new Set(operationsOf(run, finding))]
     .slice(0, MAX_OPERATIONS)
@@ -42,7 +45,7 @@ export function writesIn(run: RunDocument, finding: Finding): Write[] {
     );
 }
 
-/** Returns whether a write's transaction writes the same register again. */
+/** Returns whether the same transaction later overwrites this write. */
 export function isIntermediate({ operation, f, key, value }: Write): boolean {
   const last = writesOf(operation).findLast((write) => write.key === key);
   return f === "w" && last?.value !== value;
@@ -54,7 +57,10 @@ export function describeWrite({ f, key, value }: Write): Sentence {
   return say`the ${noun} of ${displayValue(value)} to ${nameOf(key)}`;
 }
 
-/** Returns whether data is a write's value, or a list with that value. */
+/**
+ * Returns whether `data` equals the written value or, for an append or send, is
+ * a list that contains the value.
+ */
 export function isValueOf(data: unknown, { f, value }: Write): boolean {
   if (f === "w") return data === value;
   // An element of a log may be a pair of offset and message.

@@ -121,15 +121,15 @@ export class Reachability {
 }
 
 /**
- * Returns the last message that this message's sender received before sending
- * it.
+ * Returns the last message that the sender of `message` received before it sent
+ * `message`.
  */
 export const causeOf = (events: Events, message: number): number | undefined =>
   Traffic.of(events).receivedBefore(message, 1)[0];
 
 /**
- * Returns the messages that the receiver sent after this message and before
- * receiving another.
+ * Returns the messages that the receiver of `message` sent after receiving it
+ * and before receiving the next message.
  */
 export function effectsOf(events: Events, message: number): number[] {
   const { messages: { sent, ended, fate }, to } = events;

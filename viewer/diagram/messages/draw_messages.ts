@@ -109,7 +109,8 @@ function strokes(
       continue;
     }
     const { x1, y1, x2, y2 } = line;
-    // A single path would be slower, because the canvas would merge its lines.
+    // Stroke each line separately. A single path would be slower, because the
+    // canvas would have to merge the overlapping lines.
     canvas.beginPath();
     canvas.moveTo(x1, y1);
     canvas.lineTo(x2, y2);
@@ -211,8 +212,8 @@ function drawDensity(picture: DrawContext): void {
   const rows = Math.ceil(height - top);
   if (columns < 1 || rows < 1) return;
   const counts = index.density(view, columns, looks.shown);
-  // Write pixels directly, because this many rectangles would take longer than
-  // a frame to draw.
+  // Write pixels directly, because drawing a rectangle for every lane and
+  // column would take longer than one animation frame.
   const image = new ImageData(columns, rows);
   const data = new Uint32Array(image.data.buffer);
   lanes.all.forEach((_, lane) => {

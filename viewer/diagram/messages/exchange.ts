@@ -8,8 +8,9 @@ import { lowerBound } from "../operations/spans.ts";
 import { type Scene } from "../scene.ts";
 
 /**
- * Returns the indexes of the requests that the client sent during an operation
- * and of their replies, including late replies, in send order.
+ * Returns the indexes of an operation's messages, in send order. These are the
+ * requests that the client sent during the operation and the replies to them,
+ * including late replies.
  */
 export function exchangeOf(
   { run: { messages, operations, clients, duration } }: Scene,

@@ -1,6 +1,7 @@
 /**
- * Detects late messages. A message is late if it was much slower than the
- * others, or if it reached a client that was no longer waiting.
+ * Detects late messages. A message is late if its latency was much higher than
+ * that of other messages, or if it reached a client that was no longer waiting
+ * for a reply.
  *
  * @module
  */
@@ -58,7 +59,7 @@ export function findLateMessages(
   return late;
 }
 
-/** Returns whether one of the client's operations is in progress at a time. */
+/** Returns whether one of the client's operations is in progress at `time`. */
 function isAwaited(
   intervals: readonly [number, number][],
   time: number,

@@ -19,9 +19,15 @@ export interface Line {
   readonly y2: number;
 }
 
-/** The fraction of its path that is drawn for a lost message. */
+/**
+ * The fraction of the distance to the receiver's lane at which a lost message's
+ * line ends.
+ */
 const LOST_AFTER = 0.5;
-/** The length drawn for a message that is still in flight, in pixels. */
+/**
+ * The vertical length of the line for a message that is still in flight, in
+ * pixels.
+ */
 const STUB = 14;
 /** The minimum horizontal length of an undelivered message, in pixels. */
 const SHORTEST = 6;

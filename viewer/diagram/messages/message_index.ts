@@ -1,6 +1,7 @@
 /**
- * An index that finds the messages in a time range, even among hundreds of
- * thousands. It also computes their density when there are too many to draw.
+ * An index that quickly finds the messages in a time range, even in a run with
+ * hundreds of thousands of messages. It also computes the message density,
+ * which is plotted when there are too many messages to draw.
  *
  * @module
  */
@@ -51,8 +52,8 @@ export class MessageIndex {
    *
    * @param light 1 for each highlighted message. Defaults to all messages.
    * @param shown 1 for each message that passes the filter. Defaults to all.
-   * @param most The maximum number of lines. Sampling is stable as the view
-   * moves.
+   * @param most The maximum number of lines. If there are more messages, a
+   * sample is drawn, which stays stable as the view moves.
    */
   visibleMessages(
     view: View,
@@ -72,7 +73,8 @@ export class MessageIndex {
       else dimmedCount++;
     });
     const isCrowded = litCount > most;
-    // In a crowded view, a small sample of lines shows the directions.
+    // In a crowded view, draw a small sample of lines to show which lanes
+    // exchange messages.
     const share = isCrowded ? most / 6 / litCount : 1;
     const dimmedShare = most / 6 / Math.max(1, dimmedCount);
     const lit: number[] = [];

@@ -33,13 +33,15 @@ function carriersOf(
 }
 
 /**
- * Caches results, because the search is slow and several components need it.
+ * A cache of each value's spread. The search is slow, and several components
+ * need its result.
  */
 const cache = new WeakMap<Events, Map<string | number, Highlight>>();
 
 /**
  * Returns the spread of a value. A node is considered to have the value from
- * its first message that carries the value until the node is killed.
+ * the time that it first sends or receives a message containing the value until
+ * the node is killed.
  */
 export const spreadOf = (events: Events, value: string | number): Highlight =>
   cache.getOrInsertComputed(events, () => new Map())

@@ -1,6 +1,6 @@
 /**
- * Lists the messages that each lane sent and received, in order. The lists are
- * sorted on first use.
+ * Lists the messages that each lane sent and received, in order. A lane's
+ * received messages are sorted lazily, on first use.
  *
  * @module
  */
@@ -64,8 +64,9 @@ export class Traffic {
   }
 
   /**
-   * Returns up to `limit` messages that the sender of a message received
-   * earlier in the same incarnation, latest first.
+   * Returns up to `limit` messages that the sender of `message` received before
+   * sending it, latest first. Messages received before the sender's last
+   * restart are excluded.
    */
   receivedBefore(message: number, limit: number): number[] {
     const { from, deaths, messages: { sent, ended } } = this.#events;
@@ -81,7 +82,8 @@ export class Traffic {
     );
     for (let i = arrived - 1; i >= 0; i--) {
       if (found.length === limit || ended[received[i]] < birth) break;
-      // When times are equal, a message that was sent later cannot be a cause.
+      // Even if the timestamps are equal, a message with a higher index was
+      // sent after `message` and cannot have caused it.
       if (received[i] < message) found.push(received[i]);
     }
     return found;

@@ -34,8 +34,8 @@ export class Spans {
   }
 
   /**
-   * Visits the spans that overlap a time range, including those that only touch
-   * it.
+   * Visits the spans that overlap a time range, including spans that only share
+   * an endpoint with the range.
    */
   visit({ start, end }: View, callback: (position: number) => void): void {
     const { starts, ends } = this;
