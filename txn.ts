@@ -37,8 +37,8 @@ const POLL_INTERVAL = 500;
  */
 const POLL_FANOUT = 9;
 /**
- * The time between the extra polls that a node sends after it detects a gap in
- * a peer's changes, in ms.
+ * The time between the extra polls that a node sends after it detects a gap (a
+ * range of a peer's changes that it has missed), in ms.
  */
 const GAP_POLL_INTERVAL = 100;
 /** The number of extra polls that a node sends after it detects a gap. */
@@ -48,7 +48,10 @@ const GAP_POLLS = 10;
  * it has had time to arrive at this rate.
  */
 const RESEND_RATE = 50;
-/** The longest time that a resend is delayed for that reason, in ms. */
+/**
+ * The upper limit on the time that a delta is given to arrive before it is
+ * resent, in ms.
+ */
 const MAX_RESEND_DELAY = 1000;
 /**
  * The size, in characters, below which unacknowledged writes are resent even
@@ -58,20 +61,29 @@ const SMALL_DELTA = 1000;
 /** The time between the polls that a node sends during startup, in ms. */
 const STARTUP_POLL_INTERVAL = 200;
 /**
- * The number of unanswered polls after which a node starts without a peer's
- * data.
+ * The number of unanswered startup polls after which a node stops waiting for a
+ * peer's data and begins to serve requests.
  */
 const STARTUP_POLLS = 5;
-/** The longest wait for lin-tso, in ms. Maelstrom waits 10 s for `init_ok`. */
+/**
+ * The maximum time to wait for the timestamp service, lin-tso, during startup,
+ * in ms. It must be less than the 10 s that Maelstrom waits for `init_ok`.
+ */
 const TIMESTAMP_TIMEOUT = 8000;
 /**
  * The size of the range of clock values that is reserved for each incarnation.
  * An incarnation must run fewer transactions than this.
  */
 const TICKS_PER_START = 1e10;
-/** The number of incarnations per peer whose links are kept. */
+/**
+ * The number of a peer's incarnations for which a node keeps replication state
+ * (see `Link`).
+ */
 const LINKS_PER_PEER = 2;
-/** The incarnation of a peer that has not sent a message yet. */
+/**
+ * The placeholder for a peer's incarnation until a message from that peer
+ * arrives.
+ */
 const UNKNOWN = "";
 
 /** A Lamport timestamp. The writer's incarnation breaks ties. */
@@ -93,7 +105,10 @@ type Version = { key: string; value: unknown; time: Time; change: number };
  */
 const header = { from: string, to: string, serial: integer };
 
-/** The sender's changes after number `since`, up to number `upTo`. */
+/**
+ * A message with the sender's changes from number `since` (exclusive) to number
+ * `upTo` (inclusive).
+ */
 const delta = message("delta", {
   ...header,
   since: integer,
@@ -101,9 +116,15 @@ const delta = message("delta", {
   writes: array(tuple<Write>(string, json, tuple<Time>(integer, string))),
 });
 
-/** The sender's progress. `Link` describes the fields. */
+/**
+ * The fields of a progress report, which states how many of the recipient's
+ * changes the sender has merged. See `Link` for `received` and `gap`.
+ */
 const progress = { ...header, received: integer, gap: integer };
-/** A request for the next delta, even if it is empty. */
+/**
+ * A request for the next delta. The recipient replies even if it has no new
+ * changes.
+ */
 const poll = message("poll", progress);
 /** A negative acknowledgment: the sender had to reject a delta. */
 const nack = message("nack", progress);
@@ -135,12 +156,13 @@ class Link {
   reportSerial = 0;
   /**
    * The versions that the peer itself sent to this node, by key, so that they
-   * are not sent back. Each is kept until the peer acknowledges that change.
+   * are not sent back. An entry is removed once the peer acknowledges the
+   * change number that this node assigned to the version.
    */
   readonly shared = new Map<string, Version>();
   /**
-   * The last repair, which is a delta that starts at `acknowledged` and can
-   * therefore fill any gap.
+   * The most recent repair sent to the peer. A repair is a delta that contains
+   * all changes after `acknowledged` and can therefore fill any gap.
    */
   repair = { serial: 0, sentAt: 0, delay: 0 };
 
@@ -154,7 +176,10 @@ export default function transactions(node: Node): void {
   // ------------------------------------------------------------- transactions
 
   const store = new Map<string, Version>();
-  /** The Lamport clock, which is at least as high as every stored time. */
+  /**
+   * The Lamport clock, which is never lower than the timestamp of any stored
+   * write.
+   */
   let clock = 0;
   /**
    * The versions in the order in which they were stored, including some that
@@ -198,8 +223,8 @@ export default function transactions(node: Node): void {
   // -------------------------------------------------------------------- links
 
   /**
-   * The links to each peer, starting with the incarnation that sent the most
-   * recent message.
+   * The links to each peer, one per incarnation. The link to the incarnation
+   * from which a message last arrived comes first.
    */
   const links = new Map<string, Link[]>();
   let lastSerial = 0;
@@ -262,8 +287,9 @@ export default function transactions(node: Node): void {
 
   node.every(interval, () => {
     if (changes.length > 2 * store.size) changes = changes.filter(isCurrent);
-    // Send to the nodes 1, 2, 4, ... places ahead. They forward the changes,
-    // which reach every node in log n steps.
+    // Send to the peers that are 1, 2, 4, ... positions ahead in the node list.
+    // Those peers forward the changes, so a change reaches all n nodes in log n
+    // hops.
     const { id, ids } = node;
     for (let step = 1; step < ids.length; step *= 2) {
       const link = currentLink(ids[(ids.indexOf(id) + step) % ids.length]);
@@ -317,7 +343,8 @@ export default function transactions(node: Node): void {
     });
   }
 
-  // If the last delta was lost, only the reply to a poll reveals the gap.
+  // If the last delta was lost, no later delta reveals the gap. Periodic polls
+  // detect such a loss, because the peer replies to every poll with a delta.
   node.every(POLL_INTERVAL, () => {
     const share = POLL_FANOUT / node.peers.length;
     for (const peer of node.peers) {
@@ -328,7 +355,11 @@ export default function transactions(node: Node): void {
 
   // ----------------------------------------------------------- repairing gaps
 
-  /** Records a peer's progress, and returns whether the report was up to date. */
+  /**
+   * Records a peer's progress report. Returns false, without recording it, if
+   * the report is outdated or was addressed to another incarnation of this
+   * node.
+   */
   function acknowledge(
     link: Link,
     { to, serial, received }: Progress,
@@ -355,7 +386,10 @@ export default function transactions(node: Node): void {
     return gap > repair.serial && elapsed >= repair.delay;
   }
 
-  /** Checks whether the unacknowledged writes cost little to send again. */
+  /**
+   * Returns whether the unacknowledged writes are small enough to resend
+   * without evidence that they were lost.
+   */
   function isBacklogSmall(link: Link): boolean {
     const writes = writesFor(link, link.acknowledged);
     // The first comparison avoids serializing a long backlog.
@@ -380,8 +414,9 @@ export default function transactions(node: Node): void {
 
   node.onInit(async () => {
     if (node.peers.length === 0) return;
-    // Timestamps from the lin-tso service always increase, so this puts the
-    // clock ahead of every write from before a kill.
+    // Timestamps from the lin-tso service always increase, so deriving the
+    // clock from a new timestamp puts it ahead of every write made before a
+    // restart.
     const clockIsSet = node.timestamp().then((start) => {
       clock = Math.max(clock, start * TICKS_PER_START);
     });

@@ -45,7 +45,7 @@ const commandFlags = {
   }),
 };
 
-/** The command line. */
+/** The definition of the command's syntax and flags. */
 export const syntax: Command = {
   name: "soak",
   synopsis: "[--seeds N] [--seed BASE] [--only NAME] [--shard I/N]",
@@ -61,11 +61,14 @@ export function parseSoakOptions(args: readonly string[]) {
   return given.values(commandFlags);
 }
 
-/** The recovery deadline, in seconds, for nodes that serve requests locally. */
+/**
+ * The time within which a node must serve clients again after the last fault,
+ * in seconds, if the node serves requests from its own state.
+ */
 const LOCAL_RECOVERY = 2;
 /**
- * The recovery deadline, in seconds, for nodes that depend on a store or a
- * majority.
+ * The same deadline for nodes that need a storage service or a majority of the
+ * cluster to serve requests.
  */
 const COORDINATED_RECOVERY = 10;
 
@@ -74,7 +77,8 @@ const subjects: readonly Subject[] = [
     name: "echo",
     recoversWithin: LOCAL_RECOVERY,
     flags: "-w echo --program echo.ts --node-count 3 --rate 50",
-    // As in Maelstrom, every request must be answered.
+    // Kills and pauses leave requests unanswered, and the echo workload
+    // requires a reply to every request, as it does in Maelstrom.
     except: ["kill", "pause"],
   },
   {
@@ -323,8 +327,8 @@ const mixes: readonly Mix[] = [
 ];
 
 /**
- * Flags that make a run long enough for several faults and some successful
- * operations.
+ * Flags that make a run long enough to include several faults while still
+ * leaving time for operations to succeed.
  */
 const COMMON = "--time-limit 20 --nemesis-interval 4";
 
@@ -380,7 +384,7 @@ export interface SoakOptions {
   readonly subjects?: readonly Subject[];
   /** The subset of the seeds to run. @default all */
   readonly shard?: Shard;
-  /** The file or folder to write the counts to. @default none */
+  /** The file or folder in which to save the verdict counts. @default none */
   readonly results?: string;
 }
 

@@ -1,5 +1,6 @@
 /**
- * Describes the solutions that `soak`, `limits` and `scenarios` run.
+ * Defines `Subject`, which describes a solution that the `soak`, `limits` and
+ * `scenarios` tools run.
  *
  * @module
  */
@@ -52,5 +53,7 @@ export function named<S extends Subject>(
   const chosen = subjects.filter(({ name }) => name.includes(only));
   if (chosen.length > 0) return chosen;
   const names = subjects.map(({ name }) => name).join("; ");
-  throw new UsageError(`--only ${only} matches none of: ${names}`);
+  throw new UsageError(
+    `--only ${only} matches no solution. The available names are: ${names}`,
+  );
 }

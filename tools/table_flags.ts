@@ -5,7 +5,10 @@
  */
 import { type Flag, text } from "../checkers/util/flags.ts";
 
-/** Returns a `--seed` flag with a fixed default, so that a table is repeatable. */
+/**
+ * Returns a `--seed` flag with a fixed default, so that repeated runs produce
+ * the same table.
+ */
 export const seedPrefixFlag = (prefix: string): Flag<string> => ({
   value: "BASE",
   help: "prefix of the seeds",
@@ -18,6 +21,6 @@ export const seedPrefixFlag = (prefix: string): Flag<string> => ({
 export const onlyFlag: Flag<string | undefined> = text({
   value: "NAME",
   help: "run only the solutions whose name contains this text, and print the " +
-    "result without writing the page",
+    "results instead of updating the documentation page",
   defaultText: "all",
 });

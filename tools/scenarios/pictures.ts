@@ -13,7 +13,7 @@ import {
   MIN_ANSWERED,
 } from "./grid.ts";
 
-/** The data to draw: the name and the figures of each solution. */
+/** The data to draw: the name and the measurements of each solution. */
 export type Drawn = readonly (readonly [name: string, measured: Measured])[];
 
 const ink = { text: "#24292f", quiet: "#6e7781", line: "#d8dee4" };
@@ -375,7 +375,8 @@ export function drawSize(drawn: Drawn, grid: Grid): string {
 }
 
 /**
- * Returns a cell's color, from light for 100% answered to dark for 50% or less.
+ * Returns a cell's color, which ranges from light if all operations were
+ * answered to dark if 50% or fewer were.
  */
 function shade(answered: number): string {
   const depth = Math.min(1, Math.max(0, (1 - answered) / 0.5));

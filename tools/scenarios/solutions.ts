@@ -12,7 +12,10 @@ const solution = (workload: string, program: string, flags = ""): Subject => ({
   flags: `-w ${workload} --program ${program} ${flags}`.trim(),
 });
 
-/** Returns a copy of an entry with arguments for the node program. */
+/**
+ * Returns a copy of an entry that passes the given arguments to the node
+ * program.
+ */
 const withArguments = (
   subject: Subject,
   ...nodeArguments: string[]

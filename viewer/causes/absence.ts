@@ -1,6 +1,7 @@
 /**
- * Proves that the journal has no message of some kind. Each function returns a
- * fact, or undefined if there is a counterexample or the journal is incomplete.
+ * Proves from the journal that no message of a given kind was sent or
+ * delivered. Each proof returns a `Fact`, or undefined if a matching message
+ * exists or the journal is incomplete.
  *
  * @module
  */
@@ -21,7 +22,7 @@ export function serversOf({ nodes, services }: RunDocument): string[] {
   return [...nodes, ...services];
 }
 
-/** Proves that no message that matches a pattern was sent. */
+/** Proves that no message matching the pattern was sent. */
 export function neverSent(
   run: RunDocument,
   pattern: Pattern,
@@ -31,7 +32,7 @@ export function neverSent(
     : undefined;
 }
 
-/** Proves that no message that matches a pattern was delivered. */
+/** Proves that no message matching the pattern was delivered. */
 export function neverDelivered(
   run: RunDocument,
   pattern: Pattern,

@@ -19,7 +19,10 @@ export interface Diagnosis {
   readonly notes: readonly string[];
 }
 
-/** Analyzes a run whose findings come straight from its verdict. */
+/**
+ * Adds causes and protocol bugs to the findings that the checkers reported for
+ * a run.
+ */
 export function diagnose(
   run: RunDocument,
   logged: readonly LoggedProblem[] = [],

@@ -1,7 +1,8 @@
 /**
  * Counts the requests that a node retried before the reply arrived.
  *
- * This runs for valid runs too, so it scans the bodies instead of parsing them.
+ * This analysis also runs for valid runs, so it needs to be fast. It therefore
+ * searches message bodies with regular expressions instead of parsing them.
  *
  * @module
  */
@@ -27,14 +28,18 @@ export interface EarlyRetries {
 }
 
 /**
- * Counts the early retries of a run. Returns undefined if there are few or if
- * the journal is sampled.
+ * Counts the early retries of a run. Returns undefined if they make up less
+ * than `MIN_SHARE` of the messages between servers, or if the journal contains
+ * only a sample of the messages.
  */
 export function findEarlyRetries(messages: Messages): EarlyRetries | undefined {
   const { count: length, names, from, to, bodies, sent, ended } = messages;
   if (messages.sampling !== 1) return undefined;
   const replyTimes = replyTimesOf(messages);
-  /** The latest answered copy of each request, by link and payload. */
+  /**
+   * The index of the latest answered copy of each request, keyed by sender,
+   * recipient and payload.
+   */
   const answered = new Map<string, number>();
   /** The time at which each node last got a request from a client. */
   const clientRequests = new Map<number, number>();
@@ -46,7 +51,10 @@ export function findEarlyRetries(messages: Messages): EarlyRetries | undefined {
     if (isClient(names[from[i]]) || isClient(names[to[i]])) continue;
     total++;
     if (!MESSAGE_ID.test(bodies[i]) || IN_REPLY_TO.test(bodies[i])) continue;
-    // Different operations often read the same key, or forward equal requests.
+    // Identical requests are not always retries, because different client
+    // operations often read the same key or are forwarded with the same body.
+    // Requests to a service and requests triggered by a client are therefore
+    // not counted.
     const isForClient =
       Math.abs(sent[i] - (clientRequests.get(from[i]) ?? NaN)) <= ROUNDING;
     const isToService = SERVICE.test(names[to[i]]);
@@ -89,7 +97,10 @@ function replyTimesOf(messages: Messages): Float64Array {
   return times;
 }
 
-/** Returns a note about early retries, or undefined if there are few. */
+/**
+ * Returns a note about early retries, or undefined if there are too few to
+ * report.
+ */
 export function describeEarlyRetries(
   messages: Messages,
   operationCount: number,
@@ -99,8 +110,8 @@ export function describeEarlyRetries(
   const { count, total, roundTrip } = retries;
   const perOperation = (count / Math.max(1, operationCount)).toFixed(1);
   return `${count} of ${total} messages between servers (${perOperation} per ` +
-    "operation) repeated a request whose reply was still to come. If they are " +
-    `retries, use a timeout above the round trip of ${
+    "operation) repeated a request whose reply had not arrived yet. If they are " +
+    `retries, use a timeout longer than the round-trip time of ${
       Math.ceil(roundTrip)
     } ms.`;
 }

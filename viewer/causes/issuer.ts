@@ -22,8 +22,8 @@ export interface Issue {
 }
 
 /**
- * Returns the requests that an operation's node sent to nodes while the
- * operation was in progress.
+ * Returns the requests that the node handling an operation sent to other nodes
+ * while the operation was in progress.
  */
 export function requestsDuring(
   run: RunDocument,
@@ -37,7 +37,7 @@ export function requestsDuring(
  * Finds the node that chose an operation's result. Returns undefined if the
  * journal is incomplete.
  *
- * @param result the result, which another node's reply would have to contain
+ * @param result the value to look for in the replies from other nodes
  * @param isFor returns whether a request may have been sent for the operation
  */
 export function issueOf(
@@ -70,8 +70,8 @@ export function issueOf(
 }
 
 /**
- * Returns whether every field of a reply that contains the result also
- * contained it in the request.
+ * Returns whether a reply only echoes the result, that is, whether every field
+ * that contains the result in the reply also contained it in the request.
  */
 function isEcho(request: Message, reply: Message, result: unknown): boolean {
   return Object.entries(reply.payload).every(([name, value]) =>

@@ -20,14 +20,17 @@ export type Body = Readonly<Record<string, unknown>>;
 
 /** A message of the journal. Times are in ms since the start of the run. */
 export class Message {
-  /** The ID in the journal, which findings use. */
+  /** The message's ID in the journal. Findings refer to messages by this ID. */
   readonly id: number;
   readonly from: string;
   readonly to: string;
   /** The `type` of the body. */
   readonly type: string;
   readonly sent: number;
-  /** The time of the first delivery or of the drop. NaN if it is in flight. */
+  /**
+   * The time at which the message was first delivered or was dropped, or NaN if
+   * it is still in flight.
+   */
   readonly ended: number;
   readonly fate: Fate;
   /** The body as JSON, which may be truncated. */
@@ -57,12 +60,12 @@ export class Message {
     return this.fate !== "arrived" && this.fate !== "under way";
   }
 
-  /** The parsed body. It has no fields if it is not {@linkcode isReadable}. */
+  /** The parsed body, or an empty object if {@linkcode isReadable} is false. */
   get body(): Body {
     return this.#parse() ?? {};
   }
 
-  /** Whether the document contains the whole body. */
+  /** Whether the body was stored in full and can be parsed. */
   get isReadable(): boolean {
     return this.#parse() !== null;
   }
@@ -100,7 +103,10 @@ function parseBody(text: string): Body | null {
 
 const views = new WeakMap<RunDocument, JournalView>();
 
-/** The messages of a run. Every list is in the order of sending. */
+/**
+ * An index of the messages of a run. All methods list messages in the order in
+ * which they were sent.
+ */
 export class JournalView {
   readonly messages: readonly Message[];
   /**
@@ -157,7 +163,10 @@ export class JournalView {
     return this.#duplicates.get(position) ?? [];
   }
 
-  /** Returns the replies that were sent to a request, delivered or not. */
+  /**
+   * Returns the replies to a request, including replies that were not
+   * delivered.
+   */
   repliesTo(request: Message): readonly Message[] {
     this.#exchanges ??= matchReplies(this.messages);
     return this.#exchanges.replies.get(request) ?? [];
@@ -194,7 +203,7 @@ export class JournalView {
 const isBefore = ({ sent }: Message, time: number): boolean =>
   sent < time - ROUNDING;
 
-/** Filters messages to those that were sent in a closed interval. */
+/** Returns the messages that were sent between `start` and `end`, inclusive. */
 export function sentDuring(
   messages: readonly Message[],
   start: number,
@@ -208,9 +217,9 @@ export function sentDuring(
 }
 
 /**
- * Checks that no message is missing. Message IDs are consecutive, so sampling
- * and damaged lines show up as gaps. A truncated journal is recognized because
- * it ends before the last reply.
+ * Returns whether the journal contains every message of the run. Message IDs
+ * are consecutive, so sampling and damaged lines show up as gaps. A journal
+ * counts as truncated if it ends before the last successful operation began.
  */
 function isComplete(run: RunDocument, messages: readonly Message[]): boolean {
   const last = messages.at(-1);

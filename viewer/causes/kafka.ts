@@ -30,7 +30,9 @@ import { isUpdate, storeFacts, StoreLog } from "./store_requests.ts";
 import { formatStoredValue } from "./store_steps.ts";
 import { explainWrites } from "./writes/explain.ts";
 
-/** Anomalies that follow if nodes do not know of each other's operations. */
+/**
+ * The anomalies that can occur if nodes do not know of each other's operations.
+ */
 const DIVERGENCE_TYPES: ReadonlySet<string> = new Set([
   "inconsistent-offsets",
   "lost-write",
@@ -41,14 +43,14 @@ const DIVERGENCE_TYPES: ReadonlySet<string> = new Set([
   "nonmonotonic-commit",
 ]);
 
-/** Anomalies that follow if a log starts again from an earlier offset. */
+/** The anomalies that can occur if a node resets a log to an earlier offset. */
 const RESET_TYPES: ReadonlySet<string> = new Set([
   "inconsistent-offsets",
   "lost-write",
   "nonmonotonic-send",
 ]);
 
-/** Adds a cause to a finding about a log, if one is proven. */
+/** Adds a cause to a finding about a log, if a cause can be proven. */
 export function explainLog(run: RunDocument, finding: Finding): Finding {
   const steps = finding.steps
     .map((step) => withRequestedOffset(run, step, finding.key));
@@ -56,7 +58,8 @@ export function explainLog(run: RunDocument, finding: Finding): Finding {
 }
 
 function withCause(run: RunDocument, finding: Finding): Finding {
-  // The journal records the requested offsets, whereas the checker can only
+  // These causes take precedence over the checker's, because the journal
+  // records the offsets that polls requested, whereas the checker can only
   // infer them.
   const mistake = pollMistake(run, finding) ?? commitMistake(run, finding);
   if (mistake !== undefined) return { ...finding, cause: mistake };
@@ -83,8 +86,8 @@ function assignmentOf(run: RunDocument, send: Send): Issue | undefined {
 }
 
 /**
- * Explains why two sends received the same offset: either different nodes
- * assigned the offsets, or the sends raced in a store.
+ * Explains why two sends received the same offset: either two nodes assigned it
+ * independently, or the sends raced to update a key-value store.
  */
 function sameOffset(
   run: RunDocument,
@@ -196,7 +199,8 @@ function resetBefore(run: RunDocument, send: Send): Cause | undefined {
 }
 
 /**
- * Detects that the timeline involves several nodes that never exchanged data.
+ * Detects that the operations in a finding ran on several nodes that never
+ * exchanged data.
  */
 function notReplicated(run: RunDocument, finding: Finding): Cause | undefined {
   if (!DIVERGENCE_TYPES.has(finding.type)) return undefined;
@@ -247,7 +251,8 @@ function storedTwice(run: RunDocument, send: Send): Cause | undefined {
     isUpdate(request) && request.value === send.message &&
     JSON.stringify(request.key).includes(`${send.key}`)
   );
-  // Keys of the same kind differ only in their numbers.
+  // Group store keys that differ only in their numbers, because such keys serve
+  // the same purpose.
   const byKind = Map.groupBy(
     updates,
     ({ location }) => location.replaceAll(/\d+/g, ""),

@@ -5,7 +5,10 @@
  */
 import { type Fault, ROUNDING, type RunDocument } from "../run/document.ts";
 
-/** Returns the kills of a node that began in a closed interval, in order. */
+/**
+ * Returns the kills of a node that began between `start` and `end`, inclusive,
+ * in chronological order.
+ */
 export function killsOf(
   { faults }: RunDocument,
   node: string,
@@ -19,7 +22,8 @@ export function killsOf(
 }
 
 /**
- * Returns the kill because of which a node was down at the given time, if any.
+ * Returns the kill fault that was in effect for a node at the given time, or
+ * undefined if the node was running.
  */
 export function killAt(
   run: RunDocument,

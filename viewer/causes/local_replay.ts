@@ -35,7 +35,8 @@ export function microOperationsOf(
 }
 
 /**
- * Returns whether every read of a node follows from that node's earlier writes.
+ * Returns whether every read that a node served is consistent with the earlier
+ * writes that the same node handled.
  *
  * @param forgets whether a kill empties the node's store
  */

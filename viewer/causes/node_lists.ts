@@ -1,7 +1,10 @@
 /** Formats lists of nodes. @module */
 import { list, plain } from "../../checkers/findings/sentence.ts";
 
-/** The length above which a list is replaced by a count. */
+/**
+ * The maximum number of nodes to list by name. A longer list is replaced by a
+ * count.
+ */
 const MAX_NAMES = 5;
 
 /** Formats nodes as `n1`, `n1 and n2` or `23 nodes`. */

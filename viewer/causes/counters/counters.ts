@@ -13,15 +13,18 @@ import { explainByReset } from "./resets.ts";
 import { wrongReadOf } from "./wrong_read.ts";
 
 /**
- * The causes from the checker that describe only a symptom. The journal may
- * reveal the underlying reason.
+ * The types of cause that the checker reports but that describe only a symptom.
+ * The journal may reveal the underlying cause.
  */
 const REFINABLE_CAUSES: ReadonlySet<string> = new Set([
   "only-own-adds",
   "applied-twice",
 ]);
 
-/** Adds a cause to a finding if that cause accounts for the error of the read. */
+/**
+ * Adds a cause to a finding about an incorrect read, if a cause accounts for
+ * the difference between the returned and the expected value.
+ */
 export function explainCounter(run: RunDocument, finding: Finding): Finding {
   if (finding.cause && !REFINABLE_CAUSES.has(finding.cause.type)) {
     return finding;

@@ -101,7 +101,7 @@ function forgotten(wrong: WrongRead): Explanation | undefined {
       type: "forgotten",
       text: say`${node} ${
         wasKilled(kill)
-      } and restarted without the adds that it had acknowledged before.${isolation}`,
+      } and restarted without the adds that it had previously acknowledged.${isolation}`,
       facts: [outcomeFact(example), faultFact(kill, [node]), outcomeFact(read)],
     },
     steps: [
@@ -112,8 +112,8 @@ function forgotten(wrong: WrongRead): Explanation | undefined {
 }
 
 /**
- * An add at another node, and the single message that forwarded it to the
- * reading node.
+ * An add that another node handled, and the single message that forwarded the
+ * add to the node that served the read.
  */
 interface Forward {
   readonly add: Add;
@@ -122,9 +122,9 @@ interface Forward {
 }
 
 /**
- * Pairs each add at another node with the request that forwarded it to the
- * reading node. Returns undefined unless adds and requests correspond one to
- * one and each request contains the amount of its add.
+ * Pairs each add that another node handled with the request that forwarded it
+ * to the node that served the read. Returns undefined unless there is exactly
+ * one request per add and each request contains the amount that was added.
  */
 function forwardsTo(wrong: WrongRead): Forward[] | undefined {
   const { run, node, adds } = wrong;
@@ -161,7 +161,7 @@ function droppedAdds(wrong: WrongRead): Explanation | undefined {
     cause: {
       type: "never-repeated",
       text:
-        say`The other nodes sent each add to ${wrong.node} once, and the result lacks the amount of ${
+        say`The other nodes sent each add to ${wrong.node} only once, and the result is missing the adds from ${
           counted(dropped.length, "dropped message")
         }. Retry, or send totals instead of increments.`,
       facts: dropped.map(({ message }) => droppedFact(message)),

@@ -1,6 +1,7 @@
 /**
- * Explains a wrong read of a counter that is kept in a key-value store. The
- * defects that the journal shows must add up to the error of the read.
+ * Explains an incorrect read of a counter that is kept in a key-value store. An
+ * explanation is accepted only if the defects found in the journal together
+ * account for the difference between the returned and the expected value.
  *
  * @module
  */
@@ -83,7 +84,10 @@ function mainDefect(defects: readonly Defect[]): Explanation {
   return { cause: { ...cause, text: say`${cause.text} ${share}` }, steps };
 }
 
-/** Returns the store's replies that add up to the result of the read. */
+/**
+ * Returns the node's reads from the store whose values add up to the result
+ * that the client received.
+ */
 function storeReadsBehind(
   { run, read, result }: WrongRead,
 ): readonly StoreRequest[] | undefined {
@@ -101,7 +105,10 @@ function storeReadsBehind(
   );
 }
 
-/** Returns the amount by which a store's reply lags behind the last update. */
+/**
+ * Returns the value of a key's latest update minus the value that the store
+ * returned for a read of that key.
+ */
 function lagOf({ value, previous }: StoreRequest): number {
   return amountOf(previous?.value) - amountOf(value);
 }
@@ -193,7 +200,7 @@ function repeatedAdds({ entries }: Ledger): Defect | undefined {
   const first = example.repeats.update;
   const { reply } = first;
   const reason = reply.isDropped
-    ? ` The reply to the first update was dropped, so ${add.node} could not know that it had taken effect.`
+    ? ` The reply to the first update was dropped, so ${add.node} could not know that the update had taken effect.`
     : "";
   const drop: Step[] = reply.isDropped
     ? [droppedStep(reply, say`The reply to ${add.node} was dropped.`)]
@@ -259,7 +266,8 @@ function overtakenWrites(
       node === older?.node && type === "write"
     );
     if (older === undefined || !isOwnKey) return [];
-    // A retry is ordered by the time at which its value was first sent.
+    // If a write was retried, use its first attempt to determine the order in
+    // which the values were sent.
     const firsts = new Map<unknown, StoreRequest>();
     for (
       const write of writes.toSorted((a, b) => a.request.id - b.request.id)
@@ -279,7 +287,7 @@ function overtakenWrites(
       type: "overtaken",
       text: say`${older.node} sent ${older.store} a write of ${
         formatStoredValue(older.value)
-      } and then one of ${
+      } and then a write of ${
         formatStoredValue(newer.value)
       }, but the older value arrived last and replaced the newer one.`,
       lesson: "counter/4_one_key_each",
@@ -358,7 +366,7 @@ function staleCopy(wrong: WrongRead): Explanation | undefined {
     cause: {
       type: "stale-copy",
       text:
-        say`${node} returned the last value that it had exchanged with ${copy.store} instead of reading the key again. By then, ${latest.node} had stored ${
+        say`${node} returned the last value that it had read from or written to ${copy.store} instead of reading the key again. By then, ${latest.node} had stored ${
           formatStoredValue(latest.value)
         }.`,
       facts: [absence, ...storeFacts(copy, latest)],

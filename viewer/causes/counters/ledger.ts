@@ -1,6 +1,7 @@
 /**
- * Matches a store's updates with the adds that they implement, for counters that
- * read a sum and write it back increased by one add.
+ * Matches a store's updates with the client adds that caused them. This applies
+ * to counters that implement an add by reading the stored sum, adding the
+ * amount and writing the result back.
  *
  * @module
  */
@@ -20,10 +21,7 @@ export interface Entry {
   readonly update: StoreRequest;
   /** The read on which a `write` is based. */
   readonly basis?: StoreRequest;
-  /**
-   * The amount that was lost from the stored sum because the update overwrote
-   * it.
-   */
+  /** The total amount of the other adds that this update overwrote. */
   readonly overwritten: number;
   /** The earlier entry of the same add, if the add was applied again. */
   readonly repeats?: Entry;
@@ -44,7 +42,8 @@ export interface Ledger {
 }
 
 /**
- * The number of a node's latest adds or reads that are searched for a match.
+ * The maximum number of a node's recent adds or reads to search when matching a
+ * store update.
  */
 const MAX_CANDIDATES = 100;
 
@@ -113,7 +112,7 @@ function nodeAndAmount({ node, value }: Pick<Add, "node" | "value">): string {
   return `${node} ${value}`;
 }
 
-/** Returns the sum that a stored value stands for. A missing key counts as 0. */
+/** Converts a stored value to a number. A missing key counts as 0. */
 export function amountOf(value: unknown): number {
   if (value === undefined || value === null) return 0;
   return isCount(value) ? value : NaN;

@@ -1,7 +1,7 @@
 /**
- * Identifies how nodes merge the numbers in their peers' messages. It replays
- * the messages that each node received under each candidate merge rule, and
- * compares the predicted results with the node's actual reads.
+ * Identifies how the nodes of a counter merge the counts that they receive from
+ * peers. It replays the messages that each node received under each candidate
+ * merge rule, and compares the predicted results with the node's actual reads.
  *
  * @module
  */
@@ -29,12 +29,14 @@ const RULES = {
   sum: (own: number, received: number): number => own + received,
 };
 
-/** A hypothesis about how the nodes merge. */
+/** A hypothesis about how the nodes merge a peer's counts into their own. */
 interface Merge {
   readonly rule: keyof typeof RULES;
-  /** The field of the messages that is merged. */
+  /** The name of the message field that contains the counts. */
   readonly field: string;
-  /** Whether the field has a number for each node, rather than a single one. */
+  /**
+   * Whether the field contains one count per node rather than a single total.
+   */
   readonly isPerNode: boolean;
 }
 
@@ -52,11 +54,15 @@ interface Replay {
 }
 
 /**
- * The fraction of reads that a rule must predict. It is below 1 because the
- * order of simultaneous deliveries is unknown.
+ * The minimum fraction of reads that a rule must predict correctly. It is below
+ * 1 because the order of simultaneous deliveries is unknown, which can make
+ * some predictions wrong.
  */
 const MIN_MATCHES = 0.9;
-/** The number of distinct results below which a rule may match by chance. */
+/**
+ * The minimum number of distinct read results that a rule must predict to rule
+ * out a coincidence.
+ */
 const MIN_RESULTS = 3;
 /** The number of messages that are searched for candidate fields. */
 const SAMPLE_SIZE = 50;
@@ -141,9 +147,10 @@ function replay(
       for (const [name, count] of received) {
         counts.set(name, RULES[rule](counts.get(name) ?? 0, count));
       }
-      // A single total counts as replaced even if the peer's total is equal to
-      // it. If the peer did not know of the add, its total includes other adds,
-      // so the merge still loses something.
+      // If nodes keep a single total, treat it as replaced even if the peer's
+      // total is the same number. A peer that did not know of this node's add
+      // must have reached that number through other adds, so the merge still
+      // loses an add.
       const isReplaced = isPerNode
         ? (counts.get(ownName) ?? 0) !== own
         : counts.get(ownName) === body[field];
@@ -177,7 +184,10 @@ function mayKnowOf(
     );
 }
 
-/** Returns the share of all reads that a hypothesis predicts. */
+/**
+ * Returns the fraction of all reads whose results a hypothesis predicts
+ * correctly.
+ */
 function predictedShare(run: RunDocument, merge: Merge): number {
   const journal = JournalView.of(run);
   const reads = run.nodes
@@ -206,7 +216,7 @@ function overwritten(wrong: WrongRead, merge: Merge): Explanation | undefined {
       ? `merge each entry of \`${field}\` with max, which undoes negative adds. Count increments and decrements separately`
       : `keep a single total and merge a peer's \`${field}\` with max, which discards concurrent adds at different nodes. Keep one count per node and return their sum`,
     replace: isPerNode
-      ? `overwrite their counts with a peer's \`${field}\`, even with older ones. Keep the newer count for each node`
+      ? `overwrite their counts with a peer's \`${field}\`, even if the counts in that field are older. Keep the newer count for each node`
       : `overwrite their total with a peer's \`${field}\`, which discards concurrent adds at different nodes. Keep one count per node and return their sum`,
   };
   const behavior = rule === "max" ? texts.max : texts.replace;
@@ -268,7 +278,7 @@ function countedAgain(
   if (resend === undefined) {
     const advice = areIncrements
       ? "Give each add an ID and apply it once."
-      : "If that field is a running total, keep the latest one per node instead.";
+      : "If that field is a running total, keep only the latest total from each node instead of summing the totals.";
     const text = say`${sum}. ${figures} ${advice}`;
     return { cause: { type: "merged-by-sum", text, facts }, steps: [] };
   }
@@ -299,8 +309,8 @@ function countedAgain(
 
 /**
  * Finds a request that was resent before its acknowledgment arrived, and
- * returns both copies. Two equal requests are treated as copies only if the
- * sender had just one add that could account for them.
+ * returns both copies. Two identical requests are treated as copies only if the
+ * sender was handling exactly one add of that amount at the time.
  */
 function findResend(
   { run, adds }: WrongRead,

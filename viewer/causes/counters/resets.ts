@@ -9,7 +9,10 @@ import { formatStoredValue, storeStep } from "../store_steps.ts";
 import { amountOf } from "./ledger.ts";
 import { type Explanation, type WrongRead } from "./wrong_read.ts";
 
-/** Explains a read that lacks exactly the sums that were overwritten with 0. */
+/**
+ * Explains a read whose result is off by exactly the total of the stored values
+ * that were overwritten with 0.
+ */
 export function explainByReset(wrong: WrongRead): Explanation | undefined {
   const resets = StoreLog.of(wrong.run).updates
     .filter(({ type, value, previous, reply }) =>

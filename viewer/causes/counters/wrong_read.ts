@@ -1,6 +1,7 @@
 /**
- * Describes a wrong read of a counter. A proposed cause is accepted only if the
- * read would have been acceptable without that cause.
+ * Collects the data needed to explain an incorrect read of a counter. A
+ * proposed cause is accepted only if undoing its effect would make the result
+ * of the read valid.
  *
  * @module
  */
@@ -87,8 +88,8 @@ function finalRanges(adds: readonly Add[]): readonly Range[] {
 }
 
 /**
- * Returns the acceptable range of a non-final read, which may be arbitrarily
- * stale.
+ * Returns the range of valid results for a read other than the final reads at
+ * the end of a run. Such a read may be arbitrarily stale.
  */
 function boundsOf(adds: readonly Add[]): Range {
   return [

@@ -36,11 +36,14 @@ const INPUTS: readonly Input[] = [
   },
 ];
 
-/** The number of repetitions below which a pattern may be a coincidence. */
+/** The minimum number of repetitions needed to rule out a coincidence. */
 const MIN_REPEATS = 3;
 /** The intervals in ms at which coarse clocks advance. */
 const COARSE_TICKS: readonly number[] = [10, 100, 1000];
-/** The delay in ms between reading a clock and the completion of the request. */
+/**
+ * The maximum assumed delay between a node reading its clock and the request
+ * completing, in ms.
+ */
 const CLOCK_SLACK = 5;
 
 const ADVICE =
@@ -144,11 +147,11 @@ function advancesEvery(tick: number, issues: readonly Issue[]): boolean {
 }
 
 /**
- * The threshold for the fraction of IDs that are smaller than the previous ID.
- * Above it, the IDs are assumed not to come from a counter or a clock.
+ * The minimum fraction of IDs that must be smaller than the preceding ID for
+ * the IDs to look random. IDs from a counter or a clock normally increase.
  */
 const MIN_DESCENTS = 0.3;
-/** The minimum number of IDs for their order to be significant. */
+/** The minimum number of IDs needed to draw conclusions from their order. */
 const MIN_IDS = 15;
 
 /**
@@ -174,5 +177,5 @@ export function describeScatter(
   const range = shapes.size === 1 && Number.isSafeInteger(largest)
     ? `, with numbers up to ${largest}`
     : "";
-  return say`${node}'s ${issues.length} IDs look random${range}. Random IDs collide unless their range is huge, so use 128 random bits or the node's name and a counter.`;
+  return say`${node}'s ${issues.length} IDs look random${range}. Random IDs collide unless their range is huge, so use 128 random bits, or combine the node's name with a counter.`;
 }

@@ -17,7 +17,10 @@ import { logsOf } from "./polls.ts";
 /** The minimum number of replies needed to rule out a coincidence. */
 const MIN_SAMPLES = 3;
 
-/** Returns the mistake that all replies to `list_committed_offsets` share. */
+/**
+ * Returns a cause if all replies to `list_committed_offsets` are wrong in the
+ * same way.
+ */
 export function commitMistake(
   run: RunDocument,
   finding: Finding,
@@ -58,7 +61,7 @@ export function commitMistake(
     type: "commit-is-log-end",
     text: say`list_committed_offsets reports the end of the log, for ${
       nameOf(finding.key)
-    } and in the other replies. It must return the offsets that clients passed to commit_offsets.`,
+    } in this reply and likewise in all other replies. It must return the offsets that clients passed to commit_offsets.`,
     facts,
   };
 }

@@ -24,7 +24,7 @@ const MISSING_TYPES: ReadonlySet<string> = new Set([
   "unseen-at-node",
 ]);
 
-/** Anomalies that a wrong poll does not explain. */
+/** The anomalies that a bug in the poll handler cannot explain. */
 const UNRELATED_TYPES: ReadonlySet<string> = new Set([
   "G1a",
   "lost-commit",
@@ -133,8 +133,8 @@ function startsCorrectly(poll: Poll): boolean {
 }
 
 /**
- * Returns whether a poll skipped older messages and returned the newest
- * messages in its node's own log.
+ * Returns whether a poll skipped older messages and returned the newest ones,
+ * in a log whose sends were all handled by the polled node.
  */
 function returnsNewest(poll: Poll): boolean {
   const { records, log, operation: { node, start } } = poll;
@@ -170,7 +170,8 @@ function otherKey(run: RunDocument, poll: Poll): Cause | undefined {
 }
 
 /**
- * Detects polls that return nothing at all, or nothing beyond a fixed offset.
+ * Detects that polls never return any messages, or never return messages beyond
+ * a fixed offset.
  */
 function pollsStop(
   run: RunDocument,
@@ -202,7 +203,7 @@ function pollsStop(
     return {
       type: "polls-empty",
       text:
-        say`Every successful poll was empty, even on the node that had acknowledged the messages. Check that send stores the message, and that poll looks it up under the same key: keys are strings.`,
+        say`Every successful poll was empty, even on the node that had acknowledged the messages. Check that send stores the message, and that poll looks it up under the same key. Note that keys are strings.`,
       facts: example.facts,
     };
   }

@@ -73,7 +73,10 @@ function partsOf(
   });
 }
 
-/** Finds a poll's request and reply by their time and contents, if unambiguous. */
+/**
+ * Finds a poll's request and reply by their time and contents. Returns
+ * undefined if there is no match or the match is ambiguous.
+ */
 function exchangeOf(
   run: RunDocument,
   { node = "", start, end, result }: Operation,
@@ -107,8 +110,8 @@ export function withRequestedOffset(
   const poll = pollsOf(run).find((poll) =>
     poll.operation.completed === step.operation && poll.key === `${key}`
   );
-  // A commit step also belongs to a poll operation. It can be recognized
-  // because it reports no observed message.
+  // A poll operation can also have a step that describes a commit. Unlike the
+  // step for the poll itself, that step has no `observed` fact.
   const isPoll = step.facts?.some(({ kind }) => kind === "observed");
   if (poll === undefined || !isPoll) return step;
   return {

@@ -1,5 +1,6 @@
 /**
- * The type that all analyses of protocol bugs return, and their shared wording.
+ * Defines the `Bug` type, which all protocol analyses return, and helpers that
+ * format the text of their findings.
  *
  * @module
  */
@@ -14,7 +15,10 @@ import { type Message } from "../journal_view.ts";
 import { deliveredStep, outcomeStep, sentStep } from "../steps.ts";
 import { type Failure } from "./failures.ts";
 
-/** A mistake in how nodes exchange messages, which may or may not do harm. */
+/**
+ * A mistake in how nodes exchange messages. It does not necessarily make the
+ * run invalid.
+ */
 export interface Bug {
   readonly draft: Omit<Draft, "details">;
   /**
@@ -27,8 +31,8 @@ export interface Bug {
   /** The messages that were not handled because of the bug. */
   readonly unhandled?: readonly Message[];
   /**
-   * The number of occurrences, if there are more than `failures` and
-   * `unhandled` list.
+   * The number of occurrences. It is set only if the bug occurred more often
+   * than the entries of `failures` and `unhandled` indicate.
    */
   readonly count?: number;
   /** Whether the bug is worth reporting even if it explains no finding. */

@@ -16,15 +16,19 @@ const MAX_DELIVERIES = 3;
  * read from stdin.
  */
 const SAME_READ = 1;
-/** Matches what common JSON parsers print about data after a complete value. */
+/**
+ * Matches the errors that common JSON parsers report when extra data follows a
+ * complete value.
+ */
 const JSON_ERROR =
   /after JSON|in JSON at|Extra data|trailing characters|after top-level value/;
 
 /**
- * Adds to a crash finding the first few requests that the node received after
- * the last request that it answered. If there are none, adds the last message
- * that it received. Later requests are omitted because the process may already
- * have been dead.
+ * Adds the messages that may have caused a crash to the crash finding. These
+ * are the first few requests that the node received after the last request that
+ * it answered. Later requests are omitted because the process may already have
+ * been dead. If there are no such requests, the last message that the node
+ * received is added instead.
  */
 export function withLastDeliveries(
   { journal }: Traffic,
@@ -55,7 +59,7 @@ export function withLastDeliveries(
     return { ...finding, steps };
   }
   const remark =
-    say`Two requests reached ${node} less than ${SAME_READ} ms apart, and it answered neither. Check that it splits its input into lines, because one read can return several messages.`;
+    say`Two requests reached ${node} less than ${SAME_READ} ms apart, and it answered neither. Check that it splits its input into lines, because one read from stdin can return several messages.`;
   return {
     ...finding,
     steps,

@@ -1,6 +1,6 @@
 /**
- * Error replies that point to a bug: a missing handler, a malformed request, a
- * crash, or an error of a service that a node passed on to its client.
+ * Finds error replies that indicate a bug: a missing handler, a malformed
+ * request, a crash, or a service's error that a node passed on to its client.
  *
  * @module
  */
@@ -126,7 +126,8 @@ export function findPassedOnErrors(
   traffic: Traffic,
   failures: readonly FailureAt<"error">[],
 ): Bug[] {
-  // The clients of this workload expect the errors of a key-value store.
+  // The lin-kv workload tests a key-value store, so its clients expect these
+  // errors.
   if (traffic.run.workload === "lin-kv") return [];
   const passedOn = failures.filter(({ root: { reply } }) =>
     !traffic.isNode(reply.from) && ADVICE.has(reply.body.code)
@@ -144,7 +145,7 @@ export function findPassedOnErrors(
             type: "unhandled-error",
             text: say`${reply.from} answered ${typeOf(message)} with ${
               describeReply(reply)
-            }. Errors with this code ended at least ${
+            }. This error code was returned for at least ${
               counted(group.length, "operation")
             }.`,
             facts: [sentFact(reply, { replyTo: message.id })],

@@ -42,28 +42,37 @@ export type Root =
 /** A client's request that did not succeed. */
 export interface Failure<R extends Root = Root> {
   readonly request: Message;
-  /** The operation. Requests that set up a node, such as `init`, have none. */
+  /**
+   * The client operation that the request belongs to. It is undefined for setup
+   * requests such as `init`.
+   */
   readonly operation?: Operation;
   readonly root: R;
 }
 
-/** A failure with one kind of root. */
+/** A failure whose root cause is of kind `K`. */
 export type FailureAt<K extends Root["kind"]> = Failure<
   Extract<Root, { kind: K }>
 >;
 
-/** The number of failed operations that are traced. */
+/** The maximum number of failed operations to trace. */
 const MAX_FAILURES = 2000;
-/** The number of requests that are followed for one handler. */
+/** The maximum number of outgoing requests to follow for one handler call. */
 const MAX_REQUESTS = 100;
-/** The length of the longest chain that is followed. */
+/** The maximum length of a chain of requests to follow. */
 const MAX_DEPTH = 12;
-/** The shortest wait after which an error may be due to a timeout, in ms. */
+/**
+ * The minimum time that a node must have waited for a reply for its error to be
+ * attributed to a timeout, in ms.
+ */
 const MIN_WAIT = 50;
 /** The time within which a working node is expected to reply, in ms. */
 const GRACE = 1000;
 
-/** Roots in the order in which they are preferred among parallel requests. */
+/**
+ * The kinds of root cause in order of priority. If parallel requests failed for
+ * different reasons, the first kind in this list is reported.
+ */
 const PREFERENCE: readonly Root["kind"][] = [
   "silent",
   "error",
@@ -72,7 +81,7 @@ const PREFERENCE: readonly Root["kind"][] = [
   "unknown",
 ];
 
-/** Returns the failures that have one kind of root. */
+/** Returns the failures whose root cause is of the given kind. */
 export const failuresAt = <K extends Root["kind"]>(
   failures: readonly Failure[],
   kind: K,
@@ -142,8 +151,8 @@ export function rootOf(
     lastReply,
   };
   if (below?.kind === "silent") return below;
-  // Do not blame a fault if the handler never replies, even when there is no
-  // fault.
+  // If no request of this type was answered in the entire run, blame the
+  // handler rather than a fault that happened to coincide with this request.
   const { isEverAnswered, delivered } = traffic.answersTo(request.type);
   if (
     !isEverAnswered && delivered.length > 1 &&
@@ -218,8 +227,8 @@ function isPassedOn(earlier: Message, reply: Message): boolean {
 }
 
 /**
- * Traces the first pending request to each recipient and returns the preferred
- * root.
+ * Traces the first pending request to each recipient and returns the root cause
+ * that ranks highest in `PREFERENCE`.
  */
 function preferredRoot(
   traffic: Traffic,

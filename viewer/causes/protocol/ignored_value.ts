@@ -27,8 +27,8 @@ export function ignoredValue(
   const value = lostValueOf(run, finding);
   if (value === undefined) return undefined;
   if (run.faults.some(({ kind }) => kind === "kill")) return undefined;
-  // If values do spread and the servers use only this message type, the type
-  // must have a working handler.
+  // If nodes store values that came from other nodes, and this is the only
+  // message type that they exchange, then its handler must be working.
   const isOnlyType = traffic.journal.serverMessages()
     .every(({ type }) => type === messages[0].type);
   if (isOnlyType && Carriers.of(run).keepsRemoteValues) return undefined;
@@ -76,7 +76,7 @@ export function ignoredValue(
       remarks: [
         say`${typeOf(message)} was delivered to peers ${
           times(messages.length)
-        } and never answered. Check that this type has a handler, and that the handler stores what it receives.`,
+        } and never answered. Check that this message type has a handler, and that the handler stores what it receives.`,
       ],
       facts: [noReplyFact(message)],
       subject: token(value),

@@ -29,7 +29,10 @@ import { type Traffic } from "./traffic.ts";
 const PRINTING_TIME = 500;
 /** The longest time between a delivery and an exception that it triggered, in ms. */
 const TRIGGER_TIME = 25;
-/** The share of an exception's occurrences that must follow its trigger. */
+/**
+ * The fraction of an exception's occurrences that must directly follow one type
+ * of message for that type to count as the trigger.
+ */
 const TRIGGER_SHARE = 0.7;
 
 /** Checks whether an error reply quotes an exception. */
@@ -41,7 +44,10 @@ export function quotes(
   return kind === "exception" && `${reply.body.text}`.includes(message);
 }
 
-/** Builds the bug for a problem in the logs, unless the journal contradicts it. */
+/**
+ * Converts a problem found in the logs to a `Bug`. Returns undefined if the
+ * journal does not confirm the problem.
+ */
 export function loggedBug(
   traffic: Traffic,
   problem: LoggedProblem,
@@ -120,7 +126,8 @@ function silencedBy(
     )
   );
   const silenced = new Set(matches.filter((match) => match !== undefined));
-  // An exception that mostly occurs at other times has another trigger.
+  // If most occurrences of the exception do not follow an unanswered request,
+  // assume that the exception is unrelated to these requests.
   return 2 * silenced.size >= occurrences.length ? [...silenced] : [];
 }
 

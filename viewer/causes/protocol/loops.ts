@@ -15,11 +15,14 @@ import { contentOf, type Traffic } from "./traffic.ts";
  * is this many hops longer than needed to visit every node twice.
  */
 const EXTRA_HOPS = 10;
-/** The longest time between a delivery and its forwarding, in ms. */
+/**
+ * The maximum time between a node receiving a message and sending the next one
+ * for the send to count as forwarding, in ms.
+ */
 const FORWARDING_TIME = 5;
 /**
- * The rate of copies per second on one link that is too high to come from a
- * timer.
+ * The number of copies of a message per second, from one node to another, that
+ * indicates a loop. A retry timer is assumed not to reach this rate.
  */
 const STORM_RATE = 500;
 /** The number of hops that a timeline shows. */

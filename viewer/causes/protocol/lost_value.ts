@@ -8,10 +8,16 @@ import { type RunDocument } from "../../run/document.ts";
 import { subjectOf } from "../../run/references.ts";
 import { type Message } from "../journal_view.ts";
 
-/** The workloads in which every value is unique, so that it can be traced. */
+/**
+ * The workloads in which every value is unique and can therefore be traced
+ * through messages.
+ */
 const SETS: ReadonlySet<string> = new Set(["broadcast", "g-set"]);
 
-/** Returns the value that a finding is about, if messages can be searched for it. */
+/**
+ * Returns the value that a finding is about, or undefined if the workload's
+ * values cannot be traced through messages.
+ */
 export const lostValueOf = (
   { workload }: RunDocument,
   finding: Finding,

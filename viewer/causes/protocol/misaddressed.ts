@@ -1,5 +1,6 @@
 /**
- * Replies that cannot be matched with their requests.
+ * Finds replies that cannot be matched with their requests because `src`,
+ * `dest` or `in_reply_to` is wrong.
  *
  * @module
  */
@@ -10,7 +11,10 @@ import { sentFact } from "../steps.ts";
 import { type Bug, receiptStep, sendingStep, typeOf } from "./bug.ts";
 import { type Traffic } from "./traffic.ts";
 
-/** The time after a delivery in which a misaddressed reply is expected, in ms. */
+/**
+ * The length of the period after a request's delivery that is searched for a
+ * misaddressed reply, in ms.
+ */
 const REPLY_TIME = 5000;
 
 /**

@@ -42,15 +42,15 @@ const REPLY_TYPES: ReadonlySet<string> = new Set([
 /** The workloads that need no messages between nodes. */
 const LOCAL_WORKLOADS: ReadonlySet<string> = new Set(["echo", "unique-ids"]);
 
-/** The number of bugs that are reported as notes. */
+/** The maximum number of bugs to report as notes. */
 const MAX_NOTES = 3;
-/** The number of messages at the end of a run that are checked for a flood. */
+/** The number of messages at the end of a run that `endsInFlood` examines. */
 const FLOOD_SAMPLE = 1000;
 
 /**
  * Adds the protocol bugs of a run to its findings or notes.
  *
- * @param explain adds a workload's cause to a finding
+ * @param explain adds a workload-specific cause to a finding
  */
 export function withProtocolBugs(
   run: RunDocument,
@@ -64,8 +64,9 @@ export function withProtocolBugs(
     run.findings.some((finding) => isRelevant(traffic, bug, finding, failures))
   );
   const [first] = run.findings;
-  // If no anomaly is proven, also prioritize a bug that makes one type of
-  // request always fail.
+  // Normally only the bugs that explain the first finding are listed first. If
+  // the verdict is unknown, a bug that makes one type of request always fail is
+  // listed first too.
   const decisive = run.valid === "unknown"
     ? run.findings.filter((finding) =>
       finding === first || finding.type === "never-ok"
@@ -139,8 +140,8 @@ function isRelevant(
 ): boolean {
   const { run } = traffic;
   const { type } = bug.draft;
-  // A node that omits the newline after its messages does reply, even though it
-  // appears to be silent.
+  // A node that omits the newline after its messages only appears not to reply,
+  // so no protocol bug explains this finding.
   if (finding.type === "unterminated-line") return false;
   if (finding.type === "unexpected-reply" && type === "no-reply") return false;
   const affected = new Set(bug.failures);

@@ -19,11 +19,14 @@ import { contentOf, isRequest, type Traffic } from "./traffic.ts";
  */
 export const REACTION_TIME = 250;
 /**
- * The fraction of the requests of one type that must have a trigger for that
- * type to be linked.
+ * The minimum fraction of the requests of one type that must have a likely
+ * trigger for requests of that type to be linked to their triggers.
  */
 const REACTIVE_SHARE = 0.8;
-/** The number of recent deliveries that are considered as a trigger. */
+/**
+ * The maximum number of recent deliveries to consider as possible triggers of a
+ * request.
+ */
 const MAX_CANDIDATES = 16;
 
 /** The requests that each delivered message triggered. */

@@ -1,5 +1,5 @@
 /**
- * Requests that were delivered and never answered.
+ * Finds requests that were delivered but never answered.
  *
  * @module
  */
@@ -24,12 +24,13 @@ import { misaddressed } from "./misaddressed.ts";
 import { contentOf, isRequest, type Traffic } from "./traffic.ts";
 
 /**
- * The number of attempts after which the retries of a request count as futile.
+ * The minimum number of unanswered attempts needed to conclude that the
+ * recipient ignores a request.
  */
 const MANY_ATTEMPTS = 5;
 
 const ADVICE =
-  say`Check that this type has a handler, and that the handler replies on every path.`;
+  say`Check that this message type has a handler, and that the handler replies on every code path.`;
 
 /**
  * Returns one bug for each type of request that went unanswered and thereby
@@ -47,7 +48,8 @@ export function findSilences(
       const { message, lastReply } = failure.root;
       const slip = misaddressed(traffic, message);
       if (slip !== undefined) return [{ ...slip, failures }];
-      // The finding about the aborted run already states this.
+      // A setup request such as `init` aborts the run if it is not answered,
+      // and another finding already reports that.
       if (failure.operation === undefined) return [];
       const bug = noReply(traffic, message);
       const isDirect = message === failure.request;
@@ -82,8 +84,8 @@ const lastReplyStep = (reply: Message): Step =>
   );
 
 /**
- * Finds the types of peer message that were never answered, where that caused
- * harm.
+ * Finds types of message between nodes that went unanswered and led to a lost
+ * value or to repeated retries.
  */
 export function findIgnoredTypes(
   traffic: Traffic,

@@ -14,11 +14,14 @@ import { type FailureAt } from "./failures.ts";
 import { REACTION_TIME } from "./reactions.ts";
 import { isRequest, type Traffic } from "./traffic.ts";
 
-/** The shortest time for which nodes must wait for each other, in ms. */
+/**
+ * The minimum time that nodes must have waited for each other to count as
+ * deadlocked, in ms.
+ */
 const MIN_DEADLOCK = 400;
 /** The time after which a stall counts as permanent, in ms. */
 const PERMANENT = 10_000;
-/** The number of unanswered requests that are searched for a cycle. */
+/** The maximum number of unanswered requests to search for a cycle. */
 const MAX_CANDIDATES = 20;
 
 type Silence = FailureAt<"silent">;
@@ -40,7 +43,10 @@ export function findStalls(
   ].filter((bug) => bug !== undefined);
 }
 
-/** Returns the requests that a node received after a given message. */
+/**
+ * Returns the requests that the recipient of a message received after that
+ * message.
+ */
 const requestsAfter = (traffic: Traffic, message: Message): Message[] =>
   traffic.deliveriesTo(message.to)
     .filter((later) => later.ended > message.ended && isRequest(later));
@@ -86,7 +92,8 @@ function findCycle(
     if (start >= 0) return path.slice(start);
     if (visited.has(last.to)) return undefined;
     visited.add(last.to);
-    // Within a cycle, a node is held up by a request that it has already sent.
+    // A request can block this node only if the node sent it before, or shortly
+    // after, receiving the previous request in the cycle.
     const earlier = sentDuring(
       traffic.journal.sentBy(last.to),
       0,
@@ -153,7 +160,7 @@ function deadlock(
       ],
       steps: inOrder(cycle.map(receiptStep)),
     },
-    // Nodes that wait for the cycle are stuck too.
+    // Nodes that wait for a deadlocked node are stuck too.
     failures: silences.filter(({ root }) =>
       root.deadline >= cycle[0].sent &&
       (nodes.includes(root.message.to) ||

@@ -1,5 +1,6 @@
 /**
- * Queries about deliveries and replies that the protocol analyses share.
+ * Provides the queries about deliveries and replies that several protocol
+ * analyses use.
  *
  * @module
  */
@@ -7,10 +8,16 @@ import { countLeading } from "../../../checkers/util/count_leading.ts";
 import { type RunDocument } from "../../run/document.ts";
 import { JournalView, type Message } from "../journal_view.ts";
 
-/** The longest time to an answer that still counts as prompt, in ms. */
+/**
+ * The maximum time that a node may take to reply for the reply to count as
+ * prompt, in ms.
+ */
 const PROMPT = 250;
 
-/** The time around a fault in which nodes may be unable to answer, in ms. */
+/**
+ * The margin before and after a fault during which a delivered request may go
+ * unanswered because of that fault, in ms.
+ */
 const AFTERMATH = 2000;
 
 /** How the delivered requests of one type were answered. */
@@ -31,7 +38,10 @@ export const contentOf = ({ text }: Message): string =>
 export const isRequest = (message: Message): boolean =>
   !message.isReply && (message.body.msg_id ?? undefined) !== undefined;
 
-/** The messages from one sender to one recipient that may be replies. */
+/**
+ * A summary of the messages from one sender to one recipient, used to determine
+ * whether a request may have been answered.
+ */
 interface Link {
   /** The time of the last message whose body is truncated. */
   readonly lastTruncated: number;
@@ -123,8 +133,10 @@ export class Traffic {
   }
 
   /**
-   * Checks whether faults disturbed the cluster around a delivery. A correct node
-   * may then be unable to answer, for example because it has no leader.
+   * Checks whether a fault was active around the time that a message was
+   * delivered to a node that communicates with other nodes. Even a correct node
+   * may then be unable to answer, for example because the cluster has no
+   * leader.
    */
   isDisturbed({ to, ended }: Message): boolean {
     const from = ended - AFTERMATH;

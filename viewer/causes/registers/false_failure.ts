@@ -1,6 +1,7 @@
 /**
- * Explains `lin-kv` anomalies that follow from an update that took effect
- * although its client received a definite error.
+ * Explains `lin-kv` anomalies caused by an update that took effect although its
+ * client received a definite error, which is an error that guarantees that the
+ * request had no effect.
  *
  * @module
  */

@@ -1,12 +1,16 @@
 /**
- * Models of a key-value store: the correct one, and one for each common mistake.
+ * Defines models of a key-value store: a correct model, and a faulty model for
+ * each common implementation mistake.
  *
  * @module
  */
 import { ErrorCode } from "../../../lib/errors.ts";
 import { type Body } from "../journal_view.ts";
 
-/** The error code of a reply, or the value of a successful one. */
+/**
+ * The outcome of a request: an error code if it failed, or the returned value
+ * if it succeeded.
+ */
 export interface Answer {
   readonly code?: unknown;
   readonly value?: unknown;
@@ -22,7 +26,7 @@ export type Model = Readonly<Record<"read" | "write" | "cas", Handler>>;
 
 /** A store that differs from the correct one in one respect. */
 export interface Mistake {
-  /** The type of the cause. */
+  /** The `type` of the `Cause` that is reported for this mistake. */
   readonly type: string;
   /**
    * A verb phrase that describes the mistake. It follows the node's name in a
@@ -72,7 +76,10 @@ function unlessMissing(handler: Handler, fallback: Handler): Handler {
     (values.has(request.key) ? handler : fallback)(values, request);
 }
 
-/** Returns a `cas` that gives one answer in place of another. */
+/**
+ * Returns a `cas` handler that replies with `wrong` whenever it should reply
+ * with `correct`.
+ */
 function casAnswering(correct: Answer, wrong: Answer): Handler {
   return (values, request) => {
     const answer = cas(values, request);
@@ -139,7 +146,7 @@ export const MISTAKES: readonly Mistake[] = [
   ),
   ...mistake(
     "cas-never-matches",
-    "returns error 22 for a `cas` even if the value equals `from`. Check the types that it compares",
+    "returns error 22 for a `cas` even if the value equals `from`. Check that the two values being compared have the same type",
     { cas: unlessMissing(() => MISMATCH, () => MISSING) },
   ),
   ...mistake(

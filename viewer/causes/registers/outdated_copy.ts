@@ -1,5 +1,6 @@
 /**
- * Explains `lin-kv` reads that a node answered from a superseded copy.
+ * Explains `lin-kv` reads that a node answered from an outdated local copy of
+ * the value.
  *
  * @module
  */
@@ -60,7 +61,8 @@ export function outdatedCopy(
     id > older.id && from === older.from && type === older.type &&
     body.value === value
   );
-  // The order of a delivery and a simultaneous reply is unknown.
+  // If the newer value arrived at the same time as the node replied, it is
+  // unknown which happened first.
   if (newer === undefined || newer.ended === reply.sent) return undefined;
 
   const { from, type } = older;
@@ -73,8 +75,8 @@ export function outdatedCopy(
     );
   const isReordered = hasArrived(newer);
   const reason = isReordered
-    ? say`The two arrived in the opposite order, and ${node} returned the older value`
-    : say`Only the older one had arrived`;
+    ? say`The two messages arrived in the opposite order, and ${node} returned the older value`
+    : say`Only the older message had arrived`;
   return {
     cause: {
       type: isReordered ? "reordered-copies" : "stale-replica",

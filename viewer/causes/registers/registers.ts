@@ -19,7 +19,8 @@ import { ignoredRefusal, nonAtomicCas, staleReplica } from "./replicas.ts";
 export function explainRegister(run: RunDocument, finding: Finding): Finding {
   const operations = operationsOf(run, finding)
     .sort((a, b) => endOf(a) - endOf(b));
-  // The timeline may continue after the operation that the headline is about.
+  // Find the last operation that the finding lists. Its timeline may also
+  // include later operations, which are ignored here.
   const last = operations.findLast(({ index }) =>
     finding.operations.includes(index)
   );
@@ -28,7 +29,8 @@ export function explainRegister(run: RunDocument, finding: Finding): Finding {
   }
   const involved = distinctNodes(operations.flatMap(({ node }) => node ?? []));
   const isIsolated = neverCommunicated(run) !== undefined;
-  // If several nodes are involved, they may disagree even though each node's
+  // If the nodes never communicate, check the handlers only if the finding
+  // involves a single node, because isolated nodes can disagree even if their
   // handlers are correct.
   const alone = involved.length === 1 ? involved : [];
   for (const node of isIsolated ? alone : run.nodes) {

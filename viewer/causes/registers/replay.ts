@@ -25,12 +25,15 @@ interface Exchange {
   readonly reply: Message;
 }
 
-/** The number of replies below which a model may match by chance. */
+/**
+ * The minimum number of replies that a model must reproduce to rule out a
+ * coincidence.
+ */
 const MIN_REPLIES = 10;
 
 /**
- * Returns the handler mistake that caused a wrong reply for `key` no later than
- * `end`.
+ * Returns the mistake in a node's handlers that explains an incorrect reply
+ * about `key` that was sent at or before the time `end`.
  */
 export function handlerMistake(
   run: RunDocument,

@@ -1,5 +1,6 @@
 /**
- * Explains `lin-kv` anomalies that arise between a node and its peers or store.
+ * Explains `lin-kv` anomalies caused by the way in which a node coordinates
+ * with its peers or with a storage service.
  *
  * @module
  */
@@ -25,8 +26,8 @@ import { storeFacts, StoreLog } from "../store_requests.ts";
 import { formatStoredValue, storeStep } from "../store_steps.ts";
 
 /**
- * Detects that a node replied without coordination before an update had reached
- * it.
+ * Detects that a node answered a request from its own state, without consulting
+ * another node, before an acknowledged update had reached it.
  */
 export function staleReplica(
   run: RunDocument,
@@ -119,7 +120,9 @@ function describeDeliveryAt(
   if (Number.isNaN(ended) || ended > time + ROUNDING) {
     return "was still in flight to it";
   }
-  return isDropped ? "had been dropped" : "arrived only as it replied";
+  return isDropped
+    ? "had been dropped"
+    : "did not arrive until the moment of the reply";
 }
 
 /**
