@@ -1,7 +1,8 @@
 /**
- * A cluster for a program's unit tests: nodes of one program, Maelstrom's
- * services and a network, all in this process. It runs under virtual time,
- * which passes only while a test waits for something.
+ * A simulated cluster for unit-testing a node program. The nodes, Maelstrom's
+ * services and the network all run in the test's process. The cluster uses
+ * virtual time, which advances only while the test awaits one of the cluster's
+ * methods.
  *
  * @module
  */
@@ -43,17 +44,17 @@ export type {
 } from "./cluster/network/journal.ts";
 
 /**
- * The size, the network and the disks of a cluster. By default the network is
- * perfect.
+ * The options for a cluster's size, network and disks. By default, the network
+ * does not delay, lose or duplicate messages.
  *
  * As in Maelstrom, only messages between servers can be delayed or lost.
- * Messages from and to clients arrive at once.
+ * Messages to and from clients arrive immediately.
  */
 export interface TestClusterOptions extends Partial<NetworkOptions> {
   /** The number of nodes: `n0`, `n1`, ... @default 1 */
   readonly nodes?: number;
   /**
-   * The arguments after the program's name on its command line.
+   * The command-line arguments that are passed to the program.
    *
    * @default none
    */
@@ -65,11 +66,11 @@ export interface TestClusterOptions extends Partial<NetworkOptions> {
    * unsynced data
    */
   readonly disk?: Partial<DiskOptions>;
-  /** Receives the nodes' log lines. @default a log line fails the test */
+  /** Receives the nodes' log lines. If omitted, any log line fails the test. */
   readonly log?: (text: string, id: string) => void;
   /**
-   * @internal Receives each journal event. If it is set, the journal does not
-   * store events.
+   * @internal Receives each journal event. If this callback is set, the journal
+   * does not store events.
    */
   readonly sink?: JournalSink;
 }
@@ -79,9 +80,9 @@ export interface Answer {
   /** All replies so far, errors included. */
   readonly replies: readonly Body[];
   /**
-   * Advances time until the first reply, which may be an error. Returns
-   * undefined if no reply arrives within 5 s of the request, the timeout of
-   * Maelstrom's clients.
+   * Advances time until the first reply arrives, and returns that reply, which
+   * may be an error. Returns undefined if no reply arrives within 5 s of the
+   * request, which is the timeout of Maelstrom's clients.
    */
   first(): Promise<Body | undefined>;
 }
@@ -90,13 +91,15 @@ export interface Answer {
 const CLIENT_TIMEOUT = 5000;
 
 /**
- * The maximum number of messages at one instant. Exceeding it indicates an
- * endless exchange, during which time cannot advance.
+ * The maximum number of messages that may be sent at a single instant of
+ * virtual time. Exceeding it indicates an endless exchange of messages, which
+ * would prevent time from advancing.
  */
 const MAX_AT_ONCE = 100_000;
 
 /**
- * Nodes of one program under virtual time, controlled by a test.
+ * A cluster whose nodes all run the same program under virtual time, controlled
+ * by a test.
  *
  * Time passes only while a test waits for {@linkcode call}, {@linkcode pass},
  * {@linkcode ready} or an {@linkcode Answer}.
@@ -128,8 +131,8 @@ export class TestCluster {
   /** @internal The source of a test's random choices. */
   readonly random: Random;
   /**
-   * Selects additional messages between servers to drop. They do not appear in
-   * the journal.
+   * A predicate that selects messages between servers to drop, in addition to
+   * any random loss. The selected messages do not appear in the journal.
    */
   isLost?: (src: string, dest: string, body: Body) => boolean;
 
@@ -149,8 +152,8 @@ export class TestCluster {
   #isRunning = false;
   #requests = 0;
   /**
-   * The number of messages that nodes and services have sent without time
-   * advancing past `since`.
+   * The number of messages that nodes and services have sent at the virtual
+   * time `since`.
    */
   readonly #sent = { since: 0, count: 0 };
 
@@ -162,7 +165,7 @@ export class TestCluster {
     const { nodes = 1, args = [], seed = "test", log, disk, sink, ...network } =
       options;
     this.journal = sink ? new Journal(false, sink) : new Journal(true);
-    this.#failed.promise.catch(() => {}); // #until reports it
+    this.#failed.promise.catch(() => {}); // #until reports the error
     this.random = new Random(seed);
     this.ids = Array.from({ length: nodes }, (_, i) => `n${i}`);
     this.#options = {
@@ -236,7 +239,7 @@ export class TestCluster {
     if (++this.#sent.count > MAX_AT_ONCE) {
       const problem = `endless exchange of messages at ${this.now()} ms`;
       const hint =
-        "give the cluster a latency, or look for nodes that reply to each other's replies";
+        "set the cluster's latency option, or look for nodes that reply to each other's replies";
       return this.#failed.reject(new Error(`${problem}: ${hint}; ${text}`));
     }
     const isLost = this.isLost && !involvesClient({ src, dest }) &&
@@ -265,7 +268,7 @@ export class TestCluster {
   }
 
   /**
-   * Lets virtual time pass, in ms.
+   * Advances virtual time by `ms` milliseconds.
    *
    * @example
    * ```ts
@@ -287,7 +290,7 @@ export class TestCluster {
   }
 
   /**
-   * Lets time pass until every node has answered its `init`.
+   * Advances time until every node has replied to its `init`.
    *
    * @example
    * ```ts
@@ -331,11 +334,12 @@ export class TestCluster {
   // ---- messages
 
   /**
-   * Sends a client's request, and lets time pass until the reply.
+   * Sends a request from a client, and advances time until the reply arrives.
    *
-   * @throws {RpcError} the error in the reply; {@linkcode ErrorCode.timeout}
-   * after 5 s; {@linkcode ErrorCode.crash} if the reply does not have the shape
-   * that the request's type declares
+   * @throws {RpcError} with the reply's code if the reply is an error, with
+   * {@linkcode ErrorCode.timeout} if no reply arrives within 5 s, or with
+   * {@linkcode ErrorCode.crash} if the reply does not have the shape that the
+   * request's type declares
    *
    * @example
    * ```ts
@@ -378,10 +382,11 @@ export class TestCluster {
   }
 
   /**
-   * Sends a request. The reply comes once time has passed.
+   * Sends a request without waiting for the reply. The reply arrives only when
+   * the test advances time.
    *
-   * @param message may also be a body or JSON text, for requests that no
-   * program would send
+   * @param message the request. Pass a plain body or JSON text to send a
+   * malformed request.
    * @param src the sender: a client or a node
    *
    * @example
@@ -478,8 +483,9 @@ export class TestCluster {
   }
 
   /**
-   * Kills nodes by a power failure. They lose their memory, and may lose data
-   * that they have not synced. See also {@linkcode crash}.
+   * Kills nodes by simulating a power failure. They lose their in-memory state,
+   * and may lose data that they have not synced to disk. See also
+   * {@linkcode crash}.
    *
    * @example
    * ```ts
@@ -504,8 +510,8 @@ export class TestCluster {
 
   /**
    * Kills the nodes' processes while their machines keep running. Data that a
-   * node has not synced is still readable after a restart, and a later
-   * {@linkcode kill} may still lose it.
+   * node has not synced is still readable after a restart, but it may be lost
+   * if {@linkcode kill} later simulates a power failure.
    *
    * @example
    * ```ts
@@ -585,8 +591,8 @@ export class TestCluster {
   }
 
   /**
-   * Splits the cluster. Nodes in a group receive messages only from their own
-   * group, and from services that are in no group.
+   * Partitions the cluster into groups. Nodes in a group receive messages only
+   * from their own group, and from services that are not listed in any group.
    *
    * @example
    * ```ts

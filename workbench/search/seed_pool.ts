@@ -29,7 +29,8 @@ export interface SeedPoolOptions {
    */
   readonly programs: readonly string[];
   /**
-   * The compiled module that replaces a source program, if it had to be built.
+   * The path of a program that had to be compiled, and the path of the compiled
+   * module that workers run in its place.
    */
   readonly built?: { readonly source: string; readonly module: string };
   /** A folder that the processes may write to. @default none */
@@ -198,7 +199,7 @@ export class SeedPool implements SeedRunner {
     const ends = [...this.#processes].map((process) => process.kill());
     this.#next([]);
     await Promise.all(ends);
-    await this.#files.catch(() => {}); // also waits for `deno info`
+    await this.#files.catch(() => {}); // wait for `deno info` to exit too
     await this.#watchdog[Symbol.asyncDispose]();
   }
 
@@ -208,8 +209,8 @@ export class SeedPool implements SeedRunner {
 }
 
 /**
- * Returns the path of a module in this folder. In the npm package it is a `.js`
- * file.
+ * Returns the path of a module in this folder. In the npm package, modules have
+ * the extension `.js` instead of `.ts`.
  */
 function siblingModule(name: string): string {
   const source = fileURLToPath(new URL(`./${name}.ts`, import.meta.url));
@@ -239,8 +240,9 @@ async function filesOf(module: string, config: string): Promise<string[]> {
 }
 
 /**
- * Returns how many bytes a program may print with `console` in one run. There is
- * no limit if a `--log-*` flag writes to the same stream.
+ * Returns how many bytes a program may print with `console` in one run. There
+ * is no limit if a `--log-*` flag is set, because that flag's output also goes
+ * to stderr and cannot be counted separately.
  */
 function consoleLimitOf({ run }: SeedJob): number {
   const isShared = run.logStderr || run.logNetSend || run.logNetRecv;
@@ -298,8 +300,9 @@ class SeedProcess {
   }
 
   /**
-   * Reads progress reports until the verdict. `value` is undefined if the
-   * worker exits first.
+   * Reads the worker's progress reports until its verdict arrives. In the
+   * result, `value` is the line that contains the verdict, or undefined if the
+   * worker exited without sending a verdict.
    */
   async #answer(): Promise<
     { value?: string; reach?: SeedProgress; silence: number }
@@ -361,7 +364,7 @@ class SeedProcess {
     const { code, signal } = await this.#process.status;
     await this.#log.ended;
     const { tail } = this.#log;
-    let cause = `The process of the run exited unexpectedly (${
+    let cause = `The worker process exited unexpectedly (${
       signal ?? `exit code ${code}`
     })${tail ? `. Its last output was:\n${tail.trim()}` : "."}`;
     if (hasFlooded) {

@@ -1,6 +1,7 @@
 /**
- * Reports the progress of a simulated run. A worker sends reports periodically,
- * because it may be unresponsive by the time it is killed for a timeout.
+ * Reports the progress of a simulated run, so that a timeout can be explained.
+ * A worker sends reports periodically instead of on request, because a worker
+ * that has timed out may be unable to respond.
  *
  * @module
  */
@@ -71,7 +72,7 @@ export function explainTimeout(
   reach: SeedProgress | undefined,
   silence: number,
 ): string {
-  const loops = "a node loops without waiting, or computes for longer " +
+  const loops = "a node is stuck in a busy loop, or computes for longer " +
     "than --seed-timeout.";
   if (reach === undefined) {
     return `Virtual time stopped advancing near the start: ${loops}`;
@@ -86,8 +87,8 @@ export function explainTimeout(
       "Replay the run with --log-net-send."
     : "It was still making progress. Raise --seed-timeout or lower --time-limit.";
   const n = (count: number) => count.toLocaleString("en");
-  return `It reached ${(time / 1000).toFixed(3)} s of virtual time and ` +
+  return `The run reached ${(time / 1000).toFixed(3)} s of virtual time and ` +
     `${n(messages)} messages, ${
       n(ofClients)
-    } of them from or to clients.\n${why}`;
+    } of them to or from clients.\n${why}`;
 }

@@ -66,8 +66,8 @@ function compiled(path: string): WebAssembly.Module {
 }
 
 /**
- * The most recent resource, such as a file, that the program was not permitted
- * to access.
+ * A description of the program's most recent denied access to a resource, such
+ * as a file.
  */
 let denied: string | undefined;
 
@@ -76,7 +76,10 @@ const rejections: string[] = [];
 const MAX_REJECTIONS = 1000;
 const REJECTION_TURNS = 3;
 
-/** Records a denied access if the text mentions one. */
+/**
+ * Sets `denied` if the text contains a permission error or an error from the
+ * guard that blocks nondeterministic APIs.
+ */
 function detectDenial(text: string): void {
   const [found] =
     /Requires \w+ access(?= to )?.*?(?=, run again)/s.exec(text) ??
@@ -182,7 +185,7 @@ async function performGuarded(
     }
     if (denied) return { unusable: whyDenied(options.program, denied) };
   }
-  // A stored run has been diagnosed already.
+  // If the run was stored, `replay` has already diagnosed its findings.
   const isUndiagnosed = want === "hash" && storePath === undefined;
   const diagnosed = hasFailed && isUndiagnosed
     ? { ...result, ...document.diagnoseResult(options, result, history) }

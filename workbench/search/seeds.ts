@@ -43,7 +43,7 @@ export async function* inOrder<J extends SeedJob>(
   };
   for (const job of jobs) {
     const verdict = run(job);
-    verdict.catch(() => {}); // also awaited above
+    verdict.catch(() => {}); // yieldFirst rethrows the error later
     begun.push([job, verdict]);
     if (begun.length >= ahead) yield await yieldFirst();
   }

@@ -4,8 +4,8 @@
  * load, the number of nodes and the kinds of fault. Finally, it removes
  * individual operations and faults.
  *
- * Changing a setting changes all later random choices, so each reduced setting
- * is tried with several seeds.
+ * Changing a setting changes all later random choices, so the original seed may
+ * no longer fail. Each reduced setting is therefore tried with several seeds.
  *
  * @module
  */
@@ -61,9 +61,9 @@ export class Shrinker {
   }
 
   /**
-   * Adopts the first candidate that still fails.
+   * Makes the first candidate that still fails the new smallest run.
    *
-   * @returns its index, or undefined if no candidate fails
+   * @returns the candidate's index, or undefined if no candidate fails
    */
   async #take(
     candidates: readonly Change[],

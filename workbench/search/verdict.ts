@@ -37,7 +37,10 @@ export interface Verdict {
    * type in common.
    */
   readonly kinds: readonly string[];
-  /** The notes of a run that failed. */
+  /**
+   * Observations about unusual but allowed behavior. Set only if the run
+   * failed.
+   */
   readonly notes?: readonly string[];
   /**
    * The problems that were found. Their causes are diagnosed only if the
@@ -47,16 +50,17 @@ export interface Verdict {
   /** The details of the findings, one paragraph each. */
   readonly explanation: readonly string[];
   /**
-   * The number of operations that clients invoked, including the final ones.
+   * The number of operations that clients invoked, including those of the final
+   * phase, which runs after the faults have ended.
    */
   readonly operations: number;
   /** The types of operation that succeeded at least once. */
   readonly succeeded?: readonly string[];
   /** The number of messages sent, including those of clients. */
   readonly messages: number;
-  /** The number of operations before the final ones. */
+  /** The number of operations that clients invoked before the final phase. */
   readonly mainOperations: number;
-  /** The number of faults that began. */
+  /** The number of faults that were injected. */
   readonly faults: number;
   /** Notes on the faults that could not be injected, with the reasons. */
   readonly skippedFaultNotes?: readonly string[];

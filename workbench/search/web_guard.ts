@@ -11,7 +11,9 @@
 import { frameLocation } from "../cluster/nodes/stack_traces.ts";
 import { textDraft } from "../../checkers/findings/build.ts";
 import { type Draft } from "../../checkers/findings/finding.ts";
-/** The error for a program that uses a host API instead of its node's API. */
+/**
+ * The error thrown when a program uses a host API instead of its node's API.
+ */
 export class MachineAccess extends Error {
   override readonly name = "MachineAccess";
 }
@@ -22,8 +24,7 @@ export type Alternative = string | undefined;
 export const CLOCK = "node.now()";
 export const TIMER = "node.sleep(), node.after() or node.every()";
 export const RANDOMNESS = "node.random() or node.pick()";
-export const MESSAGES =
-  "node.send(), node.rpc() or the clients of the services";
+export const MESSAGES = "node.send(), node.rpc() or a service client";
 /** Returns a global that exists only in some engines. */
 const global = (name: string): object | undefined =>
   Reflect.get(globalThis, name);
@@ -31,7 +32,7 @@ const global = (name: string): object | undefined =>
 const prototypeOf = (name: string): object | undefined =>
   Reflect.get(global(name) ?? {}, "prototype");
 
-/** Functions and classes to guard, grouped by owner. */
+/** Functions and classes to guard, grouped by the object that holds them. */
 export type Functions = readonly (readonly [
   owner: object | undefined,
   title: string,
@@ -109,7 +110,10 @@ function has(options: unknown, name: string): boolean {
     Reflect.get(options, name) !== undefined;
 }
 
-/** Properties that differ between machines or runs, grouped by owner. */
+/**
+ * Properties whose values differ between machines or runs, grouped by the
+ * object that holds them.
+ */
 export type Values = readonly (readonly [
   owner: object | undefined,
   title: string,
@@ -171,7 +175,8 @@ export function refusals(): readonly Refusal[] {
  * Returns a finding for each blocked access whose error the program caught.
  * Without a finding, the user would never see that error.
  *
- * @param explanation the paragraphs that the run already reports
+ * @param explanation the paragraphs already in the run's report; errors that
+ * they mention are skipped
  */
 export const caught = (explanation: readonly string[]): Draft[] =>
   refusals()
@@ -196,7 +201,8 @@ export function refuse(name: string, instead: Alternative): void {
   const text = `${name} is not available in a simulation: ` +
     (instead === undefined ? "it has no replacement" : `use ${instead}`);
   const error = new MachineAccess(text);
-  // The program may have changed the format of stack traces.
+  // Do not assume that the stack is a string or contains frames, because the
+  // program may have changed the format of stack traces.
   const lines = `${error.stack}`.split("\n");
   const [first, programFrame] = [isFrame, isOfProgram].map((matches) =>
     lines.findIndex(matches)
@@ -217,7 +223,10 @@ export function refuse(name: string, instead: Alternative): void {
 const isFrame = (line: string): boolean =>
   /^ +at .*:\d+:\d+\)?$|@.*:\d+:\d+$/.test(line);
 
-/** The guard's own files. In a web worker they are one bundle. */
+/**
+ * The URLs of the guard's own modules. In a web worker, the guard is part of a
+ * single bundle.
+ */
 const guards = [
   import.meta.url,
   import.meta.url.replace("web_guard", "machine_guard"),
@@ -288,8 +297,9 @@ function requireExplicitTime<F extends object>(
 }
 
 /**
- * Finds the object in the prototype chain that defines a property. Many globals
- * of a web worker are inherited.
+ * Finds the object in the prototype chain that defines a property. This is
+ * needed because in a web worker, `globalThis` inherits many globals from its
+ * prototypes.
  */
 function holderOf(
   owner: object | undefined,
@@ -319,7 +329,7 @@ export function guardFunctions(functions: Functions): void {
 
 /**
  * Installs guards on the standard APIs. They take effect after {@linkcode
- * start}. Call it only once.
+ * start}. Call this function only once.
  */
 export function guardWeb(): void {
   guardFunctions(functions);
@@ -352,8 +362,9 @@ export function guardValues(values: Values): void {
 }
 
 /**
- * Replaces a property. For a class it also replaces `prototype.constructor`,
- * through which instances could reach the original.
+ * Replaces a property. If the property is a class, also replaces its
+ * `prototype.constructor`, so that a program cannot obtain the unguarded class
+ * from an instance.
  */
 export function replace(owner: object, name: string, value: unknown): void {
   const real: unknown = Reflect.get(owner, name);

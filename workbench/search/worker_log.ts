@@ -1,6 +1,7 @@
 /**
- * The stderr of a process that runs seeds. It carries what a program prints with
- * `console`, the output of the `--log-*` flags, and the runtime's crash reports.
+ * Handles the stderr of a worker process that runs seeds. That stream carries
+ * the program's `console` output, the output of the `--log-*` flags, and the
+ * runtime's crash reports.
  *
  * @module
  */
@@ -14,7 +15,9 @@ const TAIL = 2000;
  * Reads a worker's stderr, and either prints it or keeps its last characters.
  */
 export class WorkerLog {
-  /** The end of the output, unless the output is shown. */
+  /**
+   * The last characters of the output. Empty if the output is printed instead.
+   */
   tail = "";
   /** Resolves when the stream has ended and all of it has been handled. */
   readonly ended: Promise<void>;
@@ -22,7 +25,10 @@ export class WorkerLog {
   #size = 0;
   #limit: { readonly size: number; readonly exceeded: () => void } | undefined;
 
-  /** @param isShown whether the output is printed to our own stderr, escaped */
+  /**
+   * @param isShown whether to print the output to this process's stderr, with
+   * control characters escaped
+   */
   constructor(
     stream: AsyncIterable<Uint8Array>,
     private readonly isShown: boolean,

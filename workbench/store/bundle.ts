@@ -60,7 +60,10 @@ const pathOf = (entry: Entry, cacheFolder: string): string =>
 const prebuiltUrl = (entry: Entry): URL =>
   new URL(`../pages/${entry}.js`, import.meta.url);
 
-/** Checks whether a bundle is available. Building one takes seconds. */
+/**
+ * Checks whether a bundle is prebuilt or cached. If it is neither, {@linkcode
+ * bundle} must build it, which takes several seconds.
+ */
 export const isBundled = (entry: Entry): boolean =>
   existsSync(prebuiltUrl(entry)) || existsSync(pathOf(entry, CACHE_FOLDER));
 

@@ -1,6 +1,6 @@
 /**
- * Runs Deno's bundler. It appends the licenses of the bundled packages, because
- * they must accompany any copy of the bundle.
+ * Runs Deno's bundler and appends the licenses of the bundled packages to its
+ * output, because the licenses must accompany any copy of the bundle.
  *
  * @module
  */
@@ -31,7 +31,7 @@ export function writeBundle(entry: string, output: string): string | undefined {
       output,
       entry,
     ],
-    // The deno.json in this folder maps imports such as preact.
+    // Run in the project's root, whose deno.json maps imports such as preact.
     cwd: root,
     env: { NO_COLOR: "1" },
     stdin: "null",

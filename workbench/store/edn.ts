@@ -38,8 +38,8 @@ export function toEdn(value: unknown, forms: Forms = {}): string {
     if (typeof value !== "object" || value === null) return atom(value);
     const float = floatText(value);
     if (float !== undefined) return float;
-    // Numeric keys are quantiles. Sort them, because JavaScript lists integer
-    // keys first.
+    // Numeric keys are quantiles. Sort them numerically, because JavaScript
+    // would otherwise list the integer keys 0 and 1 before 0.5.
     const sorted = Object.entries(value).sort(([a], [b]) =>
       Number(a) - Number(b) || 0
     );
@@ -128,8 +128,8 @@ function byElement(value: unknown, indent: string): string {
 }
 
 /**
- * Formats JSON as Maelstrom decodes it, turning keys into keywords without
- * renaming them.
+ * Formats a JSON value as the EDN that Maelstrom would decode it to. Object
+ * keys become keywords, but are not converted to kebab case.
  */
 function data(value: unknown, indent: string): string {
   if (Array.isArray(value)) return sequence("[", "]", data)(value, indent);

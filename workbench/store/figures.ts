@@ -34,8 +34,8 @@ interface Span {
 /**
  * Builds the figures for a report.
  *
- * @param settings identifies the challenge to compare with. Without it, the
- * figures have no comparisons.
+ * @param settings the run's settings, which determine the challenge whose
+ * targets apply. If omitted, the figures have no comparisons.
  */
 export function figuresOf(
   { msgsPerOp, latency, stable }: Measured,
@@ -85,8 +85,9 @@ export function figuresOf(
 }
 
 /**
- * Returns the number of values that were lost when nodes were killed and whose
- * loss the checker allowed, if there are any.
+ * Returns the number of values that were lost because nodes were killed,
+ * counting only losses that the checker allowed. Returns undefined if there
+ * were no such losses.
  */
 export const forgivenIn = (
   { forgivenCount: count, attemptCount: of }: Readonly<

@@ -90,7 +90,8 @@ const sources: readonly Source[] = [
 ];
 
 /**
- * Reads the best available history file. The history is empty if there is none.
+ * Reads the history from the first file in `sources` that contains any events.
+ * Returns an empty history if there is no such file.
  */
 export async function readJepsenHistory(
   folder: string,
@@ -112,7 +113,9 @@ export async function readJepsenHistory(
       : events;
     return { history: historyOf(timed, threads), notes };
   }
-  notes.push("There is no readable history, so nothing is drawn.");
+  notes.push(
+    "There is no readable history, so the report shows no operations.",
+  );
   return { history: [], notes };
 }
 
@@ -277,7 +280,7 @@ function createNodeLookup(
   return (process) => nodes[process % threads % nodes.length];
 }
 
-/** Converts a Jepsen fault to the workbench's name and value for it. */
+/** Converts a Jepsen fault event to use the workbench's `f` and `value`. */
 function fault({ f, value, ...event }: Event): Event {
   if (Array.isArray(value) && value[0] === "isolated") {
     return { ...event, f: "start-partition", value: value[1] };

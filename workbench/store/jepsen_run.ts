@@ -1,7 +1,7 @@
 /**
- * Builds a report from the folder of a Maelstrom or Jepsen run. The report has
- * no messages, because Maelstrom stores them in a binary format that is not
- * read here.
+ * Builds a report from the folder of a Maelstrom or Jepsen run. The report
+ * shows no network messages, because Maelstrom stores them in a binary format
+ * that glomers cannot read.
  *
  * @module
  */
@@ -111,7 +111,8 @@ export function readJepsenResults(folder: string): EdnMap | undefined {
 }
 
 /**
- * The number of bytes read from the start of the log, which describes the test.
+ * The number of bytes to read from the start of the log, where Jepsen prints
+ * the test parameters.
  */
 const HEAD_BYTES = 1 << 18;
 
@@ -151,7 +152,7 @@ function readHead(path: string): string {
   }
 }
 
-/** Builds the finding for a part of Jepsen's results that is not valid. */
+/** Builds the finding for a failed check in Jepsen's results. */
 function draftOf(complaint: FailedCheck, history: History): Draft {
   const { lost } = complaint.results;
   const values = new Set(Array.isArray(lost) ? lost : []);

@@ -26,17 +26,23 @@ import { type RunOptions } from "../cluster/run_options.ts";
 import { type TestResult } from "./test_result.ts";
 import { figuresOf, forgivenIn, type Measured } from "./figures.ts";
 
-/** Collects a run's messages, and then makes the document. */
+/**
+ * Collects a run's messages and builds the document (the data for the run's
+ * report) when the run ends.
+ */
 export class LiveDocument {
   readonly #recording = new Recording();
 
-  /** Records an event of the network. Pass it as {@linkcode simulate}'s `onMessage`. */
+  /**
+   * Records a network event. Pass this function as the `onMessage` option of
+   * {@linkcode simulate}.
+   */
   readonly onMessage = (event: JournalEvent): void =>
     this.#recording.add(networkEvent(event));
 
   /**
-   * Returns a result's findings and notes, extended by a diagnosis of the
-   * messages.
+   * Returns a result's findings and notes, adding the causes and observations
+   * that an analysis of the recorded messages reveals.
    */
   diagnoseResult(
     options: RunOptions,
@@ -106,7 +112,10 @@ export class LiveDocument {
   }
 }
 
-/** Converts an event to its stored form, in which times are whole ns. */
+/**
+ * Converts an event to its stored form, in which times are rounded to whole
+ * nanoseconds.
+ */
 function networkEvent(event: JournalEvent): NetworkEvent {
   const { type, packet } = event;
   const { id, src, dest } = packet;
@@ -121,8 +130,8 @@ function networkEvent(event: JournalEvent): NetworkEvent {
 }
 
 /**
- * Returns the figures of a result. Message counts are absent if the result
- * comes from checking a history file.
+ * Returns the performance measurements of a result. Message counts are absent
+ * if the result comes from checking a history file.
  */
 export function measured(
   { net, latencies, workload }: Pick<TestResult, "latencies"> & {
@@ -140,7 +149,10 @@ export function measured(
   };
 }
 
-/** Returns a run's options under the names of their flags. */
+/**
+ * Returns a run's options as name-value pairs, with the names in kebab case
+ * like command-line flags.
+ */
 export function settingsOf(options: RunOptions): Setting[] {
   return Object.entries(options).flatMap(([name, value]) =>
     value === undefined || value === false ||
@@ -166,10 +178,16 @@ const describeScript = ({ scriptOfFaults: script }: RunOptions): string =>
     ? ""
     : `${script.file} (${counted(script.steps.length, "step")})`;
 
-/** Parses a line of a history. Long integers become strings. */
+/**
+ * Parses a line of a history. Integers too large for a JavaScript number become
+ * strings.
+ */
 export const parseOp = (line: string): Op => parseStored(line) as Op;
 
-/** Parses JSON, keeping long integers exact as strings. */
+/**
+ * Parses JSON. Integers too large for a JavaScript number become strings, so
+ * that no digits are lost.
+ */
 export function parseStored(text: string): unknown {
   return /\d{16}/.test(text) ? plain(parseNumbers(text)) : JSON.parse(text);
 }

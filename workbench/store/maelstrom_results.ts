@@ -1,5 +1,6 @@
 /**
- * Runs challenges on a real Maelstrom, and summarizes them like workbench runs.
+ * Runs challenges with Maelstrom itself, and summarizes the results in the same
+ * format as workbench runs.
  *
  * https://github.com/jepsen-io/maelstrom/blob/main/doc/results.md
  *
@@ -58,7 +59,7 @@ export async function runMaelstrom(
   signal?.addEventListener("abort", stop);
   const [status, tail] = await Promise.all([
     child.status.finally(() => {
-      signalGroup(child.pid, "SIGKILL"); // any remaining nodes
+      signalGroup(child.pid, "SIGKILL"); // kill any remaining nodes
       watchdog.forget(child.pid);
     }),
     Promise.all([lastLines(child.stdout), lastLines(child.stderr)]),
@@ -142,14 +143,17 @@ function operationLatencies(history: string): EdnMap {
   return { ...quantiles(latencies) };
 }
 
-/** An innermost part of Maelstrom's results that is not valid. */
+/**
+ * A section of Maelstrom's nested results that is not valid, and that has no
+ * failing subsection.
+ */
 export interface FailedCheck {
-  /** The keys that lead to the part, such as `workload` or `stats by-f`. */
+  /** The keys that lead to the section, such as `workload` or `stats by-f`. */
   readonly path: string;
   readonly results: EdnMap;
 }
 
-/** Finds the innermost parts of the results that are not valid. */
+/** Finds the most deeply nested sections of the results that are not valid. */
 export function findFailedChecks(results: EdnMap, path = ""): FailedCheck[] {
   if (results["valid?"] === true) return [];
   const inner = Object.entries(results).flatMap(([key, value]) => {

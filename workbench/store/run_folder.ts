@@ -8,10 +8,16 @@ import { readdirSync } from "node:fs";
 import { basename, relative } from "node:path";
 import process from "node:process";
 
-/** The name of a workbench run's folder: its start time and process ID. */
+/**
+ * Matches the name of a workbench run's folder, which consists of the start
+ * time and the process ID.
+ */
 export const RUN = /^(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d\.\d{3})Z-(\d+)$/;
 
-/** The name of a Jepsen run's folder: the local time and its UTC offset. */
+/**
+ * Matches the name of a Jepsen run's folder, which consists of the local time
+ * and its UTC offset.
+ */
 const JEPSEN =
   /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(?:\.(\d{3}))?(?:([+-]\d\d)(\d\d)|Z)$/;
 
@@ -58,7 +64,10 @@ export function isInProgress(folder: string): boolean {
   return held === undefined && isCreatorRunning(folder);
 }
 
-/** Locks a folder. Returns undefined if locking is not possible at all. */
+/**
+ * Tries to lock a folder. Returns "taken" if it is already locked, or undefined
+ * if it cannot be opened or does not support locking.
+ */
 function tryLock(folder: string): Deno.FsFile | "taken" | undefined {
   let file: Deno.FsFile | undefined;
   try {

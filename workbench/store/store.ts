@@ -42,7 +42,7 @@ const encoder = new TextEncoder();
  */
 const workingDirectory = resolve("");
 
-/** The folder of a run. */
+/** Writes the files in a run's folder. */
 export class Store {
   /** The absolute path, or "" if the folder could not be created. */
   readonly path: string;
@@ -144,14 +144,14 @@ export class Store {
       stats: toStoredResult(stats),
       availability: toStoredResult(availability),
       workload: toStoredResult(workload),
-      // Network statistics cannot be invalid, but Maelstrom's format requires a
-      // `valid` field in every section.
+      // Maelstrom's format requires a `valid` field in every section. It is
+      // always true here, because network statistics are not checked.
       net: { ...rest.net, valid: true },
       valid,
     };
     const { forms } = combine(stats, availability, workload);
-    // Maelstrom's format has no field for the evidence, so the evidence is
-    // written only to the JSON file.
+    // Maelstrom's format has no field for the checkers' evidence, so the
+    // evidence is written to results.json but not to results.edn.
     const { anomalies, evidence } = combine(workload, availability, stats);
     const more = { ...whole, anomalies, evidence, findings, stories, logged };
     this.#write("results.edn", [toEdn(whole, forms), "\n"]);
@@ -159,9 +159,9 @@ export class Store {
   }
 
   /**
-   * Writes the history, the options and the results. The results are written
-   * last, so a folder that contains them is complete. Very large values are
-   * truncated everywhere except in the history.
+   * Writes the history, the options and the results. `results.json` is written
+   * last, so a folder that contains it is complete. Very large values are
+   * truncated in the results, but not in the history.
    */
   write(options: object, results: object, history: History): void {
     const json = (fields: object) => [

@@ -72,15 +72,17 @@ export function storedResults<R>(stored: Stored): R {
   const results = withoutFormat(stored);
   const { notes = [], failures = [], faultCounts = [], explanation = [] } =
     results;
-  // Preserve the key order, so that checking a run again writes an identical
-  // file.
+  // Preserve the key order, so that checking a stored run again writes an
+  // identical results.json.
   return { ...results, notes, failures, faultCounts, explanation } as R;
 }
 
 /**
  * Describes a truncated history, or returns undefined if it is complete. A
- * history is truncated if the disk was full. Formats 1 and 2 wrote the history
- * after the results, so killing the workbench could also truncate it.
+ * history can be truncated if the disk filled up while it was being written.
+ * Formats 1 and 2 wrote the history after the results, so in those formats,
+ * killing the workbench could also leave complete results with a truncated
+ * history.
  */
 export function describeTruncation(
   history: History,

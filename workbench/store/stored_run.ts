@@ -1,5 +1,5 @@
 /**
- * Reads a stored run into the document for its report.
+ * Reads a stored run and builds the data that its report displays.
  *
  * @module
  */
@@ -28,7 +28,10 @@ import { readJepsenRun } from "./jepsen_run.ts";
 import { figuresOf, forgivenIn } from "./figures.ts";
 import { measured, parseOp, parseStored, settingsOf } from "./live_document.ts";
 
-/** The length above which a line of the history may contain a huge value. */
+/**
+ * The line length, in characters, above which an operation in the history is
+ * checked for very large values to truncate.
+ */
 const LONG_LINE = 2_000;
 
 /** Information for the report that the run's folder does not contain. */
@@ -64,7 +67,7 @@ export async function readStoredRun(
   }
   if (!existsSync(`${folder}/results.json`)) {
     throw new RunError(
-      `${folder} has no results.json, so the run was stopped before its verdict ` +
+      `${folder} has no results.json, so the run was stopped before it reached a verdict ` +
         "or is still in progress",
     );
   }
@@ -157,7 +160,8 @@ function readJson<T>(path: string, read: (stored: Stored) => T): T {
 }
 
 /**
- * Parses each line of a file, and returns the number of lines that failed.
+ * Parses each line of a file, and returns the number of lines that could not be
+ * parsed.
  *
  * @param parseLine returns whether the line was valid
  */
@@ -186,8 +190,8 @@ function opIn(line: string): Op | undefined {
 }
 
 /**
- * The format that `journalLine` writes. The body, which is most of a line, is
- * left unparsed.
+ * Matches a line that `journalLine` writes. The message body, which makes up
+ * most of the line, is captured as text and not parsed.
  */
 const LINE =
   /^\{"time":(\d+),"type":"(send|recv|drop)"(?:,"why":"([^"]*)")?,"message":\{"id":(\d+),"src":("(?:[^"\\]|\\.)*"),"dest":("(?:[^"\\]|\\.)*")(?:,"body":(.*))?\}\}$/s;

@@ -1,5 +1,5 @@
 /**
- * Charts as SVG, drawn without a browser.
+ * Renders charts as SVG without a browser.
  *
  * @module
  */

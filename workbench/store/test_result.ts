@@ -25,7 +25,8 @@ export interface TestResult {
   readonly seed: string;
   /**
    * Set if the run was interrupted or never began. The checkers' findings are
-   * then omitted, because the final reads are missing.
+   * then omitted, because they depend on the final reads, which such a run
+   * never performs.
    */
   readonly isUnfinished?: true;
   readonly stats: CheckResult;
@@ -51,15 +52,14 @@ export interface TestResult {
   readonly failures: readonly string[];
   /** Observations about behavior that is unusual but allowed. */
   readonly notes: readonly string[];
-  /**
-   * The exceptions and rejected messages in the nodes' logs, if there are any.
-   */
+  /** The exceptions and rejected messages that the nodes logged, if any. */
   readonly logged?: readonly LoggedProblem[];
   readonly storePath: string;
 }
 
 /**
- * Returns the notes of a run and the first line of each note from its checker.
+ * Returns the first line of each note from the workload's checker, followed by
+ * the run's own notes.
  */
 export function notesOf(
   { workload, notes, isUnfinished }: TestResult,

@@ -72,10 +72,11 @@ function messages(journal: Journal, start: number): Line[] {
   }
   const lines: Line[] = [];
   for (const { type, packet, time } of journal.events) {
-    // Round as the history does, to whole ns.
+    // Round to whole nanoseconds, to match the times in the history.
     const since = Math.round(time * 1e6) - start;
     if (type !== "send" || since < 0) continue;
-    // Setup messages may have the same virtual time as the first operation.
+    // Skip setup messages, which may have the same virtual time as the first
+    // operation.
     if (since === 0 && /"type":"(init|topology)/.test(packet.text)) continue;
     const arrived = arrivals.get(packet) ?? [];
     const arrival = arrived.length === 0
@@ -94,7 +95,8 @@ const lossSuffix = (loss: Loss | undefined) =>
 
 /** Returns a line for the start and the end of each fault. */
 function faults(history: History): Line[] {
-  // An instantaneous scripted fault begins and ends with the same event.
+  // Use a set to remove duplicates, because an instantaneous scripted fault
+  // begins and ends with the same event.
   const ops = new Set(
     faultPeriods(history).flatMap(({ begin, end }) =>
       end === undefined ? [begin] : [begin, end]

@@ -93,12 +93,12 @@ export async function render(run: RunDocument): Promise<string> {
 <body>
 <div id="page">
 <div class="loading">
-<p>Reading the run …</p>
-<p class="late">If this message stays, the file is damaged or incomplete.
-To write it again, run <code>workbench report</code> with the run's folder in store/.</p>
+<p>Loading the run …</p>
+<p class="late">If this message does not disappear, the file is damaged or incomplete.
+To regenerate the report, run <code>workbench report FOLDER</code>, where FOLDER is the run's folder under store/.</p>
 </div>
 </div>
-<noscript>This report draws its pictures with JavaScript.</noscript>
+<noscript>This report requires JavaScript. Enable it and reload the page.</noscript>
 <style>${style}</style>
 <script type="module">${script}</script>
 <script type="text/plain" id="run">${data}</script>

@@ -14,7 +14,7 @@ const { topology, broadcast: send, read } = workloads["broadcast"];
 export const broadcast = workload({
   name: "broadcast",
   clients:
-    "broadcast 0, 1, 2, ... and read; each client reads once more at the end",
+    "broadcast the values 0, 1, 2, ... and read the values received; each client reads once more at the end",
   checked: "[sets](findings.md#all-findings)",
   rpcs: [
     {

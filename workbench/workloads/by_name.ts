@@ -1,5 +1,5 @@
 /**
- * The built-in workloads by name, and users' workloads by path.
+ * Looks up built-in workloads by name, and user-defined workloads by path.
  *
  * @module
  */
@@ -31,7 +31,7 @@ export const workloadChoices: Choices<Workload> = new Choices<Workload>(
       if (/^[a-z][a-z\d-]*$/.test(workload.name)) return workload;
       throw new RunError(
         `${path}: a workload's name may contain only lowercase letters, digits ` +
-          `and hyphens, as in "max-register", because it names the folder of its ` +
+          `and hyphens, as in "max-register", because it is used as the folder name for its ` +
           `runs; got "${workload.name}"`,
       );
     },

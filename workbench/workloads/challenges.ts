@@ -14,8 +14,8 @@ export interface Targets {
   /** Messages between servers per operation. */
   readonly msgsPerOp: number;
   /**
-   * The stable latency, which is the time until every read contains a value, in
-   * ms.
+   * The median stable latency, in ms. A value's stable latency is the time
+   * until it appears in every read.
    */
   readonly median: number;
   readonly max: number;
@@ -34,7 +34,9 @@ export type Settings = Pick<
   | "own"
 >;
 
-/** The result of a challenge's run, as shown in one row of the table. */
+/**
+ * The result of a challenge's run, as shown in one row of the results table.
+ */
 export interface Summary {
   readonly valid: Validity;
   /**
@@ -76,9 +78,10 @@ export interface Challenge {
   readonly flags: string;
   /**
    * Flags that are added or overridden when many seeds are simulated, in order
-   * to find bugs faster. Every correct solution must still pass with them. They
-   * therefore add no new kinds of fault, and they add only a little latency to
-   * challenges whose solutions may wait for a service.
+   * to find bugs faster. Every correct solution must still pass with these
+   * flags. They therefore add no new kinds of fault, and they add only a little
+   * latency in challenges whose solutions may wait for replies from a key-value
+   * service.
    */
   readonly search?: string;
   /** The official time limit and a shorter one for a quick run, in seconds. */
@@ -99,20 +102,22 @@ export interface Challenge {
    * distort its latencies.
    */
   readonly alone?: boolean;
-  /** Whether the challenge runs only if it is listed on the command line. */
+  /**
+   * Whether the challenge is skipped unless it is named on the command line.
+   */
   readonly onlyNamed?: boolean;
 }
 
 /** The `--nemesis-interval` of a shortened run, in seconds. */
 const SHORT_NEMESIS_INTERVAL = 2;
 
-/** Seconds of load for each seed of a search. */
+/** The time limit of each run in a seed search, in seconds. */
 const SEARCH_TIME_LIMIT = 10;
 
 /**
- * The time that a run takes in addition to its load, in seconds. It covers
- * startup and shutdown, plus the recovery period if the workload has final
- * reads.
+ * The time that a run takes beyond its time limit, in seconds. It covers
+ * startup and shutdown. If the workload has final reads, it also covers the
+ * recovery period before those reads.
  */
 const [WITHOUT_FINAL_READS, WITH_FINAL_READS] = [1, 11];
 
@@ -382,8 +387,9 @@ export function targetsOf(variant: string): Targets | undefined {
 }
 
 /**
- * Returns the variants whose command matches a run, ignoring the time limit.
- * Flags that a command omits have Maelstrom's defaults.
+ * Returns the challenge variants whose test command matches a run's settings,
+ * ignoring the time limit. If a command omits a flag, Maelstrom's default is
+ * assumed.
  */
 export function challengesOf(run: Settings): string[] {
   const { own, pLoss, pDuplicate } = run;
@@ -404,7 +410,7 @@ export function challengesOf(run: Settings): string[] {
 /** The duration of a challenge: official, shortened, or a number of seconds. */
 export type Pace = "full" | "short" | number;
 
-/** Returns the duration of a challenge's load, in seconds. */
+/** Returns how long clients send requests in a challenge's run, in seconds. */
 export function timeLimit({ timeLimit }: Challenge, pace: Pace): number {
   return typeof pace === "number" ? pace : timeLimit[pace];
 }

@@ -4,7 +4,7 @@ import { failure, type Workload } from "./workload.ts";
 
 const message = workloads.echo.echo;
 
-/** `echo`: the reply carries the same payload. */
+/** `echo`: a node must reply with the payload of the request. */
 export const echo: Workload = {
   name: "echo",
   clients: "send a string",

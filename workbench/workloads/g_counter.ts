@@ -1,10 +1,11 @@
 import { counter, counterFlags, rpcs } from "./parts/counter.ts";
 import { mix, workload } from "./workload.ts";
 
-/** `g-counter`: the same as `pn-counter`, without negative integers. */
+/** `g-counter`: like `pn-counter`, but clients never add negative integers. */
 export const gCounter = workload({
   name: "g-counter",
-  clients: "add 0 to 4 and read; each client reads once more at the end",
+  clients:
+    "add integers between 0 and 4 and read the sum; each client reads once more at the end",
   checked: "[sums](findings.md#all-findings)",
   rpcs,
   flags: counterFlags,

@@ -11,7 +11,8 @@ const { add, read } = workloads["g-set"];
 /** `g-set`: a set that only grows. */
 export const gSet = workload({
   name: "g-set",
-  clients: "add 0, 1, 2, ... and read; each client reads once more at the end",
+  clients:
+    "add the elements 0, 1, 2, ... and read the set; each client reads once more at the end",
   checked: "[sets](findings.md#all-findings)",
   rpcs: [
     { message: add, about: "Adds an element to the set." },

@@ -23,23 +23,27 @@ type Messages = Record<string, [Integer, unknown][] | null>;
 
 /** The fraction of operations that assign keys to their client. */
 const P_ASSIGN = 1 / 64;
-/** The fraction of assignments that include all keys with unpolled messages. */
+/**
+ * The fraction of assignments that include every key that has unpolled
+ * messages.
+ */
 const P_ASSIGN_UNSEEN = 1 / 3;
 /** Mean time between two crashes of one client, in ms. */
 const CRASH_INTERVAL = 30_000;
 /** Mean time between two final polls of one client, in ms. */
 const FINAL_POLL_INTERVAL = 200;
 /**
- * The mean time between final polls while they still return messages, in ms. It
- * is short because a node may return a long log in many small pages.
+ * The mean time between a client's final polls while those polls still return
+ * messages, in ms. The interval is short because a node may return a long log
+ * in many small pages.
  */
 const NEXT_PAGE_INTERVAL = 5;
 /**
- * The time into the final phase after which a client stops as soon as a poll is
- * empty, in ms.
+ * A timeout in ms, measured from the start of the final phase. After it
+ * expires, a client stops polling as soon as a poll returns no messages.
  */
 const FINAL_IDLE_TIMEOUT = 10_000;
-/** The time after which all clients stop polling, in ms. */
+/** The maximum duration of the final polling phase, in ms. */
 const FINAL_TIME_LIMIT = 60_000;
 
 const { send, poll, commit_offsets, list_committed_offsets } = workloads.kafka;
@@ -47,14 +51,15 @@ const { send, poll, commit_offsets, list_committed_offsets } = workloads.kafka;
 const flags = {
   ...keyFlags,
   "check-convergence": toggle(
-    "require all nodes to know the acknowledged commits at the end",
+    "require all nodes to report the acknowledged commits at the end of the run",
   ),
 };
 
 /** `kafka`: append-only logs, with polling clients that commit offsets. */
 export const kafka = workload({
   name: "kafka",
-  clients: "send, poll, and commit what they polled; occasionally they are " +
+  clients:
+    "send messages, poll, and commit the polled offsets; occasionally they are " +
     "assigned other keys or crash. At the end, new clients poll all " +
     "keys from the beginning",
   checked: "[logs](findings.md#all-findings)",
@@ -109,8 +114,8 @@ function create(
   // In the final phase, each thread opens a new client and polls every log. It
   // stops when it reaches the last offset that was known when the phase began,
   // or when it makes no more progress. It then requests the committed offsets.
-  // If convergence is checked, it also requests them before polling, because
-  // its own polls commit new offsets.
+  // With `--check-convergence`, the thread also requests the committed offsets
+  // before polling, because its own polls will change them.
   let ends: ReadonlyMap<string, Integer> | undefined;
   const threads = new Map<
     number,
@@ -269,8 +274,8 @@ class KafkaClient implements WorkloadClient {
   /**
    * Assigns keys to this client. Keys that stay assigned keep their position.
    * New keys start at the committed offset, or at 0 if there is none.
-   * Maelstrom's client intends the same, but looks up the offset in the wrong
-   * place and always starts at 0.
+   * Maelstrom's client is meant to behave the same way, but it looks up the
+   * committed offset in the wrong place and therefore always starts at 0.
    */
   #assign(
     keys: string[],
@@ -293,10 +298,10 @@ class KafkaClient implements WorkloadClient {
 
   /**
    * Polls the assigned keys and commits the polled offsets. If the commit
-   * fails, the poll fails too, and the next poll starts at the same offsets.
-   * Maelstrom's client advances its offsets even in that case. The messages of
-   * the failed poll are then missing from its history, so the node appears to
-   * have skipped them.
+   * fails, the poll fails too, and the next poll starts at the same offsets. By
+   * contrast, Maelstrom's client advances its offsets even if the commit fails.
+   * In Maelstrom, the messages of the failed poll are therefore missing from
+   * the history, and the node appears to have skipped them.
    */
   #poll(done: (completion: Completion) => void): void {
     const offsets = Object.fromEntries(this.#positions);

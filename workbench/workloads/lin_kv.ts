@@ -16,8 +16,10 @@ import {
 const VALUES = 5;
 
 /**
- * The maximum number of processes per key. As in Jepsen, a client continues
- * under a new process number after each indeterminate operation.
+ * The maximum number of logical client processes that may use one key. As in
+ * Jepsen, a client continues under a new process number after each
+ * indeterminate operation, so this also limits the indeterminate operations per
+ * key.
  */
 const MAX_PROCESSES = 20;
 
@@ -37,10 +39,11 @@ const LOOK_BACK = 1 / 8;
 
 /**
  * Generates operations for groups of clients, each group with its own key. As
- * in Jepsen's linearizable-register workload, half of a group reads, and the
- * other half performs writes and compare-and-sets. Unlike in Jepsen, a group
- * also moves to a new key periodically and sometimes reads earlier keys,
- * because lost data is easiest to detect on keys that are no longer written.
+ * in Jepsen's linearizable-register workload, half of the clients in a group
+ * perform reads, and the other half perform writes and compare-and-sets. Unlike
+ * in Jepsen, a group also moves to a new key periodically and sometimes reads
+ * earlier keys, because lost data is easiest to detect on keys that are no
+ * longer written.
  */
 class KeyGroups implements Generator {
   readonly #groups: Group[] = [];
@@ -111,8 +114,8 @@ const { read, write, cas } = workloads["lin-kv"];
 export const linKv: Workload = {
   name: "lin-kv",
   clients:
-    "work in groups of 2n clients, where n is the number of nodes, and each group shares a key. Half of a group reads, and " +
-    "the other half writes or compare-and-sets values from 0 to 4. The timeout " +
+    "work in groups of 2n clients, where n is the number of nodes, and each group shares a key. Half of the clients in a group read, and " +
+    "the other half perform writes and compare-and-sets with values from 0 to 4. The request timeout " +
     "is 1 s or ten times the mean latency, whichever is longer",
   checked: "[linearizable](checking.md#linearizability), each key separately",
   rpcs: [

@@ -1,6 +1,7 @@
 /**
- * Loads users' workloads from files. This module is separate from `by_name.ts`
- * because that module must also work in browsers.
+ * Loads user-defined workloads from files. This code is kept out of
+ * `by_name.ts` because that module must also work in browsers, which cannot
+ * read files.
  *
  * @module
  */

@@ -1,10 +1,14 @@
 import { counter, counterFlags, rpcs } from "./parts/counter.ts";
 import { mix, workload } from "./workload.ts";
 
-/** `pn-counter`: integers are added, and the sum is read. */
+/**
+ * `pn-counter`: clients add positive and negative integers to a counter and
+ * read the sum.
+ */
 export const pnCounter = workload({
   name: "pn-counter",
-  clients: "add -5 to 4 and read; each client reads once more at the end",
+  clients:
+    "add integers between -5 and 4 and read the sum; each client reads once more at the end",
   checked: "[sums](findings.md#all-findings)",
   rpcs,
   flags: counterFlags,

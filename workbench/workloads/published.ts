@@ -46,7 +46,8 @@ export const published = {
     msgsPerOp: 14.73,
     median: 78,
     max: 102,
-    note: "the accepting node and a backup send each value to all nodes",
+    note:
+      "the node that accepts a value and a backup node both send it to all nodes",
   },
   batches: {
     ...teivah,
@@ -54,13 +55,14 @@ export const published = {
     msgsPerOp: 1.92,
     median: 764,
     max: 1087,
-    note: "the same star topology, with a batch every 500 ms",
+    note: "a star topology, with a batch every 500 ms",
   },
   log: {
     ...dstdfx,
     challenge: "5c",
     msgsPerOp: 5.25,
-    note: "each log is one key, extended by compare-and-set",
+    note:
+      "each log is stored under one key and appended to with compare-and-set",
   },
   transactions: {
     ...madtrick,
@@ -90,7 +92,10 @@ export function best(
   };
 }
 
-/** Formats the solutions' figures briefly, for comparison with our own. */
+/**
+ * Formats the figures of third-party solutions on one line, for comparison with
+ * this project's results.
+ */
 export function quote(...solutions: readonly Published[]): string {
   return solutions.map(({ author, msgsPerOp, median, max }) =>
     `${author}: ${msgsPerOp}` +

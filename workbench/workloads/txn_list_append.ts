@@ -18,7 +18,7 @@ export const txnListAppend = workload({
   rpcs: [{
     message: txn,
     about: aboutTxn(
-      '`["r", key, null]` reads a list, `["append", key, element]` extends it',
+      '`["r", key, null]` reads a list, and `["append", key, element]` appends to it',
     ),
   }],
   flags: txnFlags,

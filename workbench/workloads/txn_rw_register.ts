@@ -18,7 +18,7 @@ export const txnRwRegister = workload({
   rpcs: [{
     message: txn,
     about: aboutTxn(
-      '`["r", key, null]` reads a register, `["w", key, value]` writes it',
+      '`["r", key, null]` reads a register, and `["w", key, value]` writes to it',
     ),
   }],
   flags: txnFlags,

@@ -46,8 +46,8 @@ export interface WorkloadClient {
 }
 
 /**
- * A request type with the shapes of its request and reply, as `message()`
- * creates it.
+ * A request type, as created by `message()`, with the shapes of its request and
+ * its reply.
  */
 export interface RequestShape<R = unknown> {
   readonly type: string;
@@ -67,7 +67,7 @@ export interface ClientContext {
    * Sends a request and validates the reply against its declared shape. Only
    * one request may be in flight at a time.
    *
-   * @param timeout in ms. @default 5000
+   * @param timeout how long to wait for the reply, in ms. @default 5000
    */
   call<R>(
     message: RequestShape<R>,
@@ -86,7 +86,10 @@ export interface Rpc {
 
 /** The definition of a workload, including its documentation and flags. */
 export interface Workload<F extends Flags = Flags> {
-  /** The name on the command line and in the store. */
+  /**
+   * The workload's name, which is used on the command line and as its folder
+   * name under `store/`.
+   */
   readonly name: string;
   /**
    * A Markdown description that completes a sentence beginning with "Clients".
@@ -102,8 +105,8 @@ export interface Workload<F extends Flags = Flags> {
 }
 
 /**
- * Returns its argument. It exists so that TypeScript infers the types of the
- * flags.
+ * Returns its argument unchanged. Wrapping a definition in this function lets
+ * TypeScript infer the types of the workload's flags.
  */
 export function workload<F extends Flags>(
   definition: Workload<F>,
@@ -115,8 +118,9 @@ export function workload<F extends Flags>(
 export interface WorkloadSpec {
   readonly generator: Generator;
   /**
-   * The operations that run after the faults have ended, until every thread is
-   * finished.
+   * The generator of the final operations, which run after the faults have
+   * ended. The final phase lasts until this generator has no more operations
+   * for any thread.
    */
   readonly finalGenerator?: Generator;
   /**
@@ -128,16 +132,16 @@ export interface WorkloadSpec {
   readonly finalTimeLimit?: number;
   /**
    * Returns a generator for a second round of final operations if the results
-   * of the first round may still change. The second round runs after another
-   * recovery period. @default none
+   * of the first round may still change. Before the second round, the nodes are
+   * given more time to recover. @default none
    */
   lookAgain?(history: History): Generator | undefined;
   openClient(context: ClientContext): WorkloadClient;
   /**
    * Sends any requests that each node needs before the first operation.
    *
-   * @param done must be called when the setup is complete; an error ends the
-   * run
+   * @param done must be called when the setup is complete; passing an error to
+   * it ends the run
    */
   setup?(context: ClientContext, done: (result: RpcResult) => void): void;
   /**

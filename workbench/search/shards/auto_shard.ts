@@ -1,6 +1,6 @@
 /**
- * Implements `--shard auto`, which uses the scheduler's environment variables
- * to determine which shard this machine should run.
+ * Implements `--shard auto`, which determines this machine's shard from the
+ * environment variables of a job scheduler or CI system.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { type Shard } from "./tally.ts";
 
 type Environment = (name: string) => string | undefined;
 
-/** The names of the variables in which a scheduler describes a task. */
+/** The names of the environment variables that describe a scheduler's task. */
 interface Scheduler {
   readonly name: string;
   /** The index of this task. */
@@ -24,8 +24,9 @@ interface Scheduler {
 }
 
 /**
- * The supported schedulers. Kubernetes does not set `JOB_COMPLETIONS`, and
- * GitHub sets neither of its variables, so the job definition must set them.
+ * The supported schedulers. The user's job definition must set
+ * `JOB_COMPLETIONS` on Kubernetes, and `JOB_INDEX` and `JOB_TOTAL` on GitHub
+ * Actions, because those platforms do not set them.
  */
 export const schedulers: readonly Scheduler[] = [
   {
@@ -97,7 +98,7 @@ export function detectShard(environment: Environment): Shard | undefined {
     index >= 1 && index <= count;
   if (!isInRange) {
     throw refuse(
-      "this task's index is not in the range. Use consecutive or evenly spaced task indexes",
+      "this task's index does not match the first index, step and task count. Use consecutive or evenly spaced task indexes",
     );
   }
   return { index, count };

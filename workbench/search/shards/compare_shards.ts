@@ -21,7 +21,10 @@ const DEFAULTS: readonly (readonly [setting: string, value: unknown])[] = Object
   .entries({ ...maelstromRunFlags, ...workbenchRunFlags, ...virtualTimeFlags })
   .map(([name, flag]) => [camel(name), flag.default]);
 
-/** Describes a difference between two shards' searches, if there is one. */
+/**
+ * Describes the first difference in the settings or input files of two shards,
+ * or returns undefined if they match.
+ */
 export function differenceBetween(
   a: TallyFile,
   b: TallyFile,
@@ -76,8 +79,8 @@ function differentSetting(
 /**
  * Describes the first input file that differs between two shards. Two inputs
  * match if they have the same contents and the same path, either absolute or
- * relative to the shard's folder. Equal contents are not enough, because files
- * in different folders may import different modules.
+ * relative to the shard's working directory. The paths must match because
+ * identical files in different folders may import different modules.
  */
 function differentInput(a: Origin, b: Origin): string | undefined {
   if (a.inputs.length !== b.inputs.length) return "they read different files";

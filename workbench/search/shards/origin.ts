@@ -16,7 +16,7 @@ import { isAbsolute, join } from "node:path";
 import process from "node:process";
 import { type SimulatedRun } from "../../cluster/run_options.ts";
 
-/** A file or folder that was passed to a flag. */
+/** A file or folder that was given as the value of a command-line flag. */
 export interface Input {
   /** The absolute path on the shard's machine. */
   readonly path: string;
@@ -72,8 +72,9 @@ function stringsIn(value: unknown): string[] {
 
 /**
  * Hashes a file, or the sources of a Go or Rust program in a folder. Returns
- * undefined for anything else, and for a `.wasm` module, because compilers embed
- * the build folder in a module.
+ * undefined for any other path. It also returns undefined for a `.wasm` module,
+ * because compilers embed the path of the build folder, so the hash would
+ * differ between machines.
  */
 export function digestOf(path: string): string | undefined {
   const stats = statSync(path);

@@ -1,7 +1,8 @@
 /**
  * Adapts a shard's replay command to the folder in which `merge` runs. Result
- * files store the command as the text that the shard printed, with the shard's
- * paths and its way of calling glomers.
+ * files store the command exactly as the shard printed it, so both the file
+ * paths and the command that starts glomers are specific to the shard's
+ * machine.
  *
  * @module
  */
@@ -25,7 +26,8 @@ const REPLAY =
 /**
  * Rewrites the replay command in the description of a failed seed.
  *
- * @param origin undefined if the result file does not record one
+ * @param origin the shard's working directory and input files, or undefined if
+ * the result file does not record them
  */
 export function relocateReplay(
   description: string,
@@ -40,7 +42,7 @@ export function relocateReplay(
 /**
  * Rewrites a command to use the copies of its input files in the working
  * directory, or else the originals in the shard's folder. If neither folder
- * contains the files, adds a line that lists them.
+ * contains the files, appends a line that lists the missing files.
  */
 function relocate(
   command: string,

@@ -1,6 +1,7 @@
 /**
- * Counts the verdicts of a search and collects example failures. Each shard
- * writes its tally to a file, and `merge` adds the files up.
+ * Counts the verdicts of a seed search and collects example failures. Each
+ * shard writes its tally to a file, and `merge` sums the tallies in those
+ * files.
  *
  * @module
  */
@@ -48,7 +49,7 @@ export interface Search {
   readonly run?: unknown;
 }
 
-/** The counts for one row and column. */
+/** The seed counts for one cell of the table of results. */
 interface Cell {
   readonly row: string;
   readonly column: string;
@@ -57,7 +58,7 @@ interface Cell {
   unknown: number;
 }
 
-/** The description of a seed that was not valid. */
+/** The description of a seed whose verdict was invalid or unknown. */
 interface Example {
   /** The number of the seed, from 1. */
   readonly number: number;
@@ -94,7 +95,7 @@ export class Tally {
    * Counts a seed. Seeds must be added in numerical order.
    *
    * @param describe returns the seed's findings and replay command
-   * @returns that description, if the seed is kept as an example
+   * @returns the result of `describe`, if the seed is kept as an example
    */
   async add(
     number: number,
@@ -205,7 +206,8 @@ export class Tally {
   /**
    * Formats the totals. Returns "" if there is nothing to report.
    *
-   * @param seconds the duration of the search, if it is meaningful
+   * @param seconds the duration of the search; if omitted, no throughput is
+   * shown
    */
   summary(seconds?: number): string {
     return this.search.command === "soak"
@@ -215,7 +217,7 @@ export class Tally {
 
   #formatSimulation(): string {
     const [failed, unknown] = [this.#sum("failed"), this.#sum("unknown")];
-    // Sort the most frequent anomaly first.
+    // Sort the anomalies by descending frequency.
     const sorted = [...this.#anomalies].toSorted(([x, a], [y, b]) =>
       b - a || (x < y ? -1 : 1)
     );
@@ -254,8 +256,10 @@ export class Tally {
     ];
     const text = table.flat().join(" ");
     const legend = [
-      ...(text.includes("FAIL") ? ["1/3 FAIL: one of 3 failed"] : []),
-      ...(text.includes("?") ? ["2+1?: one of 3 was unknown"] : []),
+      ...(text.includes("FAIL") ? ["1/3 FAIL: 1 of 3 seeds failed"] : []),
+      ...(text.includes("?")
+        ? ["2+1?: 2 seeds passed and 1 had an unknown verdict"]
+        : []),
       ...(table.flat().includes("-") ? ["-: not run"] : []),
     ];
     return [

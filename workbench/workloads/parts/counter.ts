@@ -27,7 +27,10 @@ export const counterFlags = {
   "check-convergence": toggle("require all final reads to be equal"),
 };
 
-/** Creates a run of `g-counter` or `pn-counter`. */
+/**
+ * Creates the generators, clients and checker for one run of `g-counter` or
+ * `pn-counter`.
+ */
 export function counter(
   { own }: WorkloadOptions<Values<typeof counterFlags>>,
   generator: WorkloadSpec["generator"],

@@ -17,8 +17,9 @@ export const setFlags = {
 
 /**
  * Returns a generator of elements: 0, 1, 2, and so on. With
- * `--allow-loss-on-kill` it generates distinctive numbers that can be
- * recognized in any message.
+ * `--allow-loss-on-kill`, it instead generates distinctive numbers that can be
+ * recognized in any message, so that the workbench can track which nodes have
+ * received each element.
  */
 export function elements(
   { random, own }: WorkloadOptions<Values<typeof setFlags>>,

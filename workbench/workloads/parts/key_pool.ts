@@ -1,6 +1,6 @@
 /**
- * A pool of keys with a skewed popularity and a limited number of writes per
- * key.
+ * A pool of keys in which some keys are picked much more often than others, and
+ * each key accepts a limited number of writes.
  *
  * @module
  */
@@ -31,7 +31,10 @@ export class KeyPool {
     return Array.from({ length }, (_, i) => this.#next - length + i);
   }
 
-  /** Picks a random key. Each key is twice as likely as the one before it. */
+  /**
+   * Picks a random key. Each key in the pool is twice as likely to be picked as
+   * the previous key.
+   */
   pick(): number {
     return this.#keys[this.#draw()].key;
   }
@@ -44,16 +47,17 @@ export class KeyPool {
       if (entry.writes < this.maxWrites) {
         return { key: entry.key, value: ++entry.writes };
       }
-      // Retire a full key only when it is next picked for a write, so that
-      // clients can still read its last value until then.
+      // Retire a key that has reached its write limit only when it is next
+      // picked for a write, so that clients can still read its last value until
+      // then.
       this.#keys[i] = { key: this.#next++, writes: 0 };
     }
   }
 
   #draw(): number {
     const count = this.#keys.length;
-    // Only the last 50 keys are drawn, because the others' probabilities are
-    // below a float's precision.
+    // Pick only among the last 50 keys, because the probabilities of the
+    // earlier keys are too small for floating-point precision.
     const likely = Math.min(count, 50);
     const x = 1 + this.random.float() * (2 ** likely - 1);
     return count - likely + Math.min(likely - 1, Math.floor(Math.log2(x)));

@@ -19,8 +19,10 @@ interface Requests<R> {
   /** Builds the fields of an update request from the operation's value. */
   fieldsOf(value: unknown): Record<string, unknown>;
   /**
-   * Returns the completion for a request without a usable reply. @default
-   * `indefinite`
+   * Returns the completion (the outcome recorded in the history) for a request
+   * that received no usable reply.
+   *
+   * @default `indefinite`
    */
   failed?(result: RpcResult<unknown>, isRead: boolean): Completion;
 }

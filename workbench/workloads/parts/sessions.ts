@@ -1,6 +1,9 @@
 import { type Flag, toggle } from "../../../checkers/util/flags.ts";
 
-/** The flag of workloads that can also be checked for session guarantees. */
+/**
+ * The `--check-sessions` flag, for workloads that can be checked for session
+ * guarantees.
+ */
 export const sessionFlags = {
   "check-sessions": {
     ...toggle(

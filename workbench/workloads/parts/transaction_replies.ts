@@ -22,7 +22,9 @@ import { type CheckResult } from "../../../checkers/result.ts";
 import { anomalyFields } from "../../../checkers/txn/result.ts";
 import { sameJson, stringifyJson } from "../../../checkers/util/json.ts";
 
-/** The start of a `MalformedReply` in the `error` field of an event. */
+/**
+ * The prefix that identifies a `MalformedReply` in an event's `error` field.
+ */
 const ERROR_PREFIX = "MalformedReply: ";
 
 /** The first difference between a transaction and its reply. */
@@ -37,8 +39,8 @@ export interface Mismatch {
 }
 
 /**
- * Compares a reply with its request. It must contain the same operations in the
- * same order, and may only fill in the results of reads.
+ * Compares a reply with its request. The reply must contain the same operations
+ * in the same order, and may differ only by filling in the results of reads.
  */
 export function findMismatch(
   request: unknown,
@@ -146,7 +148,7 @@ function describeMalformed(history: History): Description {
     request,
     eventStep(complete, say`The reply contained ${show(answer)}.`),
   ];
-  const headline = say`The reply of ${node} does not match the transaction`;
+  const headline = say`The reply from ${node} does not match the transaction`;
   if (retyped === undefined) {
     const rule =
       say`A reply must repeat every read and write of its request, in the same order.`;
@@ -158,7 +160,7 @@ function describeMalformed(history: History): Description {
       type: "changed-types",
       text: say`${token(retyped.sent)} came back as ${
         token(retyped.returned)
-      }, which has another type. Return keys and values unchanged.`,
+      }, which has a different type. Return keys and values unchanged.`,
       facts: [eventFact(invoke), eventFact(complete)],
     },
     steps,

@@ -19,7 +19,10 @@ import {
   type WorkloadSpec,
 } from "../workload.ts";
 
-/** The number of keys that the final reads compare between nodes. */
+/**
+ * The maximum number of keys that the final reads fetch to check that the nodes
+ * have converged.
+ */
 const FINAL_KEYS = 1000;
 
 export const txnFlags = {
@@ -36,7 +39,7 @@ export const txnFlags = {
   ),
 };
 
-/** The description of the clients of both transactional workloads. */
+/** The `clients` text in the documentation of both transactional workloads. */
 export const txnClients =
   "perform transactions of 1 to `--max-txn-length` operations on " +
   "`--key-count` keys, where each key is used twice as often as the previous key; a key " +
@@ -69,7 +72,10 @@ export function txnGenerator(
   };
 }
 
-/** Creates a run of a transactional workload. */
+/**
+ * Creates the generators, clients and checker for one run of a transactional
+ * workload.
+ */
 export function transactions(
   message: typeof workloads["txn-list-append" | "txn-rw-register"]["txn"],
   write: "w" | "append",
