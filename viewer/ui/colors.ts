@@ -7,7 +7,7 @@ import { useEffect, useState } from "preact/hooks";
 import { type Fault } from "../run/document.ts";
 import { onThemeChange } from "./theme.ts";
 
-/** The names of the CSS variables. */
+/** The names of the CSS variables that define the colors. */
 const NAMES = [
   "page",
   "stage",

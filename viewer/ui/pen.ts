@@ -35,7 +35,10 @@ export function write(
   pen.fillText(text, x, y + 0.5);
 }
 
-/** Caches one tile per color, because the pattern is needed in every frame. */
+/**
+ * A cache of one hatch tile per color, because every frame draws the hatch
+ * pattern.
+ */
 const tiles = new Map<string, OffscreenCanvas>();
 
 /** Returns the hatch pattern that marks random faults. */

@@ -1,5 +1,6 @@
 /**
- * Formats durations and times, and maps ages onto a logarithmic axis.
+ * Formats durations and times, and maps ages (the time elapsed since an event)
+ * onto a logarithmic axis.
  *
  * @module
  */
@@ -23,7 +24,10 @@ export interface AgeScale {
   readonly ticks: readonly number[];
 }
 
-/** Returns a scale that extends to `longest` ms. */
+/**
+ * Returns a scale for ages from 0 to `longest` ms, or to 10 ms if that is
+ * greater.
+ */
 export function ageScale(longest: number): AgeScale {
   const end = Math.max(10, longest);
   const at = (age: number) =>

@@ -7,8 +7,8 @@
 import { options } from "preact";
 import { useEffect, useState } from "preact/hooks";
 
-// Switch to the light theme early, because canvases read their colors before
-// the page is laid out for printing.
+// Switch to the light theme in `beforeprint`, because canvases read their
+// colors before the browser applies the print styles.
 addEventListener("beforeprint", () => {
   document.documentElement.style.colorScheme = "light";
 });

@@ -6,12 +6,15 @@
 // @ts-types="@types/d3-array"
 import { ticks as roundValues, tickStep } from "d3-array";
 
-/** The largest ratio by which d3 rounds a step down: from √10 to 2. */
+/**
+ * An upper bound on the factor by which d3 shrinks a step when rounding it. The
+ * worst case rounds √10 down to 2.
+ */
 const MAX_ROUNDING = 1.6;
 
 /**
- * The fraction of the minimum step that is still accepted, to allow for
- * rounding errors.
+ * A step is accepted if it is at least this fraction of the minimum step. The
+ * margin allows for floating-point errors.
  */
 const TOLERANCE = 0.999;
 
@@ -39,7 +42,10 @@ export function ticks(
   return roundValues(from, to, countFor(from, to, maxIntervals));
 }
 
-/** Returns the ticks of a time axis that is `width` pixels wide, and their step. */
+/**
+ * Returns the ticks of a time axis that is `width` pixels wide, and the
+ * interval between the ticks.
+ */
 export function timeTicks(
   { start, end }: { readonly start: number; readonly end: number },
   width: number,

@@ -10,7 +10,7 @@ import { eventsOf } from "../run/events.ts";
 
 /** A read and the range of sums that were possible when it was performed. */
 export interface SumRead {
-  /** The position of the operation. */
+  /** The index of the read in `run.operations`. */
   readonly operation: number;
   readonly node: string;
   readonly start: number;
@@ -26,9 +26,10 @@ export interface SumRead {
   readonly highest: number;
   readonly isFinal: boolean;
   /**
-   * `behind` means that the read is stale, which is allowed until the final
-   * read. `wrong` means that no order or delay of adds explains it, or that it
-   * is a final read with an incorrect total.
+   * The assessment of the read. `behind` means that the read is stale, which is
+   * allowed for any read except a final read. `wrong` means that no order or
+   * delay of adds explains the sum, or that a final read returned an incorrect
+   * total.
    */
   readonly verdict: "possible" | "behind" | "wrong";
   /**
@@ -54,7 +55,7 @@ export function readsOfSums(run: RunDocument): SumRead[] {
     const { f, type, result, value, start, end = start, node = "" } = operation;
     if (f === "add") {
       const delta = integer(value) ?? 0;
-      // A failed add had no effect.
+      // Failed adds are not counted, because they had no effect.
       if (!isEnd && type !== "fail") addDelta(invoked, delta);
       if (isEnd && type === "ok") addDelta(acknowledged, delta);
     } else if (f === "read" && !isEnd) {
@@ -116,7 +117,8 @@ function addDelta(sums: Sums, delta: number): void {
 }
 
 /**
- * Returns a value as an integer, if it is one. Documents store very large
+ * Returns a value as an integer, or undefined if it is not an integer. Strings
+ * of 16 or more digits are accepted, because a `RunDocument` stores very large
  * integers as strings.
  */
 function integer(value: unknown): number | undefined {

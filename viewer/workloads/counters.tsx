@@ -16,7 +16,10 @@ import { useSpan } from "./parts/span.tsx";
 /** The maximum number of wrong reads that are described in text. */
 const MAX_DESCRIBED = 6;
 
-/** The maximum distance at which a click selects a read, in pixels. */
+/**
+ * The maximum distance between a click and the mark of the read that it
+ * selects, in pixels.
+ */
 const HIT_RADIUS = 12;
 
 export function Counters({ run, view, actions }: TabProps) {
@@ -225,7 +228,7 @@ function labelWrongReads(
   context.fillStyle = colors.bad;
   context.textAlign = "right";
   context.textBaseline = "middle";
-  // Reads of the same sum share a label.
+  // Reads that returned the same sum share a label.
   const groups = new Map<string, SumRead[]>();
   for (const read of reads) {
     if (read.verdict !== "wrong") continue;

@@ -7,7 +7,7 @@ import { sameJson } from "../../checkers/util/json.ts";
 import { type Operation, type RunDocument } from "../run/document.ts";
 
 export interface Echo {
-  /** The position of the operation. */
+  /** The index of the operation in `run.operations`. */
   readonly operation: number;
   readonly node: string;
   readonly start: number;
@@ -17,8 +17,9 @@ export interface Echo {
   /** The reply's `echo` field, or the whole reply if it has no such field. */
   readonly received?: unknown;
   /**
-   * `excused` means that there was no reply while the node was killed or
-   * paused. `open` means that the run ended first.
+   * The outcome. `silent` means that the request received no successful reply.
+   * `excused` means the same, except that the node was down or paused at the
+   * time. `open` means that the run ended before a reply arrived.
    */
   readonly verdict: "right" | "wrong" | "silent" | "excused" | "open";
 }

@@ -8,8 +8,8 @@ import { type RunDocument } from "../run/document.ts";
 
 export interface IssuedIds {
   /**
-   * Parallel arrays with the time, node position and operation position of each
-   * issued ID.
+   * Parallel arrays with one entry per issued ID: the time of the reply, the
+   * index in `run.nodes` and the index in `run.operations`.
    */
   readonly times: Float64Array;
   readonly nodes: Int16Array;
@@ -17,7 +17,10 @@ export interface IssuedIds {
   /** The duplicate IDs, in order of their first repetition. */
   readonly duplicates: readonly DuplicateId[];
   readonly asked: number;
-  /** IDs per second, from the first request to the last reply. */
+  /**
+   * The number of IDs issued per second, measured from the first request to the
+   * last reply.
+   */
   readonly rate: number;
   /** The first ID that each node issued. */
   readonly examples: readonly { readonly node: string; readonly id: string }[];
@@ -26,7 +29,7 @@ export interface IssuedIds {
 export interface DuplicateId {
   /** The ID as JSON. */
   readonly id: string;
-  /** The positions of the operations that returned the ID. */
+  /** The indexes of the operations that returned the ID. */
   readonly operations: readonly number[];
   readonly nodes: readonly string[];
 }

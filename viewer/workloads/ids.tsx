@@ -38,7 +38,7 @@ export function Ids({ run, actions }: TabProps) {
   const ids = useMemo(() => idsOf(run), [run]);
   const view = useMemo(() => whole(run.duration), [run]);
   const [first, go] = useState(0);
-  // The first node is at the top.
+  // Reverse the labels so that the first node appears at the top of the plot.
   const labels = useMemo(() => run.nodes.toReversed(), [run]);
   const rowOf = (node: number) => run.nodes.length - 1 - node;
   const joined = ids.duplicates.slice(0, MAX_JOINED);

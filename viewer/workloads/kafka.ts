@@ -15,19 +15,22 @@ export type Offset = number | string;
 export interface LogRow {
   readonly offset: Offset;
   readonly message: unknown;
-  /** The position of the operation that sent the message, if there is one. */
+  /** The index of the operation that sent the message, if any operation did. */
   readonly sent?: number;
   /**
-   * The positions of the operations that polled the message at this offset, in
+   * The indexes of the polls that returned the message at this offset, in
    * chronological order.
    */
   readonly polls: readonly number[];
   /**
-   * The operations that committed this offset. Each poll commits its highest
-   * offset.
+   * The indexes of the polls that committed this offset. A successful poll
+   * commits the highest offset that it returned for each key.
    */
   readonly commits: readonly number[];
-  /** The operations to which a node reported this offset as committed. */
+  /**
+   * The indexes of the operations whose replies reported this offset as
+   * committed.
+   */
   readonly reportedCommits: readonly number[];
   /** Short descriptions of the row's problems. */
   readonly wrong: readonly string[];
@@ -43,7 +46,9 @@ export interface KeyLog {
   readonly wrong: number;
 }
 
-/** Returns all logs, those with the most problems first. */
+/**
+ * Returns all logs, sorted so that the logs with the most problems come first.
+ */
 export function logsOf(run: RunDocument): KeyLog[] {
   const drafts = new Map<string, LogBuilder>();
   const draftOf = (key: string) =>

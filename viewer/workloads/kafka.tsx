@@ -37,7 +37,10 @@ export function KafkaPicture({ run, actions }: TabProps) {
   );
 }
 
-/** Returns the index of the log that the first finding is about. */
+/**
+ * Returns the index of the log that the first finding refers to, or 0 if there
+ * is no such log.
+ */
 function initialLog(
   { evidence }: RunDocument,
   logs: readonly KeyLog[],
@@ -136,8 +139,8 @@ interface Span {
 }
 
 /**
- * Returns a range that covers the rows' sends and first polls, with a margin at
- * the end.
+ * Returns a time range that covers each row's send and first poll, with a
+ * margin at the end.
  */
 function spanOf(
   rows: readonly LogRow[],

@@ -14,23 +14,26 @@ type Linearization = Extract<Evidence, { kind: "linearization" }>;
 export interface Register {
   /** The key, or undefined if the history has a single object without keys. */
   readonly key: string | undefined;
-  /** The positions of the operations, ordered by start time. */
+  /**
+   * The indexes of the key's operations in `run.operations`, ordered by start
+   * time.
+   */
   readonly operations: readonly number[];
   /**
-   * The longest valid order. Present only if the operations are not
-   * linearizable.
+   * The longest sequence of operations that the checker could linearize.
+   * Present only if the key's history is not linearizable.
    */
   readonly failure?: Linearization;
   /**
-   * The value after the longest valid order, or an empty string if the object
-   * is not a register.
+   * The register's value after the sequence in `failure`. It is an empty string
+   * if there is no failure or the object is not a register.
    */
   readonly finalValue: string;
 }
 
 /**
- * Returns all keys. Those that are not linearizable come first, in the
- * checker's order.
+ * Returns one register per key. Keys that are not linearizable come first, in
+ * the order in which the checker reported them.
  */
 export function registersOf(run: RunDocument): Register[] {
   const byKey = new Map<string | undefined, number[]>();
@@ -121,11 +124,16 @@ function valueAfter(
   return last === undefined ? "nothing" : formatValue(after(last));
 }
 
-/** The bar of one operation. Horizontal positions count events, not time. */
+/**
+ * The bar that represents one operation. Each invocation or completion is one
+ * horizontal step, regardless of the time elapsed.
+ */
 export interface Bar {
-  /** The position of the operation. */
+  /** The index of the operation in `run.operations`. */
   readonly operation: number;
-  /** Position in {@linkcode RegisterPicture.clients}. */
+  /**
+   * The index of the operation's client in {@linkcode RegisterPicture.clients}.
+   */
   readonly row: number;
   readonly from: number;
   readonly to: number;
@@ -133,8 +141,9 @@ export interface Bar {
   readonly isOpen: boolean;
   readonly text: string;
   /**
-   * `stuck` means that the operation cannot come next in the order, and
-   * `failed` that it had no effect.
+   * The operation's status. `placed` means that it is part of the longest valid
+   * order, `stuck` means that it cannot come next in that order, and `failed`
+   * means that it had no effect.
    */
   readonly kind: "placed" | "stuck" | "failed" | "other";
   /**
@@ -146,7 +155,10 @@ export interface Bar {
 
 /** The layout of some of a register's operations. */
 export interface RegisterPicture {
-  /** The positions of the clients that performed these operations. */
+  /**
+   * The indexes in `run.clients` of the clients that performed these
+   * operations.
+   */
   readonly clients: readonly number[];
   readonly bars: readonly Bar[];
   /** The number of events. Each event is one step to the right. */
@@ -156,13 +168,13 @@ export interface RegisterPicture {
   /** The bars of the linearized operations, in order. */
   readonly path: readonly Bar[];
   /**
-   * The stuck operation that completed first, which cannot be linearized at any
-   * point.
+   * The `stuck` operation that completed first. This operation has no valid
+   * linearization point.
    */
   readonly misfit?: Bar;
 }
 
-/** Lays out the operations whose positions are in `shown`. */
+/** Lays out the operations whose indexes are listed in `shown`. */
 export function registerPicture(
   { operations }: RunDocument,
   { key, failure }: Register,
@@ -222,9 +234,9 @@ export function registerPicture(
 }
 
 /**
- * Chooses a linearization point within each ordered operation, as far from its
- * bounds as possible. The bounds never cross, because the order respects real
- * time.
+ * Chooses a linearization point for each operation in the longest valid order,
+ * as far as possible from the earliest and latest points allowed. The earliest
+ * point is never after the latest, because the order respects real time.
  */
 function placesOf(
   failure: Linearization | undefined,

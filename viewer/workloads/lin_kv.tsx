@@ -51,7 +51,9 @@ export function LinKvPicture({ run, actions }: TabProps) {
 /** The number of operations per page. */
 const SHOWN = 48;
 
-/** The width of a step and the height of a row, in pixels. */
+/**
+ * The horizontal distance between events and the height of a row, in pixels.
+ */
 const STEP = 44;
 const ROW = 52;
 /** The maximum width of a character, in pixels. */
@@ -201,7 +203,8 @@ function Bars({ picture, run, actions }: {
         )}
         {points.slice(1).map((to, i) => {
           const from = points[i];
-          // Draw no line if operations between these two are on another page.
+          // Omit the line if the operations linearized between these two points
+          // are on another page.
           if (to.number !== from.number + 1) return null;
           return (
             <line

@@ -26,8 +26,9 @@ const isMicro = (value: unknown): value is Micro =>
   Array.isArray(value) && value.length === 3 && VERBS.has(value[0]);
 
 /**
- * Describes an operation with one phrase per part, using its result if it has
- * one.
+ * Describes an operation with one phrase per micro-operation or field. The
+ * phrases show the operation's result if it has one, and its arguments
+ * otherwise.
  */
 export function describeParts(
   { f, type, value, result }: Operation,
@@ -52,8 +53,8 @@ export function describeParts(
 }
 
 /**
- * Returns the positions of a finding's operations, starting with the operations
- * in its timeline.
+ * Returns the indexes of a finding's operations. The operations in the
+ * finding's timeline come first.
  */
 export function requestsOf(run: RunDocument, finding: number): number[] {
   const { steps = [], operations = [] } = run.findings.at(finding) ?? {};
@@ -63,9 +64,9 @@ export function requestsOf(run: RunDocument, finding: number): number[] {
 
 /** A request's place in the grid. */
 export interface Placed {
-  /** The operation's position in the run. */
+  /** The index of the operation in `run.operations`. */
   readonly operation: number;
-  /** The first and last column, counted from 0. */
+  /** The first and last columns that the request spans, counted from 0. */
   readonly from: number;
   readonly to: number;
 }
@@ -82,8 +83,8 @@ export function inColumns(
     const { index, completed = Infinity } = operations[operation];
     return { operation, start: index, end: completed };
   }).toSorted((a, b) => a.start - b.start);
-  // Add a column for each start that is followed by an end before the next
-  // start.
+  // Create a column at a request's start only if some request ends between that
+  // start and the next start.
   const columns = spans.map(({ start }) => start).filter((start, i, starts) =>
     spans.some(({ end }) => start <= end && end <= (starts[i + 1] ?? Infinity))
   );

@@ -1,6 +1,6 @@
 /**
- * Draws a finding's requests as bars, with one lane per client. Models without
- * their own visualization use this component.
+ * Draws a finding's requests as bars, with one lane per client. The viewer uses
+ * this component for checker models that have no visualization of their own.
  *
  * @module
  */
@@ -12,7 +12,8 @@ import { SentenceText } from "../report/sentence.tsx";
 
 /**
  * The maximum number of requests that are drawn, and the maximum number of
- * parts per request. For the rest, only a count is shown.
+ * micro-operations or fields that are shown per request. Items beyond these
+ * limits are only counted.
  */
 const [MAX_REQUESTS, MAX_PARTS] = [8, 12];
 
@@ -25,7 +26,7 @@ const outcomes: Readonly<Record<Operation["type"], string>> = {
 
 export function Requests({ run, requests, show }: {
   readonly run: RunDocument;
-  /** The positions of the requests, most relevant first. */
+  /** The indexes of the requests in `run.operations`, most relevant first. */
   readonly requests: readonly number[];
   readonly show: Actions["show"];
 }) {

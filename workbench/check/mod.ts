@@ -1,5 +1,5 @@
 /**
- * Re-exports the checkers under the path that users' files import.
+ * Re-exports the checkers, because user code imports them from this path.
  *
  * @module
  */

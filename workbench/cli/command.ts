@@ -16,13 +16,14 @@ import { guardOutput } from "./terminal/standard_streams.ts";
 import { warn } from "../cluster/terminal.ts";
 
 /**
- * Runs a command and ends the process. A usage error prints one sentence and
- * exits with 2. After a signal or a closed pipe, the exit code is the one that a
- * shell reports for that signal.
+ * Runs a command and ends the process. After a usage error, it prints one
+ * sentence and exits with code 2. After a signal or a closed output pipe, it
+ * exits with the code that a shell would report for the corresponding signal.
  *
  * @param name the command's name: `soak` for `deno task soak`
  * @param help returns the text of `--help`
- * @param perform does the work, and should end when the signal is aborted
+ * @param perform runs the command and returns its exit code; it should stop
+ * when `signal` is aborted
  * @param needsNoCleanup whether a signal may end the command immediately, even
  * during a long computation
  */
@@ -64,11 +65,12 @@ function reportError(name: string, error: unknown): number {
     warn(error.message);
     return 2;
   }
-  // Print the error here, because the runtime would print it unescaped, and its
-  // message may contain a node's output.
+  // Print the error here instead of rethrowing it. Its message may contain a
+  // node's output, which the runtime would print without escaping control
+  // characters.
   console.error(error);
-  // Avoid exit code 1, which means that the run or history is invalid. An
-  // internal error is not a verdict.
+  // Exit with code 2, because code 1 would wrongly suggest that the run or
+  // history was checked and found invalid.
   warn(
     "The command stopped because of an unexpected error, so it has no result.",
   );

@@ -5,7 +5,7 @@
  */
 import { type Command } from "../run/arguments.ts";
 
-/** The flags, help and action of a command. */
+/** The flags, help text and implementation of a command. */
 export interface CommandModule {
   readonly syntax: Command;
   /** Returns additional help sections, which are printed below the flags. */

@@ -1,6 +1,7 @@
 /**
  * The list of all commands. A command's module is imported only when it is
- * needed, so that `test` and `check` start quickly and need few packages.
+ * needed, so that `test` and `check` start quickly and do not load the
+ * dependencies of other commands.
  *
  * @module
  */
@@ -9,21 +10,21 @@ import { type CommandLoader } from "./command_module.ts";
 /** A row of the list of commands. */
 export interface CommandEntry {
   readonly name: string;
-  /** One line for `--help`. */
+  /** A one-line description for `--help`. */
   readonly summary: string;
 }
 
 /** A subcommand of `./run.sh workbench` or `glomers`. */
 export interface WorkbenchCommand extends CommandEntry {
   /**
-   * Imports the command. It is absent for `lab`, which `glomers.ts` imports
-   * instead, because the lab depends on the workbench and the dependency must
-   * not be circular.
+   * Imports the command's module. The `lab` command has no loader and is
+   * imported by `glomers.ts` instead. The lab depends on the workbench, so
+   * importing it here would create a circular dependency.
    */
   readonly load?: CommandLoader;
   /**
-   * Whether the command starts no other processes, so that a signal can safely
-   * end it immediately.
+   * Whether a signal can safely end the command immediately. This is true only
+   * for commands that start no other processes.
    */
   readonly needsNoCleanup?: boolean;
 }

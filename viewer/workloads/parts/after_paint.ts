@@ -14,8 +14,8 @@ export const later = <T>(make: (run: RunDocument) => T): Deferred<T> => ({
 });
 
 /**
- * Returns the result of a computation, or undefined until it has run after the
- * first paint.
+ * Schedules a computation to run after the first paint. Returns its result, or
+ * undefined if it has not run yet.
  */
 export function useDeferred<T>(
   computation: Deferred<T>,

@@ -37,7 +37,10 @@ export function Chooser({ label, choices, at, choose }: {
   );
 }
 
-/** Renders buttons that move through a long list by half a page. */
+/**
+ * Renders buttons that move backward and forward through a long list, half a
+ * page at a time.
+ */
 export function Pager({ from, shown, all, what, go }: {
   readonly from: number;
   readonly shown: number;

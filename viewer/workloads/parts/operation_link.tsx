@@ -6,7 +6,7 @@ import { type ComponentChildren } from "preact";
 import { type Actions } from "../../report/actions.ts";
 
 export function OperationLink({ to, actions, children }: {
-  /** The position of the operation. */
+  /** The index of the operation in `run.operations`. */
   readonly to: number;
   readonly actions: Actions;
   readonly children: ComponentChildren;

@@ -1,5 +1,6 @@
 /**
- * A chart over a time range, whose marks the caller paints on a canvas.
+ * A chart with a time axis. The caller paints the data points on the chart's
+ * canvas.
  *
  * @module
  */
@@ -25,7 +26,10 @@ const OVERHANG = 4;
 /** The minimum distance between two grid lines, in CSS pixels. */
 const GRID_SPACING = 36;
 
-/** The canvas and its coordinates, in CSS pixels. */
+/**
+ * The drawing context, bounds and scales of the plotting area. Coordinates are
+ * in CSS pixels.
+ */
 export interface Field {
   readonly context: CanvasRenderingContext2D;
   readonly colors: Colors;
@@ -38,10 +42,13 @@ export interface Field {
 interface PlotProps {
   readonly height: number;
   readonly view: View;
-  /** The values at the bottom and at the top. */
+  /** The values at the bottom and at the top of the vertical axis. */
   readonly low: number;
   readonly high: number;
-  /** Labels for the values 0, 1, 2 and so on. The default is their numbers. */
+  /**
+   * Labels for the values 0, 1, 2 and so on of the vertical axis. By default,
+   * the axis shows numbers.
+   */
   readonly labels?: readonly string[];
   /** A description for screen readers. */
   readonly label: string;
@@ -83,7 +90,8 @@ function chartOf(props: PlotProps, colors: Colors): Chart {
       ticks(low, high, pixels / GRID_SPACING).filter(Number.isInteger);
   };
   return {
-    // uPlot draws no axis for a scale without data, so give it the corners.
+    // uPlot does not draw an axis for a scale without data, so pass two corners
+    // of the chart as placeholder data.
     data: [[view.start, view.end], [low, high]],
     options: {
       height,
@@ -113,7 +121,10 @@ function coordinatesOf(plot: uPlot): Pick<Field, "x" | "y"> {
   };
 }
 
-/** Calls `paint` with a context that is clipped and scaled to CSS pixels. */
+/**
+ * Calls `paint` with a context that is clipped to the plotting area and scaled
+ * to CSS pixels.
+ */
 function paintMarks(
   plot: uPlot,
   colors: Colors,

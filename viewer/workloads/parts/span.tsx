@@ -6,8 +6,8 @@ import { OneOf } from "../../ui/choice.tsx";
 import { type View, whole } from "../../diagram/view.ts";
 
 /**
- * Returns the chosen range (the whole run or the diagram's view) and the
- * control that switches it.
+ * Returns the chosen time range and a control for choosing it. The range is
+ * either the whole run or the range that is visible in the space-time diagram.
  */
 export function useSpan(
   run: RunDocument,

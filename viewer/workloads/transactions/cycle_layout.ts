@@ -40,7 +40,9 @@ export interface Ring {
 /** The dimensions of a ring, in pixels. */
 export interface RingSizes {
   readonly boxWidth: number;
-  /** The horizontal gap between boxes, which must fit a label. */
+  /**
+   * The horizontal gap between boxes, which must be wide enough for a label.
+   */
   readonly gapX: number;
   /** The vertical gap between boxes. */
   readonly gapY: number;
@@ -115,8 +117,8 @@ function placesOf(count: number): Place[] {
 }
 
 /**
- * Returns an arrow between two boxes. The forward arrow is above the return
- * arrow.
+ * Returns one of the two arrows in a cycle of two boxes. The forward arrow is
+ * drawn above the return arrow.
  */
 function sideBySide(from: Box, to: Box, isForward: boolean): Arrow {
   const middle = Math.max(from.y, to.y) +

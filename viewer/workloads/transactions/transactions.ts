@@ -1,7 +1,7 @@
 /**
- * Converts the evidence of isolation anomalies for display. An anomaly is
- * either a dependency cycle or a list of transactions in order of time, with
- * the relevant micro-operations marked.
+ * Prepares the evidence of isolation anomalies for display. Each anomaly is
+ * shown either as a dependency cycle or as a chronological list of
+ * transactions, with the relevant micro-operations marked.
  *
  * @module
  */
@@ -22,7 +22,7 @@ export interface MicroOperation {
 }
 
 export interface Transaction {
-  /** The position of the operation. */
+  /** The index of the transaction in `run.operations`. */
   readonly operation: number;
   /** The display name, such as `T1`. */
   readonly name: string;
@@ -51,13 +51,16 @@ export interface Story {
   readonly why?: string;
   readonly transactions: readonly Transaction[];
   /**
-   * The edges of a cycle. Each transaction leads to the next, and the last
-   * leads to the first.
+   * The edges of the cycle, if the anomaly is a cycle. Each transaction has an
+   * edge to the next transaction, and the last has an edge to the first.
    */
   readonly edges: readonly Edge[];
 }
 
-/** Returns the anomalies that have evidence, in the checker's order. */
+/**
+ * Returns the anomalies that have evidence, in the order in which the checker
+ * reported them.
+ */
 export function storiesOf({ evidence, operations }: RunDocument): Story[] {
   return evidence.flatMap((item): Story[] => {
     if (item.kind === "cycle") return [cycle(item, operations)];
@@ -135,8 +138,8 @@ const same = (a: unknown, b: unknown) =>
   a === b || JSON.stringify(a) === JSON.stringify(b);
 
 /**
- * Returns whether a micro-operation's value, or the last element of its list,
- * equals a version.
+ * Returns whether a micro-operation's value equals `version`. If the value is a
+ * list, its last element may equal `version` instead.
  */
 function shows({ value }: Micro, version: unknown): boolean {
   if (!Array.isArray(value)) return same(value ?? null, version ?? null);
@@ -160,8 +163,8 @@ function inTime(
     operations[a].start - operations[b].start
   ).map((operation, i): Transaction => {
     const byValue = microsOf(operations[operation], ofValue, values);
-    // If no micro-operation contains the value, its absence is the anomaly, so
-    // mark every micro-operation on the key.
+    // If no micro-operation contains one of `values`, the missing value is
+    // itself the anomaly, so mark every micro-operation on the key.
     const hasMatch = anomaly !== "lost-update" &&
       byValue.some(({ isAtIssue }) => isAtIssue);
     const micros = hasMatch
@@ -202,8 +205,8 @@ function microsOf(
 }
 
 /**
- * Formats a list. A long list is shortened to its ends and the elements in
- * `kept`.
+ * Formats a list. For a long list, only the first element, the last four
+ * elements and the elements in `kept` are shown.
  */
 export function list(
   values: readonly unknown[],
@@ -222,8 +225,8 @@ export function list(
 }
 
 /**
- * Shortens a list of micro-operations to `limit`, always keeping those that are
- * part of the anomaly.
+ * Shortens a list of micro-operations to `limit` items. Micro-operations that
+ * are part of the anomaly are always kept, even if they exceed the limit.
  */
 export function shortened<T extends Pick<MicroOperation, "isAtIssue">>(
   micros: readonly T[],

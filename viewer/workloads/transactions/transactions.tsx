@@ -1,6 +1,7 @@
 /**
- * Visualizes isolation anomalies. A cycle appears as a ring with a reason on
- * each edge, and other anomalies appear as transactions in order of time.
+ * Visualizes isolation anomalies. A dependency cycle appears as a ring with an
+ * explanation on each edge. Other anomalies appear as a chronological list of
+ * transactions.
  *
  * @module
  */
@@ -84,7 +85,10 @@ interface StoryProps {
 
 /** The width of a transaction's box, in pixels. */
 const BOX = 250;
-/** The minimum and maximum gap between boxes, which must fit a reason. */
+/**
+ * The minimum and maximum gap between boxes, in pixels. The gap must be wide
+ * enough for an edge's explanation.
+ */
 const [MIN_GAP, GAP] = [150, 240];
 const HEAD = 26;
 const LINE = 18;
@@ -239,8 +243,8 @@ const describeMicros = ({ micros }: Transaction) =>
   micros.map(({ text }) => text).join(", ");
 
 /**
- * Lists an anomaly's transactions in order of time. The list needs no separate
- * data table.
+ * Lists an anomaly's transactions in chronological order. Unlike a cycle
+ * diagram, the list is plain text, so it has no accompanying data table.
  */
 function InTime({ story, run, actions }: StoryProps) {
   const { anomaly, why = "", transactions } = story;

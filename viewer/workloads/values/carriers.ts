@@ -1,14 +1,16 @@
 /**
- * Infers from the messages when each node first had each value.
+ * Infers when each node first received each value of the `broadcast` or `g-set`
+ * workload, by searching the messages.
  *
  * A node program can encode values in any way, so a number in a message is not
  * necessarily a value. Two rules filter out false matches. First, a node cannot
  * send a value that it has not received. Second, numbers are grouped by their
- * path, which is their location in the JSON body. A path is assumed not to hold
- * values if a number arrives at that path but appears in the receiver's reads
- * only after it has also arrived at a different path. A delay before a value
- * appears in reads is not enough evidence by itself, because a node may hold
- * back a value that it has received.
+ * path, which is their location in the JSON body, and misleading paths are
+ * ignored. A path is considered misleading if numbers that a node receives at
+ * that path tend to appear in the node's reads only after the node has also
+ * received them at a different path. A delay before a value appears in reads is
+ * not enough evidence by itself, because a node may receive a value some time
+ * before it returns the value in reads.
  *
  * @module
  */
@@ -23,15 +25,15 @@ import { micros } from "../../run/pack.ts";
 import { PathIndex } from "./json_numbers.ts";
 
 /**
- * The maximum total length of the message bodies, in characters. Above it, the
- * messages are not searched.
+ * The maximum total length of the message bodies, in characters. If the bodies
+ * are longer, the messages are not searched.
  */
 const MAX_TEXT = 20_000_000;
 
 /** The maximum number of passes that look for misleading paths. */
 const MAX_PASSES = 4;
 
-/** The facts about values that the operations provide. */
+/** The facts about values that are known from the client operations alone. */
 export interface Observations {
   /** The row of each value, which is its index in the arrays below. */
   readonly rows: ReadonlyMap<number, number>;
@@ -54,8 +56,8 @@ export interface Observations {
 export type Arrivals = ReadonlyMap<string, Float64Array>;
 
 /**
- * The positions of the messages that carry each value, including lost messages,
- * by row.
+ * A map from each value's row to the indexes of the messages that carry the
+ * value, including lost messages.
  */
 export type Carriers = ReadonlyMap<number, readonly number[]>;
 
@@ -67,7 +69,7 @@ export type MessageValues = readonly (Int32Array | undefined)[];
 /**
  * Searches the messages for values.
  *
- * @param followed The rows for which the carrying messages are also collected.
+ * @param followed The rows of the values to include in the returned `carriers`.
  * @returns undefined if there are no messages or their bodies are too long
  */
 export function arrivalsOf(
@@ -109,8 +111,8 @@ export function arrivalsOf(
 }
 
 /**
- * Excludes replies to clients, because the operations already contain their
- * values.
+ * Returns whether a message should be searched. Replies to clients are skipped,
+ * because the operations already record the values in those replies.
  */
 const isSearched = ({ names, to }: Messages, i: number) =>
   !isClient(names[to[i]]);
@@ -145,8 +147,9 @@ function findCandidates(
 type Carried = readonly [row: number, place: number];
 
 /**
- * Replays the messages in order of time, recording arrivals and the evidence
- * for and against each path.
+ * Replays the messages in chronological order. Records when each value arrives
+ * at each node, and counts the evidence that each path does or does not contain
+ * values.
  */
 function walk(
   messages: Messages,
@@ -163,8 +166,9 @@ function walk(
   ]));
   const confirmed = new Map<number, number>();
   const denied = new Map<number, number>();
-  // If messages were sampled, the message that brought a value to the sender
-  // may be missing.
+  // If the run recorded only a sample of its messages, the message that brought
+  // a value to the sender may be missing. In that case, assume that the sender
+  // has the value.
   const isWhole = messages.sampling === 1;
 
   const carriedBy = (i: number): Carried[] => {
@@ -223,8 +227,8 @@ function walk(
   const words = new Array<Int32Array | undefined>(count);
   let next = 0;
   for (let i = 0; i < count; i++) {
-    // Process simultaneous arrivals first, because this message may forward
-    // their values.
+    // First process the messages that arrived up to and including this instant,
+    // because this message may forward their values.
     const now = micros(sent[i]);
     while (next < inOrder.length && micros(ended[inOrder[next]]) <= now) {
       // Exclude zero-latency messages that were sent later in the same instant.

@@ -14,8 +14,9 @@ const TOKEN =
 const ENVELOPE = new Set(["type", "msg_id", "in_reply_to"]);
 
 /**
- * Numbers at this array index or later share one path. All arrays and objects
- * within an array share another path.
+ * The number of leading array positions that have their own paths. Numbers at
+ * all later positions share one path. Arrays and objects nested in an array
+ * share another path, regardless of their position.
  */
 const POSITIONS = 4;
 
@@ -54,8 +55,8 @@ export class PathIndex {
       const container = containers[containers.length - 1];
       if (colon !== undefined) {
         const key = token.slice(1, token.lastIndexOf('"'));
-        // Keys with digits usually name nodes, versions or data keys, so they
-        // share a path.
+        // Keys that contain digits usually identify nodes, versions or data
+        // items rather than fields, so all such keys share one path.
         container.at = /\d/.test(key) ? "*" : key;
       } else if (token === "}" || token === "]") {
         if (containers.length > 1) containers.pop();

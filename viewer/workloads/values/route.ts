@@ -18,8 +18,8 @@ export interface Lane {
    */
   readonly nodes: readonly string[];
   /**
-   * The periods in which the nodes have the value, in order. A kill can end a
-   * period.
+   * The periods in which the nodes have the value, in chronological order. A
+   * period can end when a node is killed and loses the value.
    */
   readonly known: readonly TimeRange[];
   /** Whether the nodes lack the value at the end. */
@@ -28,7 +28,7 @@ export interface Lane {
 
 /** A message that carries the value. */
 export interface Hop {
-  /** The position in the run's messages. */
+  /** The index of the message in `run.messages`. */
   readonly message: number;
   readonly from: string;
   readonly to: string;
@@ -60,8 +60,8 @@ export interface Route {
 const MAX_HOPS = 60;
 
 /**
- * Returns a value's route, or undefined if no client wrote it or the nodes are
- * unknown.
+ * Returns a value's route, or undefined if no client wrote the value or the
+ * history does not name the nodes.
  */
 export function routeOf(run: RunDocument, subject: unknown): Route | undefined {
   const values = ValuesNow.of(run);
@@ -123,14 +123,14 @@ export function routeOf(run: RunDocument, subject: unknown): Route | undefined {
 
 const sinceOf = ({ known: [first] }: Lane): number => first?.start ?? 0;
 
-/** With more lanes than this, similar lanes are merged. */
+/** The maximum number of lanes that are shown without merging similar lanes. */
 const MAX_LANES = 9;
-/** Arrivals within this many ms count as simultaneous. */
+/** Arrivals that are at most this many ms apart count as simultaneous. */
 const SIMULTANEOUS_MS = 1;
 
 /**
- * Merges adjacent lanes of a large cluster whose nodes have the same outcome
- * and did not send the value.
+ * In a large cluster, merges adjacent lanes if their nodes have the same
+ * outcome and did not send the value.
  */
 function mergeLanes(
   lanes: readonly Lane[],
@@ -155,7 +155,7 @@ function mergeLanes(
 
 /**
  * Returns the messages that carried the value to nodes that did not have it
- * yet, in send order.
+ * yet, in the order in which they were sent.
  */
 function findHops(
   run: RunDocument,
@@ -190,13 +190,20 @@ function findHops(
   return found;
 }
 
-/** The margin shown around each event, in message latencies. */
+/**
+ * The time shown before and after each event, as a multiple of the message
+ * latency.
+ */
 const AROUND = 0.3;
-/** Events fewer than this many message latencies apart share a range. */
+/**
+ * Two events share a visible time range if the time between them is less than
+ * this multiple of the message latency.
+ */
 const NEAR = 6;
 
 /**
- * Returns ranges around the given times, merging those that are close together.
+ * Returns time ranges around the given times. Times that are close together
+ * share a range.
  */
 export function piecesOf(
   times: readonly number[],
@@ -255,7 +262,7 @@ export function foldedScale(pieces: readonly TimeRange[]) {
   };
 }
 
-/** A text centered at `x`, in pixels. */
+/** A label whose text is centered at the horizontal position `x`, in pixels. */
 export interface Label {
   readonly x: number;
   readonly text: string;

@@ -14,12 +14,12 @@ import { type Player } from "../../playback/player.ts";
 
 /** The margins above and below the lanes, in pixels. */
 const [TOP, BOTTOM] = [38, 30];
-/** At this width or less, fewer labels are shown. */
+/** The width in pixels at or below which the diagram shows fewer labels. */
 const NARROW = 500;
 /** The minimum and maximum distance between lanes. */
 const [CLOSEST, FURTHEST] = [19, 34];
 
-/** The distance between the crosses of lost messages. */
+/** The distance between the crosses that mark lost messages, in pixels. */
 const CROSS_SPACING = 22;
 
 export function RouteDiagram({ way, player, height, choose }: {
@@ -29,7 +29,7 @@ export function RouteDiagram({ way, player, height, choose }: {
    * The preferred height in pixels. The diagram grows if the lanes do not fit.
    */
   readonly height: number;
-  /** Called with the position of the message that was clicked. */
+  /** Called with the index of the message that was clicked. */
   readonly choose: (message: number) => void;
 }) {
   const ref = useRef<HTMLDivElement>(null);
@@ -71,8 +71,8 @@ export function RouteDiagram({ way, player, height, choose }: {
     const { from, to, sent, ended, isLost } = hop;
     const [x1, y1, x2, y2] = [x(sent), y(from), x(ended), y(to)];
     if (!isLost) return { hop, x1, y1, x2, y2 };
-    // Place the crosses side by side, because several messages can be lost at
-    // one point.
+    // Place the crosses side by side, because they would overlap if several
+    // messages were lost at the same time.
     return {
       hop,
       x1,

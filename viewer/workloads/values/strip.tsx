@@ -19,7 +19,10 @@ export function Strip({ values, nodes, ages, first, size, go }: {
   /** The number of nodes. */
   readonly nodes: number;
   readonly ages: AgeScale;
-  /** The start and size of the page of values that is shown in detail. */
+  /**
+   * The first index and the size of the page of values that is listed below the
+   * overview.
+   */
   readonly first: number;
   readonly size: number;
   go(first: number): void;

@@ -16,11 +16,14 @@ import { eventsOf } from "../../run/events.ts";
 /** The spread of one value. */
 export interface SpreadValue {
   readonly value: string | number;
-  /** The position of the first operation that sent the value to a node. */
+  /** The index of the first operation that sent the value to a node. */
   readonly operation: number;
   /** The start time of that operation. */
   readonly start: number;
-  /** The time at which the value was acknowledged or first read. */
+  /**
+   * The time at which the value became known, meaning that it was acknowledged
+   * or first returned by a read.
+   */
   readonly known?: number;
   /**
    * The outcome. `refused` means that the write failed and the value was never
@@ -38,7 +41,7 @@ export interface SpreadValue {
    * The time from `known` to the last read that missed the value, in whole ms.
    */
   readonly staleFor: number;
-  /** The position of the last read that missed the value after it was known. */
+  /** The index of the last read that missed the value after it was known. */
   readonly missedBy?: number;
   /**
    * The time at which each node first had the value, in node order, or NaN if
@@ -53,8 +56,8 @@ export interface SpreadValue {
   /** The nodes whose last read missed the value after it was known. */
   readonly lackedBy: readonly number[];
   /**
-   * The positions of the messages that carried the value, if it is lost or
-   * missing.
+   * The indexes of the messages that carried the value. Present only for lost
+   * or missing values.
    */
   readonly sentIn?: readonly number[];
 }
@@ -70,7 +73,7 @@ export interface Spread {
   readonly valuesByMessage?: MessageValues;
 }
 
-/** The facts about a value that the operations provide. */
+/** The facts about a value that are known from the client operations alone. */
 interface Draft {
   readonly value: string | number;
   readonly operation: number;
@@ -95,11 +98,16 @@ interface Draft {
   isMissing: boolean;
   readonly seenFrom: Float64Array;
   readonly seenAt: Float64Array;
-  /** 1 for each node whose latest read missed the value after it was known. */
+  /**
+   * One flag per node, which is 1 if the node's latest read missed the value
+   * after it was known.
+   */
   readonly lacked: Uint8Array;
 }
 
-/** The maximum number of lost values whose messages are collected. */
+/**
+ * The maximum number of lost or missing values for which `sentIn` is computed.
+ */
 const MAX_FOLLOWED = 100;
 
 const cache = new WeakMap<RunDocument, Spread>();
@@ -290,7 +298,8 @@ const ranks: Readonly<Record<SpreadValue["status"], number>> = {
 };
 
 /**
- * Sorts values by severity: lost values, then missing values, then the slowest.
+ * Sorts values by severity. Lost values come first, then missing values, and
+ * then the values that spread most slowly.
  */
 export function sortBySeverity(values: readonly SpreadValue[]): SpreadValue[] {
   return values.toSorted((a, b) =>

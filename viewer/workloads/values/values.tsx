@@ -192,7 +192,8 @@ export function Values({ run, view, actions }: TabProps) {
 }
 
 /**
- * Summarizes the lost values and the latencies, with the challenge's targets.
+ * Shows the number of lost values and the propagation latencies, alongside the
+ * challenge's latency targets.
  */
 function Lead({ run, values }: {
   readonly run: RunDocument;
@@ -214,7 +215,7 @@ function Lead({ run, values }: {
     return asked.length === 0 ? "" : ` (fly.io requires ${asked.join(", ")})`;
   };
   const isForgiven = run.valid === true;
-  // Like the verdict, count a value as lost if any node lacks it.
+  // Count a value as lost if any node lacks it, as the checker does.
   const lost = countOf("lost") + countOf("missing");
   const [unread, refused] = [countOf("unread"), countOf("refused")];
   return (
@@ -331,7 +332,8 @@ function Row({ value, run, axis, isTraced, trace }: {
 }
 
 /**
- * The baseline of a row's chart, and its height when all nodes have the value.
+ * The y coordinate of the baseline of a row's chart, and the height that the
+ * chart reaches when all nodes have the value, in pixels.
  */
 const [BASE, HIGH] = [16.5, 14];
 
@@ -395,8 +397,8 @@ function describeOutcome(
 }
 
 /**
- * Returns a scale that covers the slowest value, and at least 1 s if any value
- * was lost.
+ * Returns a time scale that covers the value that spread most slowly. If any
+ * value was lost, the scale covers at least 1 s.
  */
 function scaleOf(values: readonly SpreadValue[]) {
   return ageScale(values.reduce(
@@ -406,7 +408,10 @@ function scaleOf(values: readonly SpreadValue[]) {
   ));
 }
 
-/** Returns the times at which a value was sent and reached each node. */
+/**
+ * Returns the time at which a value was sent, followed by the times at which it
+ * reached the nodes.
+ */
 const timesOf = ({ start, had }: SpreadValue): number[] => [
   start,
   ...had.filter((time) => !Number.isNaN(time)),

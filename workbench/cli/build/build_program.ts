@@ -45,7 +45,8 @@ interface Toolchain {
    * Returns the command that builds a program.
    *
    * @param source a file name, or "." for the working directory
-   * @param output the module to write, in a temporary folder
+   * @param output the path of the WebAssembly module to write, in a temporary
+   * folder
    */
   command(
     source: string,
@@ -58,10 +59,14 @@ interface Toolchain {
   /** Matches errors that are caused by the toolchain, not by the program. */
   readonly lacking: RegExp;
   /**
-   * Returns advice for errors where the compiler's own advice is misleading.
+   * Returns advice to show instead of the compiler's output, for errors where
+   * that output is misleading.
    */
   advice?(stderr: string, folder: string): string | undefined;
-  /** Extracts the paths of the built modules, if the compiler chooses them. */
+  /**
+   * Extracts the paths of the built modules from the compiler's output. Only
+   * toolchains that choose their own output paths define this method.
+   */
   modules?(stdout: string): readonly string[];
   /** Lists the folders at or below `folder` that contain a program. */
   programs?(folder: string, env: Environment): readonly string[];
@@ -74,7 +79,10 @@ const rust = {
     /target may not be installed|target specification|linker .* not found|rustup default/,
 };
 
-/** Returns the name of the WASI target, which differs in older compilers. */
+/**
+ * Returns the name of the WASI target. Older versions of rustc use a different
+ * name.
+ */
 function rustTarget(context: BuildContext): string {
   const { stdout } = spawnSync("rustc", ["--print", "target-list"], {
     ...context,
@@ -94,9 +102,10 @@ function crateNameArguments(source: string): string[] {
 }
 
 /**
- * Moves Cargo's output to the temporary folder if the crate's path would break
- * the build. The linker treats `%` as a placeholder, and Cargo joins output
- * folders with `:`.
+ * Returns arguments that redirect Cargo's output to the temporary folder if the
+ * crate's path contains `%` or `:`. These characters break the build, because
+ * the linker treats `%` as a placeholder and Cargo uses `:` to separate output
+ * folders in a list.
  */
 function targetFolderArguments(crate: string, output: string): string[] {
   if (!/[%:]/.test(crate)) return [];
@@ -117,7 +126,8 @@ const toolchains: readonly Toolchain[] = [
     variables: { GOOS: "wasip1", GOARCH: "wasm" },
     needed: "Go 1.21 or later (https://go.dev/dl), and dependencies that " +
       "support WASI (upgrade them, or set GOFLAGS=-tags=appengine)",
-    // The last alternative matches an error in a downloaded dependency.
+    // The last alternative in this pattern matches an error in a downloaded
+    // dependency.
     lacking:
       /unsupported GOOS|requires go|build constraints exclude|undefined: (syscall|unix)\.|@v\d\S*\.go:\d/,
     advice: (stderr, folder) =>
@@ -190,7 +200,10 @@ const ACCEPTED_PROGRAMS =
   "--program requires a TypeScript program, a Go or Rust project folder, " +
   "a .go, .rs or .c file, or a .wasm module";
 
-/** @throws {RunError} if the file can run only as a process */
+/**
+ * @throws {RunError} if the program cannot be simulated and must run as a real
+ * process
+ */
 function refuseProcess(path: string): void {
   if (/\.(wasm|[cm]?[jt]sx?)$/.test(path)) return;
   const reason = isCompiled(path)
@@ -305,8 +318,8 @@ function build(
 }
 
 /**
- * Checks for a WebAssembly file. Go writes an archive instead if the package is
- * not `main`.
+ * Returns whether a file is a WebAssembly module. The check is needed because
+ * Go writes an archive instead of a module if the package is not `main`.
  */
 const isModule = (path: string): boolean =>
   existsSync(path) && readFileSync(path).subarray(0, 4).toString() === "\0asm";

@@ -1,16 +1,19 @@
 /**
- * Lets `go build` compile files and folders whose names it rejects, such as
- * `-x.go` or `cmd/my node`. A `./` prefix does not help, because Go validates
- * the file and folder names themselves. This module therefore uses Go's
- * `-overlay` flag, which presents the same files under other names without
- * modifying the source tree.
+ * Lets `go build` compile files and folders whose names it would normally
+ * reject, such as `-x.go` or `cmd/my node`. A `./` prefix does not help,
+ * because Go validates the file and folder names themselves. This module
+ * therefore uses Go's `-overlay` flag, which presents the same files under
+ * other names without modifying the source tree.
  *
  * @module
  */
 import { existsSync, readdirSync, realpathSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 
-/** The name under which Go sees a rejected file or folder. */
+/**
+ * The substitute name that the overlay gives to a file or folder whose real
+ * name Go rejects.
+ */
 const ALIAS = "glomers_main";
 
 /** File names that Go compiles when they are given on the command line. */
@@ -31,7 +34,7 @@ const DELETED = "";
 /** A build target and the overlay that it needs. Paths are relative. */
 interface Overlay {
   readonly target: string;
-  /** The real file for each path that Go sees. */
+  /** A map from each path that Go sees to the path of the real file. */
   readonly files: ReadonlyMap<string, string>;
 }
 
@@ -83,9 +86,10 @@ function packageOverlay(folder: string): Overlay {
 }
 
 /**
- * Returns "." if a package has a valid import path. Otherwise returns an alias
- * inside the nearest ancestor folder that has a valid path, so that the package
- * can still import the same `internal` packages.
+ * Returns "." if the package in `folder` has a valid import path. Otherwise
+ * returns a substitute path for the package. The substitute is inside the
+ * nearest ancestor folder that has a valid import path, so that the package can
+ * still import the same `internal` packages.
  */
 function importablePath(folder: string): string {
   const root = moduleRoot(folder);

@@ -73,9 +73,9 @@ function listChallenges(): string {
 
 /**
  * Returns how many challenges run concurrently. Running two at a time is faster
- * and gives the same verdicts, but distorts the latencies. With a real
- * Maelstrom, challenges run one at a time because Maelstrom writes all results
- * to the same place.
+ * and gives the same verdicts, but distorts the latencies, so `--full` runs one
+ * at a time. Challenges also run one at a time on Maelstrom itself, because
+ * Maelstrom writes all results to the same place.
  */
 const concurrencyOf = ({ pace, maelstrom }: Request) =>
   pace === "full" || maelstrom ? 1 : 2;
@@ -128,7 +128,10 @@ async function run(
   };
 }
 
-/** Formats the findings and notes of a run. Empty if there are none. */
+/**
+ * Formats the findings and notes of a run. Returns an empty string if there is
+ * nothing to report.
+ */
 export function explain(
   line: Line,
   verbose: boolean,
@@ -136,7 +139,8 @@ export function explain(
 ): string {
   const { challenge, passed, verdict, asMaelstrom } = line;
   const { findings = [], notes = [], failures = [] } = line;
-  // The explanation of a valid run lists the targets that it missed.
+  // A valid run can still miss performance targets, which its explanation
+  // lists.
   const problems = line.valid !== true && findings.length > 0
     ? formatFindings(findings, { verbose })
     : line.explanation;
@@ -258,8 +262,9 @@ async function main(
   const failed = lines.filter((line) => !line.passed);
   if (output.quiet && failed.length > 0) divert("stdout");
   if (lines.length > 0) {
-    // The table is printed unescaped to preserve its colors. This is safe
-    // because it contains no text from a node.
+    // The table is printed without escaping control characters, so that its
+    // colors are preserved. This is safe because the table contains no output
+    // from a node.
     const shown = request.isBeyond
       ? table(lines, ["workload", ""])
       : table(lines);

@@ -22,7 +22,10 @@ const isInGoModule = (folder: string): boolean =>
   isFile(join(folder, "go.mod")) ||
   (dirname(folder) !== folder && isInGoModule(dirname(folder)));
 
-/** Finds the source of an executable in a form that `simulate` accepts. */
+/**
+ * Returns the source file or folder of an executable, for use with `simulate
+ * --program`, or undefined if none is found.
+ */
 function sourceOf(bin: string): string | undefined {
   if (/\.[cm]?[jt]s$/.test(bin)) return bin;
   if (!isCompiled(bin)) return undefined;
@@ -31,7 +34,8 @@ function sourceOf(bin: string): string | undefined {
     isFile,
   );
   const mains = isInGoModule(folder) ? mainsIn(folder) : [];
-  // Build the whole Go package, unless it has several main functions.
+  // Prefer the whole Go package to a single file, unless several of its files
+  // define `main`.
   if (mains.length === 1 && (beside?.endsWith(".go") ?? true)) return folder;
   return beside ?? (isFile(join(folder, "go.mod")) ? folder : undefined);
 }
@@ -43,7 +47,10 @@ const mainsIn = (folder: string): string[] =>
     /^func main\(/m.test(readFileSync(file, "utf8"))
   );
 
-/** Returns a suggestion, with its command on the next line. */
+/**
+ * Returns a sentence that suggests the next step, followed by a line with the
+ * command to run.
+ */
 export function suggestMoreRuns(
   { bin, pace, nodeArguments }: {
     readonly bin: string;

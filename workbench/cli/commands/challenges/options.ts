@@ -1,5 +1,6 @@
 /**
- * The command line that runs challenges, such as `./run.sh 3a 3b`.
+ * Parses the arguments of the commands that run challenges, such as
+ * `./run.sh 3a 3b`.
  *
  * @module
  */
@@ -98,7 +99,10 @@ function explainUnknownFlag(
     `as in ${calledAs("")} ${challenge} -- ${flag}`;
 }
 
-/** Returns the words that select a command instead of a challenge. */
+/**
+ * Returns the arguments that are treated as command names rather than challenge
+ * names.
+ */
 function commandNames(): string[] {
   const names = isOneProgram() ? workbenchCommands.map(({ name }) => name) : [
     ...maintainerCommands.map(({ name }) => name),
@@ -138,7 +142,10 @@ export interface Request {
   readonly pace: Pace;
   /** The absolute path of the program to test instead of the solutions. */
   readonly bin: string | undefined;
-  /** Maelstrom's start script, if Maelstrom runs the tests. */
+  /**
+   * The path of Maelstrom's start script, or undefined if the tests run on the
+   * workbench.
+   */
   readonly maelstrom: string | undefined;
   /** Whether to print what Maelstrom's verdict would be. */
   readonly asMaelstrom: boolean;
@@ -147,6 +154,8 @@ export interface Request {
 }
 
 /**
+ * Parses and validates the arguments of a challenge command.
+ *
  * @param variable the value of `$MAELSTROM`
  * @throws {UsageError}
  */

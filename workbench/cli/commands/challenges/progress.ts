@@ -23,7 +23,7 @@ export class Progress {
   #shown = 0;
   #timer: ReturnType<typeof setInterval> | undefined;
 
-  /** The widths of a line's columns. */
+  /** The widths of the label and title columns, in characters. */
   readonly #widths: readonly [label: number, title: number];
 
   constructor(

@@ -15,7 +15,10 @@ import {
   type Summary,
 } from "../../../workloads/challenges.ts";
 
-/** The result of a challenge's run. Runs on Maelstrom have no findings. */
+/**
+ * The result of running a challenge. `findings` is absent if Maelstrom ran the
+ * test.
+ */
 export interface ChallengeResult extends Summary {
   readonly findings?: readonly Finding[];
   /** The table of operations that did not succeed. */
@@ -23,18 +26,24 @@ export interface ChallengeResult extends Summary {
   readonly seed?: string;
 }
 
-/** A finished run: a line of the table. */
+/** A finished run, which is shown as one row of the table. */
 export interface Line extends ChallengeResult {
   readonly challenge: Challenge;
   readonly passed: boolean;
   readonly verdict: string;
-  /** The comparison with fly.io's targets, for each variant. */
+  /**
+   * The comparison with fly.io's performance targets for each variant of the
+   * challenge, such as 3d and 3e.
+   */
   readonly comparisons: readonly Comparison[];
   /** The duration of the run, in seconds. */
   readonly seconds: number;
 }
 
-/** Combines a run's validity with fly.io's performance targets. */
+/**
+ * Decides whether a run passed, based on its validity and on fly.io's
+ * performance targets.
+ */
 export function judge(
   challenge: Challenge,
   result: ChallengeResult,
@@ -87,7 +96,7 @@ export function faults(lines: readonly Line[]): string[] {
   );
 }
 
-/** Formats the verdict and figures of each run as aligned columns. */
+/** Formats the verdict and metrics of each run as aligned columns. */
 export function table(
   lines: readonly Line[],
   heads: readonly [label: string, title: string] = ["", "challenge"],
@@ -95,8 +104,8 @@ export function table(
   const fixed = (digits: number) => (n?: number) => n?.toFixed(digits) ?? "-";
   const ms = (n?: number) => n === undefined ? "-" : fixed(n < 10 ? 1 : 0)(n);
   const rows = lines.map((line) => {
-    // Hide the figures of a run that is not valid. They exclude lost values and
-    // failed operations, so they would look misleadingly good.
+    // Hide the metrics of a run that is not valid. The metrics exclude lost
+    // values and failed operations, so they would look misleadingly good.
     const figures: Partial<Summary> = line.valid === true ? line : {};
     return [
       label(line.challenge),
@@ -125,7 +134,7 @@ function colorVerdict(line: Line, text: string): string {
   );
 }
 
-/** Colors a text if stdout is a terminal. */
+/** Colors a string if stdout is a terminal. */
 export function paint(style: "green" | "red" | "dim", text: string): string {
   const plain = !Deno.stdout.isTerminal() || Deno.noColor;
   return plain ? text : styleText(style, text, { validateStream: false });

@@ -64,7 +64,10 @@ export const command: CommandModule = {
   run: checkCommand,
 };
 
-/** @returns the exit code: 1 if a history is invalid, 2 if one is unknown */
+/**
+ * Runs `check` and returns the exit code, which is 1 if a history is invalid
+ * and 2 if its validity is unknown.
+ */
 export async function checkCommand(
   args: readonly string[],
 ): Promise<number> {
@@ -176,7 +179,7 @@ async function checkAll(
   return valid;
 }
 
-/** A history with the model that checked it and the verdict. */
+/** A checked history, together with its model and verdict. */
 interface Checked {
   readonly source: Source;
   readonly judge: Judge;
@@ -185,8 +188,9 @@ interface Checked {
   readonly history: History;
   readonly verdict: Verdict;
   /**
-   * The updated result of a stored run. It keeps the original findings that
-   * cannot be derived from the history alone.
+   * The updated result, if the history belongs to a stored run. The result
+   * retains the run's original findings that cannot be derived from the history
+   * alone.
    */
   readonly again?: TestResult;
 }
@@ -262,7 +266,9 @@ function requestedOptions(
 
 const MODELS = "consistency-models";
 
-/** Stores the history and its results, and queues a report. */
+/**
+ * Stores the history and its results, and queues an HTML report to be written.
+ */
 function storeChecked(
   { source, judge, own, history, verdict, again }: Checked,
   { noReport }: CheckOptions,
@@ -295,13 +301,19 @@ interface StoredPaths {
   readonly page?: string;
 }
 
-/** Returns whether the history has real timestamps, not just an order. */
+/**
+ * Returns whether the history has real timestamps rather than only the order of
+ * its events.
+ */
 const isTimed = ({ recording }: Source) =>
   recording.hasRealTime && recording.timeline.hasTimes;
 
 const formatOf = ({ recording }: Source) => recording.file.format?.name;
 
-/** Formats the result for one history, in the same layout as for a run. */
+/**
+ * Formats the result of checking one history, in the layout that is used for a
+ * test run.
+ */
 function formatChecked(
   { source, judge, own, verdict }: Checked,
   { asMaelstrom, verbose }: CheckOptions,
@@ -332,7 +344,10 @@ function formatChecked(
   ].join("\n\n");
 }
 
-/** Formats the one-line result for a history that is one of several. */
+/**
+ * Formats a history's result as one line, for use when several histories are
+ * checked.
+ */
 function formatLine(
   { source, judge, verdict }: Checked,
   stored: StoredPaths | undefined,

@@ -25,9 +25,11 @@ import { judgeNamed } from "./workload_models.ts";
 const MAX_LISTED = 8;
 
 /**
- * Returns the model that a history's folder, format or functions imply.
+ * Infers a history's model from its run folder, its file format or its
+ * operation types.
  *
- * @param notes receives a note if the model was guessed from the functions
+ * @param notes receives a note if the model was guessed from the operation
+ * types
  * @throws {RunError} if no model fits, or several do
  */
 export async function chooseModel(

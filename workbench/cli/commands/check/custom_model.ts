@@ -30,7 +30,9 @@ export const customModels = new Choices<Judge, Model<unknown>>({}, {
   adopt: linearizabilityCheck,
 });
 
-/** Builds the check of a model that was loaded from a path. */
+/**
+ * Creates a linearizability checker for a model that was loaded from a file.
+ */
 function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
   const hasPartition = model.partition !== undefined;
   return {
@@ -53,7 +55,10 @@ function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
   };
 }
 
-/** Formats an error from a model's file, with that file's stack frames. */
+/**
+ * Formats an error that a custom model threw. The stack trace ends at the last
+ * frame in the model's file.
+ */
 function formatModelError(error: unknown, path: string): string {
   if (!(error instanceof Error)) return `${error}`;
   const lines = error.stack?.split("\n") ?? [];

@@ -1,5 +1,6 @@
 /**
- * `check --dry-run`: shows how files are read, without checking them.
+ * Implements `check --dry-run`, which shows how history files are parsed
+ * without checking them.
  *
  * @module
  */
@@ -23,7 +24,9 @@ const STYLES: Record<Inspection["style"], string> = {
 };
 
 /**
- * @returns the exit code, which is 0
+ * Prints how each history file is parsed.
+ *
+ * @returns the exit code, which is always 0
  * @throws {RunError} if a file cannot be read
  */
 export async function dryRun(options: CheckOptions): Promise<number> {
@@ -93,7 +96,7 @@ function describe(
   ].join("\n");
 }
 
-/** Aligns the columns of some rows. */
+/** Formats rows as a table with aligned columns. */
 function table(rows: readonly (readonly string[])[]): string[] {
   const widths = rows[0].map((_, column) =>
     rows.reduce((width, row) => Math.max(width, row[column].length), 0)

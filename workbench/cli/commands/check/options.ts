@@ -1,5 +1,5 @@
 /**
- * The command line of `check`.
+ * Defines and parses the arguments of the `check` command.
  *
  * @module
  */
@@ -99,7 +99,9 @@ export const checkSyntax: Command = {
 
 /** The options of `check`. */
 export interface CheckOptions extends ReportOptions {
-  /** Files, folders, or `-`. */
+  /**
+   * The histories to check, given as file paths, folder paths or `-` for stdin.
+   */
   readonly names: readonly string[];
   /** The model to check against, or undefined to infer it from the history. */
   readonly judge: Judge | undefined;
@@ -117,8 +119,9 @@ export interface CheckOptions extends ReportOptions {
    * Returns the values of a model's flags.
    *
    * @param known fallback values for omitted flags, keyed by camel-case name.
-   * Other omitted flags get their defaults.
-   * @throws {UsageError} if a flag of another model was given
+   * An omitted flag without a fallback value gets its default.
+   * @throws {UsageError} if the command line includes a flag that only other
+   * models accept
    */
   valuesFor(judge: Judge, known?: ModelOptions): ModelOptions;
 }
@@ -135,7 +138,7 @@ export const ownersOf = (flag: string): string =>
     .map(({ name }) => name).join(", ");
 
 /**
- * Loads the workload or model if the command line specifies it as a file.
+ * Loads a custom workload or model if `-w` or `--model` names a file.
  *
  * @throws {RunError} if the file cannot be loaded
  */
@@ -191,7 +194,10 @@ export function parseCheckOptions(args: readonly string[]): CheckOptions {
   };
 }
 
-/** @throws {UsageError} if a flag of another model was given */
+/**
+ * @throws {UsageError} if the command line includes a flag that only other
+ * models accept
+ */
 function refuseForeignFlags(
   given: Arguments,
   { name, flags = {} }: Judge,
@@ -210,7 +216,7 @@ function refuseForeignFlags(
 }
 
 /**
- * Returns the checks of a workload.
+ * Returns the checker for the named workload.
  *
  * @throws {UsageError} if the workload does not exist
  */
