@@ -100,9 +100,10 @@ export function Ids({ run, actions }: TabProps) {
           : (
             <span class="wrong">
               {ids.duplicates.length.toLocaleString("en")}{" "}
-              were issued more than once
+              {ids.duplicates.length === 1 ? "ID was" : "IDs were"}{" "}
+              issued more than once
               {ids.duplicates.length > MAX_JOINED &&
-                `; the first ${MAX_JOINED} are joined by a line`}.
+                `; the first ${MAX_JOINED} are marked with red lines`}.
             </span>
           )}
       </p>
@@ -119,7 +120,7 @@ export function Ids({ run, actions }: TabProps) {
         The bars show how many IDs each node issued.{" "}
         {ids.examples.map(({ node, id }) => (
           <span key={node}>
-            {node} began with <code>{formatId(id)}</code>.{" "}
+            The first ID from {node} was <code>{formatId(id)}</code>.{" "}
           </span>
         ))}
       </p>

@@ -142,7 +142,7 @@ const anomalyDescriptions: Readonly<Record<string, string>> = {
   "poll-skip": "skipped between a client's polls",
   "int-poll-skip": "skipped within a poll",
   "start-skip": "skipped by a client's first poll",
-  "nonmonotonic-poll": "a client's polls moved back to this offset",
+  "nonmonotonic-poll": "a client's poll went back to this earlier offset",
   "int-nonmonotonic-poll": "returned out of order or twice within a poll",
   "int-nonmonotonic-send": "stored in a different order than it was sent",
   "precommitted-read": "polled before its transaction completed",

@@ -124,7 +124,7 @@ function Legend() {
   );
   return (
     <span class="signs small grey">
-      {mark("send", "send, until its acknowledgment")}
+      {mark("send", "send (the line ends at the acknowledgment)")}
       {mark("poll", "polled")}
       {mark("commit", "committed by a poll")}
       {mark("reported", "reported as committed")}

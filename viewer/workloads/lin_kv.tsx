@@ -114,7 +114,7 @@ function RegisterView({ register, run, actions }: {
                 : `, after which the value is ${finalValue}`) +
               ". Hatched operations cannot come next, and dashed ones failed. "}
           Each invocation or completion is one step to the right, so the length
-          of a bar does not show its duration.
+          of a bar does not show the operation's duration.
         </p>
       </div>
       <Bars picture={picture} run={run} actions={actions} />

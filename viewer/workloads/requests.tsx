@@ -40,8 +40,8 @@ export function Requests({ run, requests, show }: {
     <>
       <p class="small grey">
         {placed.length} of {run.operations.length}{" "}
-        requests, in order of time. The length of a bar does not show its
-        duration.
+        requests, in chronological order. The length of a bar does not show the
+        request's duration.
       </p>
       <ul class="requests" style={{ "--columns": columns }}>
         {[...lanes].map(([client, clientRequests]) => (

@@ -87,7 +87,7 @@ export function RouteDiagram({ way, player, height, choose }: {
   );
   const line = ({ hop, x1, y1, x2, y2 }: typeof lines[number]) => {
     const { message, from, to, isLost } = hop;
-    const label = `${from} sends it to ${to}${isLost ? " (lost)" : ""}`;
+    const label = `${from} sends the value to ${to}${isLost ? " (lost)" : ""}`;
     return (
       <g
         key={message}

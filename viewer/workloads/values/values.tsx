@@ -155,7 +155,7 @@ export function Values({ run, view, actions }: TabProps) {
       </div>
       <p class="small grey legend">
         <span class="key tick" />{" "}
-        reached a node (the height shows how many have it){" "}
+        reached a node (the height shows how many nodes have the value){" "}
         <span class="key tick read" />{" "}
         first read on a node (it may have arrived earlier){" "}
         <span class="key stale" /> acknowledged but still missing from reads

@@ -132,7 +132,7 @@ const toolchains: readonly Toolchain[] = [
       /unsupported GOOS|requires go|build constraints exclude|undefined: (syscall|unix)\.|@v\d\S*\.go:\d/,
     advice: (stderr, folder) =>
       /go\.mod file not found|cannot find main module/.test(stderr)
-        ? "There is no go.mod in its folder or any parent folder. Create one: " +
+        ? "There is no go.mod in the program's folder or any parent folder. Create one: " +
           `${quoted(["cd", folder])} && go mod init node && go mod tidy`
         : undefined,
     programs: (folder, env) =>

@@ -61,7 +61,7 @@ function listChallenges(): string {
     "Challenges:",
     ...challenges.map((challenge) =>
       `  ${label(challenge).padEnd(7)}${challenge.title}${
-        challenge.onlyNamed ? " (only when named)" : ""
+        challenge.onlyNamed ? " (not run by default)" : ""
       }`
     ),
     "",

@@ -80,7 +80,7 @@ export function suggestMoreRuns(
     : "workbench simulate";
   const afterFailure = source === undefined
     ? "After fixing the node, run the test again:"
-    : "Simulate it, to get a failure that can be replayed and shrunk:";
+    : "Run the program in the simulator to get a failure that can be replayed and shrunk:";
   const suggestion = passed ? "That was one run. Try many more:" : afterFailure;
   return `${suggestion}\n  ${calledAs(command)} ${quoted(words)}`;
 }

@@ -193,7 +193,7 @@ export function parse(
   if (isBeyond && given.maelstrom !== undefined) {
     throw new UsageError(
       "beyond cannot be used with --maelstrom, because Maelstrom lacks some " +
-        "of its faults and checks",
+        "of the faults and checks that beyond uses",
     );
   }
   const commands = commandNames();

@@ -258,7 +258,7 @@ function requestedOptions(
   const modelOptions = options.valuesFor(judge, known);
   if (models !== undefined && !isExplicit) {
     notes.push(
-      `The run specified ${models}, so the history is checked against that.`,
+      `The history is checked against ${models}, as the original run specified.`,
     );
   }
   return modelOptions;

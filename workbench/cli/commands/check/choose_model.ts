@@ -58,7 +58,7 @@ export async function findModel(
   const guessed = guess === undefined ? undefined : judgeNamed(guess);
   if (guessed === undefined) return undefined;
   notes.push(
-    `The operations look like those of ${guessed.name}. If they are not, name ` +
+    `The operations look like those of ${guessed.name}. If that is wrong, specify ` +
       "the right model with --model.",
   );
   return guessed;
@@ -83,12 +83,12 @@ export function whyNoModel({ recording }: Source): string {
   );
   if (fitting.length > 0) {
     const names = fitting.map(({ name }) => name).join(", ");
-    return `choose a model with --model. These have the functions ${listed}: ${names}`;
+    return `choose a model with --model. The models that support the history's functions (${listed}) are: ${names}`;
   }
   const unknown = functions.find((f) =>
     !namesByModel.some(({ known }) => known.has(fold(f)))
   );
-  return `no model has the functions ${listed}. Choose one with --model ` +
-    "(check --help lists them), and rename each function that it lacks, as in " +
+  return `no model has the functions ${listed}. Choose a model with --model ` +
+    "(check --help lists them), and rename each function that the model lacks, as in " +
     asFlags(`f.${unknown ?? functions[0]}=write`);
 }

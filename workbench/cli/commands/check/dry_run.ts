@@ -83,7 +83,7 @@ function describe(
     ...table([["function", "ok", "fail", "info"], ...countRows]),
     "",
     ...notes.length === 0
-      ? ["No assumptions."]
+      ? ["No assumptions were needed to read the file."]
       : notes.map((note) => `Note: ${note}`),
     "",
     ...table([[

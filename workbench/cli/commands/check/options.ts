@@ -37,7 +37,7 @@ import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";
 
 const mapFlag: Flag<readonly string[]> = {
   value: "ENTRY",
-  help: "declare what a field or word of the file means, as in `f=kind` or " +
+  help: "declare what a field or value in the file means, as in `f=kind` or " +
     "`status.acked=ok`; may be repeated",
   see: "[mapping](input.md#mapping)",
   default: [],
@@ -207,7 +207,7 @@ function refuseForeignFlags(
   );
   if (foreign === undefined) return;
   const hint = foreign === "consistency-models" && name.includes("register")
-    ? ". To check single reads and writes of keys against a consistency " +
+    ? ". To check non-transactional reads and writes against a consistency " +
       "model, use --model rw-register"
     : "";
   throw new UsageError(
