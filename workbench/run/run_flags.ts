@@ -238,7 +238,7 @@ export const nodeFlags = {
 const distribution = oneOf<string>(latencies.names, {
   value: "NAME",
   help: "latency distribution: `constant`, `uniform` (0 to twice the " +
-    "mean), `exponential`, or a file with a custom one, such as " +
+    "mean), `exponential`, or a file with a custom distribution, such as " +
     "`mine/latency.ts`",
   see: "[latencies](extending.md#a-latency)",
   default: "constant",
@@ -304,7 +304,8 @@ export const maelstromRunFlags = {
   }),
   "availability": optional(numberOr("total", "share", {
     value: "P",
-    help: "fraction of operations that must succeed, or `total`",
+    help:
+      "fraction of operations that must succeed; `total` means all operations",
     default: 0,
   })),
   "log-stderr": toggle("print the nodes' stderr"),
@@ -355,7 +356,7 @@ export const workbenchRunFlags = {
   "recovers-within": optional(number("positive", {
     value: "S",
     help: "require every node to serve its clients within S seconds of the " +
-      "last fault; clients keep sending requests so that this can be measured",
+      "last fault; clients keep sending requests so that recovery can be measured",
     see: "[recovery](#recovery)",
     default: 10,
   })),
@@ -415,13 +416,13 @@ export const virtualTimeFlags = {
   },
   "keep-ops": ranges({
     value: "RANGES",
-    help: "send only these requests and the final ones, as in `3,7-9`, or " +
-      "`none`",
+    help: "perform only the operations with these indices, such as `3,7-9` " +
+      "or `none`; the workload's final operations always run",
     defaultText: "all",
   }),
   "keep-faults": ranges({
     value: "RANGES",
-    help: "inject only these faults, as in `0,2`, or `none`",
+    help: "inject only the faults with these indices, such as `0,2` or `none`",
     defaultText: "all",
   }),
   "script-of-faults": optional<FaultScript>({
@@ -665,10 +666,10 @@ function checkNames(ids: readonly string[]): void {
       ? "it must not be empty"
       // deno-lint-ignore no-control-regex -- rejects control characters
       : /[/\\\x00-\x1f\x7f]/.test(id) || /^\.+$/.test(id)
-      ? "it names a log file, so it must not contain slashes, backslashes or " +
+      ? "it is used as the name of a log file, so it must not contain slashes, backslashes or " +
         "control characters, or consist only of dots"
       : new TextEncoder().encode(id).length > MAX_NAME_BYTES
-      ? `it names a log file, so it must be at most ${MAX_NAME_BYTES} bytes long`
+      ? `it is used as the name of a log file, so it must be at most ${MAX_NAME_BYTES} bytes long`
       : undefined;
     if (reason === undefined) continue;
     const shown = JSON.stringify(truncate(id, MAX_QUOTED_ID));

@@ -15,7 +15,7 @@ import { type SeedJob, shortHash, type Verdict } from "./verdict.ts";
 
 const SHARED_STATE =
   "A common cause is state outside the program's function, " +
-  "which all runs in a process share. Move that state inside.";
+  "because all runs in a process share it. Move that state into the function.";
 
 /** The warning for a seed whose second run differs from its first. */
 export const NOT_DETERMINISTIC =

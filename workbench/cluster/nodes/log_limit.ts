@@ -19,7 +19,7 @@ export const logLimitAt = (ms: number): number => BASE + PER_SECOND * ms / 1000;
 
 /** The limit and the remedy, as sentences for a finding. */
 export const LOG_LIMIT: string =
-  `The log limit for all nodes of a run together is ${BASE / MIB} MiB, plus ` +
+  `The combined log limit for all nodes in a run is ${BASE / MIB} MiB, plus ` +
   `${PER_SECOND / MIB} MiB for each second of the run. Look for a loop that ` +
   `logs, or log less.`;
 

@@ -124,8 +124,8 @@ export class NodeStdout {
         }`;
     }
     if (this.hasPrinted) return undefined;
-    return `Node ${this.id} has printed nothing to stdout. If it does print, ` +
-      `its output is probably buffered. Flush stdout after each message`;
+    return `Node ${this.id} has printed nothing to stdout. If your code does print, ` +
+      `the output is probably buffered. Flush stdout after each message`;
   }
 }
 

@@ -25,7 +25,7 @@ export const MAX_PAGES_PER_MODULE: number = 1.25 * MAX_TOTAL / PAGE;
 
 /** The limit and the remedy, as sentences for a finding. */
 export const MEMORY_LIMIT: string =
-  `The memory limit for all WebAssembly nodes of a run together is ` +
+  `The combined memory limit for all WebAssembly nodes in a run is ` +
   `${MAX_TOTAL / MIB} MiB. Look for a leak, or run fewer nodes.`;
 
 /** The nodes exceeded the limit. The message is the finding. */
@@ -50,7 +50,7 @@ export class MemoryBudget {
     const [[largest, size]] = [...this.#bytesByNode]
       .sort(([, a], [, b]) => b - a);
     throw new MemoryLimitError(
-      `The nodes exceeded the memory limit. Node ${largest} has the most, ` +
+      `The nodes exceeded the memory limit. Node ${largest} uses the most memory, ` +
         `${Math.round(size / MIB)} MiB. ${MEMORY_LIMIT}`,
     );
   }

@@ -36,10 +36,10 @@ export function mildPartitionNotes(
   );
   if (hasWriteDuringSplit) return [];
   const why = splits.length === 0
-    ? "all nodes could still reach each other through others"
+    ? "all nodes could still reach each other through other nodes"
     : "no client wrote while the cluster was split";
   return [
-    `The partitions of this seed were mild: ${why}. A node that never ` +
+    `The partitions in this run were mild: ${why}. A node that never ` +
     "retries may pass this run and fail with another seed.",
   ];
 }
