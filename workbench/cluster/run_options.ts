@@ -8,7 +8,10 @@ import { type FaultScript } from "./nemeses/fault_script.ts";
 
 /** Everything that determines a run, except for the node program. */
 export interface RunOptions {
-  /** A built-in name, or the absolute path of a user's module. */
+  /**
+   * The name of a built-in workload, or the absolute path of a user's workload
+   * module.
+   */
   readonly workload: string;
   /**
    * The values of the workload-specific flags, keyed by their names in camel
@@ -20,16 +23,19 @@ export interface RunOptions {
   readonly nodeIds: readonly string[];
   /** Number of clients. */
   readonly concurrency: number;
-  /** The duration of the load, in seconds. */
+  /** The time during which clients send requests, in seconds. */
   readonly timeLimit: number;
   /** Operations per second, across all clients. */
   readonly rate: number;
   /** Mean latency in ms. */
   readonly latency: number;
-  /** A built-in name, or the absolute path of a user's module. */
+  /**
+   * The name of a built-in latency distribution, or the absolute path of a
+   * user's module that defines a custom distribution.
+   */
   readonly latencyDist: string;
   readonly delivery: "maelstrom" | "independent";
-  /** The number of messages that are queued for a node that is down. */
+  /** The maximum number of messages that are queued for a node that is down. */
   readonly downQueue: number | "unbounded";
   readonly pLoss: number;
   readonly pDuplicate: number;
@@ -39,14 +45,17 @@ export interface RunOptions {
   readonly disk: boolean;
   /** Whether a kill erases the node's disk. */
   readonly wipe: boolean;
-  /** The nemeses, as built-in names or absolute paths of users' modules. */
+  /**
+   * The nemeses (fault injectors), as built-in names or absolute paths of
+   * users' modules.
+   */
   readonly nemesis: readonly string[];
   /** Mean seconds between faults. */
   readonly nemesisInterval: number;
   readonly availability: number | "total" | undefined;
   /**
-   * The time after the last fault by which every node must serve clients, in
-   * seconds.
+   * The number of seconds within which every node must serve clients again
+   * after the last fault.
    */
   readonly recoversWithin: number | undefined;
   /** Whether to report the verdict that Maelstrom would give. */
@@ -64,15 +73,19 @@ export interface RunOptions {
   /** The probability that a kill flips a bit on the node's simulated disk. */
   readonly pCorrupt: number;
   /**
-   * The probability that a nemesis's kill is a process crash and not a power
-   * failure. Undefined, as in runs stored by earlier releases, means 0.
+   * The probability that a kill injected by a nemesis is a process crash rather
+   * than a power failure. Runs stored by earlier releases lack this option,
+   * which is then treated as 0.
    */
   readonly pCrash: number | undefined;
-  /** The indices of the operations to perform. Final operations always run. */
+  /**
+   * The indices of the operations to perform. The workload's final operations,
+   * such as final reads, always run.
+   */
   readonly keepOps: readonly number[] | undefined;
   /**
-   * The indices of the faults to inject. Keeping a fault also keeps the action
-   * that ends it.
+   * The indices of the faults to inject. If a fault is listed, the action that
+   * ends the fault is also performed.
    */
   readonly keepFaults: readonly number[] | undefined;
   /**

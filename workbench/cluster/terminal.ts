@@ -1,7 +1,7 @@
 /**
  * Prints text that may come from a node, a history or a file name. All output
- * passes through {@linkcode escapeControls}, so that such text can neither control a
- * terminal nor run a GitHub Actions workflow command.
+ * passes through {@linkcode escapeControls}, so that such text can neither
+ * control a terminal nor run a GitHub Actions workflow command.
  *
  * @module
  */
@@ -20,8 +20,9 @@ const MAX_LINE = 4000;
 const CONTROL = /(?!\r?\n|\t)[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 
 /**
- * The character that makes a line a workflow command. GitHub's runner accepts
- * `::` after leading whitespace, and the legacy `##[` anywhere in a line.
+ * Matches the character that would turn a line into a GitHub Actions workflow
+ * command. GitHub's runner accepts `::` after leading whitespace, and the
+ * legacy `##[` anywhere in a line.
  */
 const WORKFLOW_COMMAND = /:(?=:)(?<=^[\t\p{Zs}\p{Cf}]*:)|\[(?<=##\[)/gmu;
 
@@ -42,7 +43,7 @@ export const truncated = (text: string): string =>
 
 export type Stream = "stdout" | "stderr";
 
-/** A function that writes a text and a newline. */
+/** A function that writes text followed by a newline. */
 export type Printer = (stream: Stream, text: string) => void;
 
 let printer: Printer = (stream, text) => {
@@ -63,7 +64,7 @@ export function printTrusted(stream: Stream, text: string): void {
   printer(stream, text);
 }
 
-/** Prints a text, escaped and at full length. */
+/** Prints text after escaping it, without truncating long lines. */
 export function print(stream: Stream, text: string): void {
   printer(stream, escapeControls(text));
 }
@@ -75,12 +76,12 @@ export function divert(to: Stream | "nowhere"): void {
   destination = to;
 }
 
-/** Prints a human-readable text, escaped and with long lines truncated. */
+/** Prints human-readable text after escaping it and truncating long lines. */
 export function say(text: string): void {
   if (destination !== "nowhere") print(destination, truncated(text));
 }
 
-/** Prints a text to stderr, escaped and with long lines truncated. */
+/** Prints text to stderr after escaping it and truncating long lines. */
 export function warn(text: string): void {
   print("stderr", truncated(text));
 }

@@ -10,7 +10,8 @@ import { RunError } from "./nodes/node_host.ts";
 import { type Choices } from "./choices.ts";
 import { type ExportRequirements } from "./user_file.ts";
 
-// Capture the real timers, because a simulation disables them.
+// Keep references to the real timer functions, because a simulation disables
+// the global ones.
 const { setTimeout, clearTimeout } = globalThis;
 
 /** The timeout for importing a module, in ms. */

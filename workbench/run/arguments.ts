@@ -1,5 +1,6 @@
 /**
- * Parses, writes and documents command lines, based on tables of flags.
+ * Parses command lines, formats them and generates their help text, based on
+ * tables of flags.
  *
  * @module
  */
@@ -32,13 +33,19 @@ export interface Command {
   readonly synopsis: string;
   /** A paragraph for the help that describes what the command does. */
   readonly description?: string;
-  /** The flags, in the order of the help. `--help` is always accepted. */
+  /**
+   * The flags, in the order in which the help lists them. `--help` is always
+   * accepted.
+   */
   readonly flags: Flags;
   /** Flags that are accepted but not listed in the help. */
   readonly hidden?: Flags;
-  /** Whether it accepts positional arguments. @default false */
+  /** Whether the command accepts positional arguments. @default false */
   readonly takesPositionals?: boolean;
-  /** Whether arguments for the node follow a bare `--`. @default false */
+  /**
+   * Whether the command accepts arguments for the node after a bare `--`.
+   * @default false
+   */
   readonly takesNodeArguments?: boolean;
   /** Returns a specific error message for an unknown flag, if there is one. */
   explainUnknownFlag?(
@@ -165,7 +172,12 @@ export class Arguments {
     return this.#given.has(name);
   }
 
-  /** Returns the values of some of the command's flags. @throws {UsageError} */
+  /**
+   * Returns the parsed values of the given flags, using the default for any
+   * flag that is absent.
+   *
+   * @throws {UsageError} if a value is invalid
+   */
   values<F extends Flags>(flags: F): Values<F> {
     const entries = Object.entries(flags).map(([name, flag]) => {
       const texts = this.#given.get(name) ?? [];
@@ -181,7 +193,10 @@ export class Arguments {
   }
 }
 
-/** Lists the flags of a command that has no positional arguments. */
+/**
+ * Returns the part of an error message that lists the flags of a command
+ * without positional arguments.
+ */
 function onlyFlags({ name, flags }: Command): string {
   const entries = Object.entries(flags);
   const shown = entries.map(([name, flag]) => formatFlag(name, flag));
@@ -213,7 +228,9 @@ export function commandArgumentsOf(args: readonly string[]): readonly string[] {
   return end < 0 ? args : args.slice(0, end);
 }
 
-/** Whether a command line asks for help, even if it is otherwise invalid. */
+/**
+ * Checks whether a command line asks for help, even if it is otherwise invalid.
+ */
 export function wantsHelp(args: readonly string[]): boolean {
   const commandArguments = commandArgumentsOf(args);
   return commandArguments.includes("--help") || commandArguments.includes("-h");
@@ -230,7 +247,8 @@ export function rejectTypographicCharacters(args: readonly string[]): void {
   const commandArgumentCount = commandArgumentsOf(args).length;
   for (const [i, arg] of args.entries()) {
     const [dashes = ""] = LEADING_DASHES.exec(arg) ?? [];
-    // A node's argument may be any text that does not look like a pasted flag.
+    // Allow typographic dashes in a node's argument unless the argument looks
+    // like a flag.
     const mayBeText = i >= commandArgumentCount &&
       !/^\w/.test(arg.slice(dashes.length));
     const character = (mayBeText ? undefined : /[^-]/.exec(dashes)?.[0]) ??

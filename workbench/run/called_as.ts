@@ -9,7 +9,10 @@ import { quoted } from "../../checkers/util/flags.ts";
 /** The environment variable in which run.sh passes its own path, `$0`. */
 const VARIABLE = "RUN_SH";
 
-/** The command prefix, if a single executable provides all commands. */
+/**
+ * The prefix of printed commands, such as `npx glomers`. It is set only if a
+ * single executable provides all commands.
+ */
 let program: string | undefined;
 
 /** Sets the prefix of printed commands, such as `npx glomers`. */
@@ -24,7 +27,8 @@ export const isOneProgram = (): boolean => program !== undefined;
  * Returns the shell text that runs a command: `npx glomers test`,
  * `./run.sh workbench test` or `deno task workbench test`.
  *
- * @param command empty for run.sh itself, which runs the challenges
+ * @param command the command to run, or the empty string for run.sh without a
+ * subcommand, which runs the challenges
  */
 export function calledAs(
   command: string,

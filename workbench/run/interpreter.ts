@@ -2,8 +2,8 @@
  * Runs the clients' operations and records the history.
  *
  * Each client thread is bound to a node and performs one operation at a time.
- * After an indeterminate operation, the thread continues with a new process
- * number, as in Jepsen.
+ * If the outcome of an operation is unknown, for example after a timeout, the
+ * thread continues under a new process number in the history, as in Jepsen.
  *
  * @module
  */
@@ -29,23 +29,26 @@ interface Thread {
 export interface Pace {
   /** Returns the mean delay between operations across all threads, in ms. */
   readonly gap: () => number;
-  /** No operation begins after this many ms. */
+  /**
+   * The time after the start of the phase at which no more operations may
+   * begin, in ms.
+   */
   readonly timeLimit: number;
   /** Whether to perform operation `n`, counting from 0. @default always */
   readonly performs?: (n: number) => boolean;
 }
 
 /**
- * The largest lag behind schedule, in ms, that a phase makes up for by starting
- * operations sooner.
+ * The maximum delay, in ms, that a phase makes up for when it falls behind
+ * schedule. It catches up by starting the next operations sooner.
  */
 const MAX_CATCH_UP = 10;
 
 /**
  * Builds the history event for an invocation or a completion. A long run has
- * millions of events, so they are kept small. All events begin with the same
- * fields, and a completion shares the unchanged parts of its value with the
- * invocation.
+ * millions of events, so two measures save memory. All events begin with the
+ * same fields, and a completion's value reuses any parts of the invocation's
+ * value that are unchanged.
  */
 function event(
   { index, time, process, node }: Pick<Op, "index" | "time" | "process"> & {
@@ -112,7 +115,7 @@ export class Interpreter {
   }
 
   /**
-   * Records an action of the nemesis.
+   * Records an action of the nemesis, the component that injects faults.
    *
    * @param marks additional fields of the event: the number of the fault
    * (`fault`), whether a fault script injected it (`byHand`), its cause

@@ -51,7 +51,10 @@ export interface RunEnvironment {
   readonly keepJournal: boolean;
   /** Callbacks that receive every journal event. */
   readonly journalSinks: readonly JournalSink[];
-  /** Called when the load begins, with the history that the run appends to. */
+  /**
+   * Called when the clients are about to start sending requests, with the
+   * history that the run appends to.
+   */
   readonly watch?: (history: History) => void;
   /** How long the clients wait before they begin, in ms. @default 0 */
   readonly idle?: number;
@@ -60,7 +63,10 @@ export interface RunEnvironment {
 
 /** The number of operations and faults in a run. */
 export interface RunSize {
-  /** The number of operations, excluding the final ones. */
+  /**
+   * The number of operations, excluding the workload's final operations, such
+   * as final reads.
+   */
   readonly mainOperations: number;
   readonly faults: number;
 }
@@ -81,7 +87,10 @@ export interface Outcome extends RunSize {
   readonly logged: readonly LoggedProblem[];
   /** Notes on the faults that could not be injected, with the reasons. */
   readonly skippedFaultNotes: readonly string[];
-  /** The times at which nodes stopped without being killed. */
+  /**
+   * The time and reason of each case in which a node stopped without being
+   * killed.
+   */
   readonly stops: readonly Stop[];
   /** The invariants that the nodes' state violated, if it was inspected. */
   readonly broken?: readonly Broken[];
@@ -95,7 +104,10 @@ export interface Stop {
   readonly why: string;
 }
 
-/** The user interrupted the run, which is not a failure of the nodes. */
+/**
+ * The error that ends a run when the user interrupts it. It does not indicate a
+ * failure of the nodes.
+ */
 export class Interrupted extends RunError {
   constructor() {
     super(
@@ -105,7 +117,10 @@ export class Interrupted extends RunError {
   }
 }
 
-/** Starts the nodes, applies the load and the faults, and stops the nodes. */
+/**
+ * Starts the nodes, runs the clients' operations while injecting faults, and
+ * stops the nodes.
+ */
 export async function executeRun(
   workload: Workload,
   options: RunOptions,

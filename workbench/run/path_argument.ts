@@ -1,6 +1,6 @@
 /**
- * Formats a path so that a command cannot mistake it for another kind of
- * argument.
+ * Formats a path as a command-line argument that cannot be mistaken for a flag
+ * or another special argument.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
- * Runs a test on real processes or in the simulator, checks it, and stores the
- * results. This module needs the file system; see `simulation.ts` for the
- * portable part.
+ * Runs a test on real processes or in the simulator, checks its history, and
+ * stores the results. This module needs the file system. The part that also
+ * works without a file system is in `simulation.ts`.
  *
  * @module
  */
@@ -40,8 +40,8 @@ export { type Simulation, type SimulationSettings } from "./simulation.ts";
  * Runs a workload against node processes, in real time.
  *
  * @param signal aborts the run and stops the nodes
- * @param watch called when the load begins, with the history that the run
- * appends to
+ * @param watch called when the clients are about to start sending requests,
+ * with the history that the run appends to
  */
 export async function runTest(
   options: RunOptions & { readonly bin: string },
@@ -72,7 +72,7 @@ export async function runTest(
         watchdog,
       }, events),
   }, signal).catch((error) => {
-    if (error instanceof UnusableError) store.discard(); // there was no run
+    if (error instanceof UnusableError) store.discard(); // no results to keep
     throw error;
   });
   scheduler.stop();
@@ -115,7 +115,10 @@ function dataFolder(store: Store): string {
   }
 }
 
-/** Runs a program as every node, in this process, under virtual time. */
+/**
+ * Simulates a cluster in which every node runs the same program, in this
+ * process and under virtual time.
+ */
 export async function simulate(
   options: RunOptions,
   program: Program | WebAssembly.Module,

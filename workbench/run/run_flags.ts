@@ -1,6 +1,7 @@
 /**
- * The flags that define a run, and the conversions between a command line and a
- * run. The lab uses this module too, so it must work in a browser.
+ * Defines the flags of a run, and converts between command lines and run
+ * options. The lab (the browser app) also imports this module, so the module
+ * must work in a browser.
  *
  * @module
  */
@@ -91,8 +92,8 @@ export function flagTextIn(
 }
 
 /**
- * Returns the workload that a command line selects, or undefined if it is a
- * file that has not been loaded.
+ * Returns the workload that a command line selects, or undefined if the
+ * workload is defined in a file that has not been loaded yet.
  *
  * @throws {UsageError} if the workload does not exist
  */
@@ -146,8 +147,8 @@ export function ownersOf(name: string): string {
 }
 
 /**
- * Returns the flags of other workloads. As in Maelstrom, this workload accepts
- * and ignores them.
+ * Returns the flags that belong to other workloads but that the given workload
+ * accepts and ignores, as in Maelstrom.
  */
 export const ignoredBy = ({ flags = {} }: Workload): Flags =>
   Object.fromEntries(
@@ -313,7 +314,7 @@ export const maelstromRunFlags = {
   "log-net-recv": toggle("print messages as they are received"),
 };
 
-/** The flag that all commands with a verdict share. */
+/** The flag that is shared by all commands that print a verdict. */
 export const maelstromVerdictFlag = {
   "as-maelstrom": {
     ...toggle(
@@ -464,7 +465,11 @@ export function simulatedRun(given: Arguments): SimulatedRun {
   return { ...runOptions(given), program: resolve(path) };
 }
 
-/** Builds the options of a run from its flags. @throws {UsageError} */
+/**
+ * Builds the options of a run from its flags.
+ *
+ * @throws {UsageError}
+ */
 export function runOptions(given: Arguments): RunOptions {
   const settings = given.values({
     ...workload,
@@ -527,7 +532,10 @@ export function testCommandFor(
   return `${calledAs("workbench test")} ${quoted(words)}`;
 }
 
-/** Like {@linkcode commandFor}, with flags that are not part of the run. */
+/**
+ * Returns the same command as {@linkcode commandFor}, with additional flags
+ * that do not affect the run itself.
+ */
 export function simulateCommandFor(
   run: SimulatedRun,
   extraFlags: readonly string[],
@@ -540,8 +548,8 @@ export function simulateCommandFor(
 }
 
 /**
- * Returns the command that repeats a run, in the form for web pages, whose
- * readers may not have Deno installed.
+ * Returns the command that repeats a run, for display on a web page. The
+ * command uses `./run.sh`, because the reader may not have Deno installed.
  */
 export const commandOnPage = (run: SimulatedRun): string =>
   commandFor(run, "./run.sh");
@@ -556,7 +564,11 @@ const flags = {
   ...virtualTimeFlags,
 };
 
-/** Parses the arguments of a simulated run. @throws {UsageError} */
+/**
+ * Parses the arguments of a simulated run.
+ *
+ * @throws {UsageError}
+ */
 export function parseRun(words: readonly string[]): SimulatedRun {
   const command = {
     name: "workbench simulate",

@@ -44,15 +44,17 @@ export interface SimulationSettings {
   readonly keepJournal?: boolean;
   /** Called for each journal event. */
   readonly onMessage?: JournalSink;
-  /** Called with each text that a node logs. */
+  /**
+   * Called with the node's ID and the text whenever a node writes to its log.
+   */
   readonly log?: (id: string, text: string) => void;
   /** Called after each simulated event, with the virtual time in ms. */
   readonly onEvent?: (time: number) => void;
   /** Called when the run has ended, before it is checked. */
   readonly onEnd?: () => void;
   /**
-   * Returns the stack traces of the run's unhandled rejections. It is called
-   * after the verdict is known.
+   * Returns the stack traces of the run's unhandled promise rejections. This
+   * function is called after the verdict is known.
    */
   readonly uncaught?: (result: TestResult) => Promise<readonly string[]>;
   /**
@@ -65,9 +67,9 @@ export interface SimulationSettings {
 }
 
 /**
- * The maximum random delay before the load begins on WebAssembly nodes, in ms.
- * Without it, their periodic timers would fire exactly when the faults are
- * healed, in every seed.
+ * The maximum random delay before clients start sending requests to WebAssembly
+ * nodes, in ms. Without this delay, the nodes' periodic timers would fire at
+ * the exact moment when the faults end, regardless of the seed.
  */
 const MAX_IDLE = 1000;
 

@@ -93,8 +93,9 @@ export function judge(
 }
 
 /**
- * Returns the verdict on a stored run whose history was checked again. It keeps
- * the original findings that cannot be derived from the history alone.
+ * Returns the verdict on a stored run whose history was checked again. The new
+ * verdict keeps any original findings that cannot be derived from the history
+ * alone.
  *
  * @param neverOk the types of operation that are not expected to succeed
  */
@@ -141,19 +142,25 @@ function resultOf({ kind, at, text }: Broken): CheckResult {
   );
 }
 
-/** The findings about unusable replies, by their place in the result. */
+/**
+ * The findings about unusable replies, grouped by where they appear in the
+ * result.
+ */
 interface ReplyFindings {
   /** Findings that are listed before the checkers' findings. */
   readonly leading: readonly Draft[];
   /** Findings that are listed after the checkers' findings. */
   readonly trailing: readonly Draft[];
-  /** Problems that did no harm. Maelstrom allows them. */
+  /**
+   * Harmless problems that Maelstrom allows. They are reported only as notes.
+   */
   readonly notes: readonly Draft[];
 }
 
 /**
- * Sorts the findings about unusable replies into groups. They are listed before
- * the checkers' findings only if they explain why the run failed.
+ * Sorts the findings about unusable replies into groups. A finding about a
+ * reply is listed before the checkers' findings only if it explains why the run
+ * failed.
  */
 function classifyReplies(
   { history, unexpected, unheard, error }: Outcome,

@@ -6,7 +6,10 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 
-/** `/proc` counts in hundredths of a second. */
+/**
+ * The number of clock ticks per second. `/proc` reports CPU time in these
+ * ticks.
+ */
 const TICKS_PER_SECOND = 100;
 
 /**

@@ -48,9 +48,9 @@ export interface SeedDescription {
 }
 
 /**
- * Describes a failed seed. It reruns the seed in a fresh process, to record the
- * journal and to detect whether the failure depended on state left by earlier
- * runs.
+ * Describes a failed seed. This function reruns the seed in a fresh process, to
+ * record the message journal and to detect whether the failure depended on
+ * state left by earlier runs.
  */
 export async function describeSeed(
   { run }: SeedJob,
@@ -58,8 +58,8 @@ export async function describeSeed(
   pool: Pick<SeedRunner, "runAlone">,
   options: FormatOptions = {},
 ): Promise<SeedDescription> {
-  // A verdict without messages means that the run exceeded its time or memory
-  // limit. Do not rerun it, because it would do so again.
+  // A verdict with a message count of 0 means that the run exceeded its time or
+  // memory limit. Skip the rerun, which would exceed the limit again.
   const rerun = verdict.messages === 0
     ? undefined
     : await pool.runAlone({ run, want: "hash" });

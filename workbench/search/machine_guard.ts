@@ -72,7 +72,8 @@ const builtIns: Readonly<Record<string, Guarded>> = {
 };
 
 /**
- * The guarded parts of `Deno`. Deno itself blocks APIs that need a permission.
+ * The guarded parts of the `Deno` namespace. APIs that need a permission are
+ * not listed, because Deno itself blocks them.
  */
 const denoApis: Guarded = [
   [/^args$/, ARGUMENTS],
@@ -216,8 +217,8 @@ const functions: Functions = [
 ];
 
 /**
- * Installs the guards, which take effect after {@linkcode start}. Call it only
- * once.
+ * Installs the guards, which take effect after {@linkcode start} is called.
+ * Call this function only once.
  */
 export function install(): void {
   const prefix = new URL("guarded/", import.meta.url).href;

@@ -10,7 +10,8 @@ import { type Simulation } from "../run/simulation.ts";
 /** The performance figures of a run. Times are in ms. */
 export interface RunFigures {
   /**
-   * The fraction of operations that succeeded, which `--availability` checks.
+   * The fraction of operations that succeeded. The `--availability` flag sets a
+   * minimum for this fraction.
    */
   readonly ok: number;
   /**
@@ -19,11 +20,17 @@ export interface RunFigures {
    * crashes, are excluded.
    */
   readonly answered: number;
-  /** Messages between servers, including services, per operation. */
+  /**
+   * The number of messages per operation that were sent between servers (nodes
+   * and services).
+   */
   readonly messages: number;
   /** The latency of successful operations. Absent if none succeeded. */
   readonly latency?: Times;
-  /** The time until all reads contain a value, if the workload measures it. */
+  /**
+   * The time from the write of a value until every subsequent read contains
+   * that value. Absent if the workload does not measure this time.
+   */
   readonly stable?: Times;
 }
 
@@ -48,8 +55,8 @@ const isAnswer = (op: Op | undefined): boolean =>
   Array.isArray(op?.error) && dataErrors.includes(op.error[0]);
 
 /**
- * Detects operations that send no request. They are indeterminate but have no
- * error.
+ * Checks whether an operation sent no request. The history records such
+ * operations as indeterminate (`info`), but without an error.
  */
 const sendsNoRequest = (op: Op | undefined): boolean =>
   op?.type === "info" && op.error === undefined;

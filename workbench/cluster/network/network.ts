@@ -2,8 +2,9 @@
  * Simulates a network with latency, partitions, loss and duplication.
  *
  * As in Maelstrom, each receiver has one queue ordered by delivery time. The
- * receiver takes the first message and waits until it is due, which also blocks
- * any message that is enqueued in the meantime. See docs/flags.md.
+ * receiver takes the first message and waits until it is due. A message that is
+ * enqueued during this wait is blocked, even if it is due earlier. See
+ * docs/flags.md.
  *
  * @module
  */
@@ -21,8 +22,9 @@ import {
 } from "../clock/scheduler.ts";
 
 /**
- * Decides the fault for a message between servers. It returns "lost" to drop
- * the message, a number of ms to delay it, or undefined to leave it alone.
+ * A function that decides which fault, if any, affects a message between
+ * servers. It returns "lost" to drop the message, a delay in ms to postpone it,
+ * or undefined to deliver it normally.
  */
 export type Disturbance = (
   src: string,
@@ -33,7 +35,10 @@ export type Disturbance = (
 export interface NetworkOptions {
   /** The mean latency in ms. Client messages have no latency. */
   readonly latency: number;
-  /** A built-in name, or the path of a loaded module. */
+  /**
+   * The name of a built-in latency distribution, or the path of a loaded module
+   * that defines a custom distribution.
+   */
   readonly latencyDist: string;
   /** Probability that a message between servers is lost. */
   readonly pLoss: number;
@@ -54,8 +59,8 @@ export interface NetworkOptions {
 }
 
 /**
- * Jepsen's term for a set of blocked links. It maps each receiver to the
- * senders whose messages it does not receive.
+ * A set of blocked links, which Jepsen calls a grudge. It maps each receiver to
+ * the senders whose messages are blocked.
  */
 export type Grudge = ReadonlyMap<string, ReadonlySet<string>>;
 
@@ -71,9 +76,12 @@ export class Network {
   readonly #gone = new Map<string, (packet: Packet) => void>();
   /** The active partitions. */
   readonly #grudges = new Map<GrudgeKind, Grudge>();
-  /** The individually cut links, indexed by both ends. */
+  /**
+   * The links that were cut individually. Each link is stored under both of its
+   * nodes.
+   */
   readonly #cuts = new Map<string, Set<string>>();
-  /** The clients whose messages a fault script cannot affect. */
+  /** The clients whose messages are exempt from scripted faults. */
   readonly #shielded = new Set<string>();
   /**
    * The scripted faults for messages that have not been sent yet, by message
@@ -205,8 +213,9 @@ export class Network {
 
   /**
    * Drops, delays or duplicates a message that is in flight, or that is queued
-   * because its recipient is down. A drop or a delay affects all copies. If the
-   * message has not been sent yet, the fault is applied when it is sent.
+   * because its recipient is down. If the message was duplicated, a drop or a
+   * delay affects every copy. If the message has not been sent yet, the fault
+   * is applied when it is sent.
    */
   injectMessageFault(touch: MessageFault): void {
     if (touch.message >= this.#nextId) {
@@ -422,8 +431,8 @@ class Endpoint {
   };
 
   /**
-   * Passes any messages that arrive from now on to `gone`, because the receiver
-   * has disconnected.
+   * Marks the receiver as disconnected. Delayed messages that become due from
+   * now on are passed to `gone` instead of being delivered.
    */
   close(gone: (packet: Packet) => void): void {
     this.#gone = gone;

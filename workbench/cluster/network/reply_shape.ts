@@ -17,7 +17,7 @@ const ENVELOPE: ReadonlySet<string> = new Set([
 
 const MAX_VALUE_LENGTH = 60;
 
-/** The first way in which a reply differs from its shape. */
+/** The first difference found between a reply and its expected shape. */
 export interface Mismatch {
   /**
    * The name of the invalid field. Absent if the shape does not describe
@@ -28,7 +28,10 @@ export interface Mismatch {
   readonly text: string;
 }
 
-/** Returns a field of a reply that its shape does not allow. */
+/**
+ * Returns the name of the first field in a reply that the expected shape does
+ * not allow, if there is such a field.
+ */
 export const extraField = (
   shape: Shape<unknown>,
   body: Body,

@@ -20,7 +20,7 @@ import {
   type UnmatchedReason,
 } from "./unexpected_replies.ts";
 
-/** A reply, or the error that took its place. */
+/** The result of a request, which is either a reply or an error. */
 export type RpcResult<R = unknown> =
   | { readonly body: Body & R; readonly error?: undefined }
   | { readonly error: RpcError | MalformedReply };

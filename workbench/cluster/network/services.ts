@@ -83,7 +83,7 @@ function apply(request: Body, current: unknown, canCreate: boolean): Outcome {
 const keyOf = (request: Body): string => stringifyJson(request.key ?? null);
 
 /**
- * `lin-kv`, in which every request takes effect immediately on the newest
+ * The `lin-kv` service. It applies every request immediately to its newest
  * state.
  */
 class LinearizableKV implements Service {
@@ -104,8 +104,9 @@ class LinearizableKV implements Service {
  */
 class SequentialKV implements Service {
   /**
-   * Each key's values, oldest first. `since` is the number of the state in
-   * which a value was written.
+   * Each key's values, oldest first. The store's states are numbered
+   * consecutively, and `since` is the number of the first state that contains
+   * the value.
    */
   readonly #versions = new Map<string, { since: number; value: unknown }[]>();
   readonly #seen = new Map<string, number>();
@@ -148,9 +149,9 @@ class SequentialKV implements Service {
 }
 
 /**
- * `lww-kv`, which sends each request to one of two replicas at random. The
- * replicas merge at random times, and the value with the later Lamport
- * timestamp wins.
+ * The `lww-kv` service. It routes each request to one of two replicas at
+ * random. The replicas merge at random times, and the value with the later
+ * Lamport timestamp wins.
  */
 class LastWriterWinsKV implements Service {
   readonly #replicas = [new Replica(), new Replica()];
@@ -191,7 +192,7 @@ class Replica {
   }
 }
 
-/** `lin-tso`, which replies to each request with the next integer. */
+/** The `lin-tso` service. It replies to each request with the next integer. */
 class TimestampOracle implements Service {
   #next = 0;
 

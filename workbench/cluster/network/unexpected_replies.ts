@@ -35,7 +35,7 @@ export interface MalformedReplies {
   readonly node: string;
   /** The type of the request. */
   readonly type: string;
-  /** The defect of the first such reply. */
+  /** The difference between the first such reply and the expected shape. */
   readonly mismatch: Mismatch;
   /** The error that the history records for the first such reply. */
   readonly error: string;

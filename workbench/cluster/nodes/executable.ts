@@ -30,8 +30,8 @@ const hasDeno = (): boolean =>
   );
 
 /**
- * The number of bytes to read. The kernel also reads only 256 bytes of a
- * shebang line.
+ * The number of bytes to read from the start of a file. This matches the
+ * kernel's limit on the length of a shebang line.
  */
 const HEAD_LENGTH = 256;
 
@@ -75,9 +75,9 @@ const builds:
   ];
 
 /**
- * Explains how to build a source file, or returns undefined if the file can be
- * run directly. A source file can be run directly if its first line is a shell
- * command, such as `//usr/bin/env go run "$0"`.
+ * Returns instructions for building a source file, or undefined if the file can
+ * be run directly. A source file can be run directly if its first line is a
+ * shebang line or a shell command, such as `//usr/bin/env go run "$0"`.
  */
 export function howToBuild(path: string): string | undefined {
   const found = builds.find(([ending]) => ending.test(path));

@@ -17,13 +17,19 @@ const PER_SECOND = 8 * MIB;
 /** Returns how many bytes the nodes may have logged after `ms` of a run. */
 export const logLimitAt = (ms: number): number => BASE + PER_SECOND * ms / 1000;
 
-/** The limit and the remedy, as sentences for a finding. */
+/**
+ * The text that a finding uses to explain the log limit and how to stay within
+ * it.
+ */
 export const LOG_LIMIT: string =
   `The combined log limit for all nodes in a run is ${BASE / MIB} MiB, plus ` +
   `${PER_SECOND / MIB} MiB for each second of the run. Look for a loop that ` +
   `logs, or log less.`;
 
-/** Counts what the nodes of one run log, across restarts. */
+/**
+ * Counts the bytes that the nodes of one run log. A restart does not reset the
+ * count.
+ */
 export class LogBudget {
   readonly #bytesByNode = new Map<string, number>();
   #total = 0;
@@ -33,10 +39,11 @@ export class LogBudget {
   constructor(private readonly now: () => number) {}
 
   /**
-   * Counts output of a node.
+   * Adds a node's log output to the total and checks the limit.
    *
-   * @param fail receives the finding, once, when the limit is exceeded
-   * @returns whether the output is within the limit; if not, it must be dropped
+   * @param fail called with an error message the first time the limit is
+   * exceeded
+   * @returns false if the limit is exceeded and the caller must drop the output
    */
   admit(id: string, bytes: number, fail: (finding: string) => void): boolean {
     if (this.#isExceeded) return false;
@@ -54,16 +61,19 @@ export class LogBudget {
   }
 }
 
-/** Number of dropped lines after which a program's `log` call throws. */
+/**
+ * The number of dropped log lines between two exceptions from a program's `log`
+ * function.
+ */
 const DROPS_PER_THROW = 1000;
 
 /**
- * Applies a budget to the `log` function of a TypeScript program.
+ * Wraps the `log` function of a TypeScript program to enforce the log limit.
  *
- * The run cannot end until the program returns control, so the function throws
- * an exception to break out of an endless logging loop. It throws only
- * occasionally, because the node library logs that exception through the same
- * function, and that call must return normally.
+ * The run cannot end until the program returns control, so once the limit is
+ * exceeded, the wrapper throws an exception to break out of a possible endless
+ * logging loop. It does not throw on every call, because the node library logs
+ * the exception through the same wrapper, and that call must return normally.
  */
 export function limitedLog(
   id: string,

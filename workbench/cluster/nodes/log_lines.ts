@@ -14,7 +14,10 @@ const MAX_PENDING = 1 << 20;
 export class LogLines {
   #lines = new Lines();
 
-  /** Returns the lines that these bytes complete, without their newlines. */
+  /**
+   * Appends bytes and returns any newly completed lines, without their
+   * newlines.
+   */
   add(bytes: Uint8Array): string[] {
     const lines = this.#lines.add(bytes);
     return this.#lines.restLength > MAX_PENDING

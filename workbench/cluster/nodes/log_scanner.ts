@@ -10,7 +10,7 @@ import {
 import { truncate } from "../../../checkers/util/truncate.ts";
 import { type TraceFormat, traceFormats } from "./stack_traces.ts";
 
-/** The number of distinct problems that are kept. */
+/** The maximum number of distinct problems to keep. */
 const MAX_PROBLEMS = 20;
 /** The number of occurrences to keep for each problem. */
 const MAX_OCCURRENCES = 100;
@@ -18,7 +18,10 @@ const MAX_OCCURRENCES = 100;
 const MAX_TRACE_LINES = 200;
 /** The number of lines to quote from a stack trace. */
 const MAX_EXCERPT_LINES = 12;
-/** The number of lines before a trace that may contain its message. */
+/**
+ * The number of lines before a stack trace to search for the exception's
+ * message.
+ */
 const MAX_LINES_BEFORE = 8;
 /** The number of characters to read from a line. */
 const MAX_LINE = 1000;
@@ -26,8 +29,8 @@ const MAX_LINE = 1000;
 const MAX_TEXT = 200;
 
 /**
- * Matches the ways in which node libraries, including ours and Maelstrom's,
- * report a message type that has no handler.
+ * Matches the phrases that node libraries, including this project's and
+ * Maelstrom's, log when a message type has no handler.
  */
 const NO_HANDLER =
   /\b(?:no handler|don't know how to handle|(?:unknown|unhandled|unsupported) (?:message|msg|request)(?: type)?)\b(?<rest>.*)/i;
@@ -51,7 +54,7 @@ type Sighting = Omit<LoggedProblem, "count" | "occurrences">;
 
 /** The state of one node's log. */
 interface Log {
-  /** The last lines that were not part of a trace. */
+  /** The most recent lines that were not part of a stack trace. */
   before: string[];
   /** The trace that is being read. */
   trace?: {
@@ -85,7 +88,10 @@ export class LogScanner {
     }
   }
 
-  /** Ends all logs and returns their problems. */
+  /**
+   * Parses any unfinished stack traces and returns the problems found in all
+   * logs.
+   */
   finish(): LoggedProblem[] {
     for (const log of this.#logs.values()) this.#endTrace(log);
     return [...this.#problems.values()];

@@ -10,15 +10,15 @@ import { type KillKind } from "../nemeses/kill_kind.ts";
 
 /** Runs one node. */
 export interface NodeHost {
-  /** Starts the node with empty memory. */
+  /** Starts the node with no in-memory state. */
   start(): void;
   /** Delivers a message to the node, or drops it if the node is not running. */
   deliver(packet: Packet): void;
   /**
    * Stops the node immediately, so that it loses its memory.
    *
-   * @param kind the effect on a simulated disk, a power failure by default. For
-   * a real process, every kill is a crash.
+   * @param kind determines what happens to a simulated disk. The default is a
+   * power failure. For a real process, every kill acts as a process crash.
    */
   kill(kind?: KillKind): void;
   /** Pauses the node. Its messages are buffered until it resumes. */
@@ -31,7 +31,10 @@ export interface NodeHost {
    * stderr.
    */
   readonly evidence: string;
-  /** Advice for a node whose output is missing or lacks a final newline. */
+  /**
+   * Advice to show if the node writes no output, or if its output lacks a final
+   * newline.
+   */
   readonly outputAdvice?: string;
 }
 
@@ -45,7 +48,10 @@ export interface NodeEvents {
    * The node violated the protocol or exited. The text is shown to the user.
    */
   failed(text: string): void;
-  /** The node exited or crashed. @default failed */
+  /**
+   * The node exited or crashed. If this callback is absent, `failed` is called
+   * instead.
+   */
   exited?(text: string): void;
   /** The node wrote one or more complete lines to its log. */
   logged?(text: string): void;
@@ -71,8 +77,8 @@ export class NodeExited extends RunError {
 }
 
 /**
- * An error in the setup that prevents any run, such as an invalid flag for a
- * node.
+ * A configuration error that would make every run fail, such as an invalid flag
+ * for a node.
  */
 export class UnusableError extends RunError {
   override readonly name = "UnusableError";

@@ -1,6 +1,8 @@
 /**
- * Reads the stdout of one incarnation of a node and enforces the protocol. Both
- * processes and WebAssembly modules use it.
+ * Reads the stdout of one incarnation of a node, from its start until it exits
+ * or is killed, and checks that the output follows the protocol. This module
+ * serves both nodes that run as processes and nodes that run as WebAssembly
+ * modules.
  *
  * @module
  */
@@ -36,8 +38,9 @@ export class NodeStdout {
   #hasFailed = false;
 
   /**
-   * @param fail receives the problem, as a phrase that follows the node's name,
-   * and the offending line
+   * @param fail called with a description of the problem and the offending
+   * line.
+   * The description is a phrase that can follow the node's name in a sentence.
    * @param now returns the current time in ms
    */
   constructor(
@@ -113,7 +116,10 @@ export class NodeStdout {
     this.fail(problem, line);
   }
 
-  /** Advice for a node whose output is missing or lacks a final newline. */
+  /**
+   * Advice to show if the node writes no output, or if its output lacks a final
+   * newline.
+   */
   get outputAdvice(): string | undefined {
     const text = this.#lines.rest;
     if (text !== "") {
@@ -130,8 +136,8 @@ export class NodeStdout {
 }
 
 /**
- * Returns the body if it has a `type`, and otherwise an empty body, because
- * clients and services require that field.
+ * Returns the body if it has a `type`, which clients and services require.
+ * Otherwise, returns a placeholder body whose `type` is the empty string.
  */
 const asBody = (body: unknown): Body =>
   isObject(body) && isBody(body) ? body : { type: "" };

@@ -45,7 +45,7 @@ export interface ProcessOptions {
   readonly logBudget?: LogBudget;
   /** Whether to print the node's stderr as well. */
   readonly logStderr: boolean;
-  /** Kills the node's processes if the workbench is killed. */
+  /** The helper that kills the node's processes if glomers itself is killed. */
   readonly watchdog: Watchdog;
 }
 
@@ -56,7 +56,7 @@ export interface ProcessOptions {
 const MAX_UNREAD = 256 << 20;
 /** The time to wait for an exited process's streams to close, in ms. */
 const STREAMS_TIMEOUT = 1000;
-/** Lines of stderr that are shown when the node fails. */
+/** The number of lines from the end of stderr to show when the node fails. */
 const TAIL = 12;
 
 export class ProcessNode implements NodeHost {
@@ -109,8 +109,8 @@ export class ProcessNode implements NodeHost {
     }
     let child: Deno.ChildProcess;
     try {
-      // Resolve symlinks, as Maelstrom does, so that a script finds the files
-      // next to it.
+      // Resolve symlinks, as Maelstrom does, so that a script can locate files
+      // relative to its real path.
       const [command, ...first] = startCommand(realpathSync(bin));
       child = new Deno.Command(command, {
         args: [...first, ...args],
@@ -118,7 +118,7 @@ export class ProcessNode implements NodeHost {
         stdin: "piped",
         stdout: "piped",
         stderr: "piped",
-        detached: true, // Use a new process group, to kill it as a whole.
+        detached: true, // Use a new process group, so children can be killed too.
       }).spawn();
     } catch (error) {
       throw new RunError(

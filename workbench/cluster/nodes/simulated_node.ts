@@ -22,11 +22,17 @@ export interface SimulatedOptions extends ClockOptions {
   readonly args: readonly string[];
   readonly random: Random;
   readonly log: (text: string) => void;
-  /** Receives warnings about ignored messages. @default they are dropped */
+  /**
+   * Receives warnings about ignored messages. By default, the warnings are
+   * discarded.
+   */
   readonly warn?: (text: string) => void;
   /** The disk's properties. @default no latency, size limit or corruption */
   readonly disk?: Partial<DiskOptions>;
-  /** The observer of the state that the program reveals. @default none */
+  /**
+   * The observer of the internal state that the program exposes through
+   * `reveal`. @default none
+   */
   readonly observer?: Observer;
 }
 
@@ -55,7 +61,10 @@ export class SimulatedNode implements NodeHost {
    * The actions deferred by a pause, or undefined if the node is not paused.
    */
   #frozen: (() => void)[] | undefined;
-  /** The machine's clock, which a restart does not reset. */
+  /**
+   * The clock of the node's simulated machine. A restart does not reset this
+   * clock.
+   */
   readonly #clock: Clock | undefined;
   readonly #disk: SimulatedDisk;
 
@@ -193,8 +202,8 @@ export class SimulatedNode implements NodeHost {
   }
 
   /**
-   * Ends the node without reporting a kill, so that its final state can be
-   * checked.
+   * Stops the node without reporting a kill to the observer, so that the node's
+   * final state can still be checked.
    */
   stop(): Promise<void> {
     this.#end();

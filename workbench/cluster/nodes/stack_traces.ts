@@ -12,7 +12,10 @@ export interface Trace {
   readonly text: string;
   /** The innermost frame that belongs to the node's own code. */
   readonly location?: SourceLocation;
-  /** A line before the trace that belongs to it. */
+  /**
+   * The log line that contains the exception's message, if that line precedes
+   * the stack frames.
+   */
   readonly header?: string;
 }
 
@@ -22,11 +25,14 @@ export interface TraceFormat {
   readonly start: RegExp;
   /** Checks whether a line belongs to the trace that begins with `lines`. */
   continues(line: string, lines: readonly string[]): boolean;
-  /** @param before the log's last lines before the trace */
+  /** @param before the log lines that immediately precede the trace */
   parse(lines: readonly string[], before: readonly string[]): Trace | undefined;
 }
 
-/** Returns the locations of the lines that match a pattern with named groups. */
+/**
+ * Extracts source locations from lines, using a pattern with the named groups
+ * `file`, `line` and optionally `column`.
+ */
 function locationsIn(
   lines: readonly string[],
   pattern: RegExp,
@@ -42,7 +48,7 @@ function locationsIn(
   });
 }
 
-/** A frame as V8 and the JVM print it, or as Firefox and Safari do. */
+/** Matches a stack frame in the format of V8, the JVM, Firefox or Safari. */
 const FRAME = /^\s+at .*(?:\)|:\d+)(?: \{)?$|^[^\s@]*@\S+:\d+:\d+$/;
 const SCRIPT_LOCATION =
   /(?:\(|@|at (?:async )?)(?<file>[^()@]+?):(?<line>\d+):(?<column>\d+)\)?(?: \{)?$/;

@@ -1,16 +1,17 @@
 /**
  * A helper process that kills the nodes' processes when this process exits.
  *
- * A process's pipes close however it ends, even by SIGKILL. The watchdog is a
- * shell that reads process group IDs from a pipe and kills the remaining groups
- * when the pipe closes.
+ * The watchdog is a shell that reads process group IDs from a pipe. The
+ * operating system closes the pipe when this process exits, even after SIGKILL,
+ * and the watchdog then kills the groups that are still registered.
  *
  * @module
  */
 
 /**
- * The watchdog's script. It ignores terminal signals and exits only at the end
- * of its input. Each group is listed at most once.
+ * The watchdog's shell script. It ignores SIGHUP, SIGINT and SIGTERM, and exits
+ * only at the end of its input. The variable `groups` lists each process group
+ * at most once.
  */
 const SCRIPT = `
 trap '' HUP INT TERM
@@ -44,8 +45,9 @@ export class Watchdog implements AsyncDisposable {
   }
 
   /**
-   * Adds a process group. Call it right after spawning the group, because the
-   * group would be orphaned if this process died before the call.
+   * Registers a process group. Call this method immediately after spawning the
+   * group, because the group would be orphaned if this process died before the
+   * call.
    *
    * @param group the process ID of the group's leader
    */
@@ -54,8 +56,8 @@ export class Watchdog implements AsyncDisposable {
   }
 
   /**
-   * Removes a group. Call it as soon as the group exits, because its ID may be
-   * reused.
+   * Unregisters a process group. Call this method as soon as the group exits,
+   * because the operating system may reuse the group's ID.
    */
   forget(group: number): void {
     this.#send(`- ${group}`);

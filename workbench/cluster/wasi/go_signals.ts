@@ -1,10 +1,12 @@
 /**
- * Patches Go modules so that they can call `signal.Notify`.
+ * Patches WebAssembly modules built by Go so that they can call
+ * `signal.Notify`.
  *
  * WASI has no signals, but Go still waits for them in a goroutine that yields
- * forever. The Go runtime then never polls, so it reads no more input and does
- * not report when its next timer is due. The host cannot work around this, so
- * the waiting code is removed from the module.
+ * in an endless loop. Because that goroutine is always runnable, the Go runtime
+ * never polls for I/O, so it reads no more input and does not report when its
+ * next timer is due. The host cannot work around this behavior, so the patch
+ * removes the waiting code from the module.
  *
  * The constants come from https://webassembly.github.io/spec/core/binary/.
  *
@@ -12,8 +14,9 @@
  */
 
 /**
- * The goroutine that waits for signals, and the function in which `signal.Stop`
- * waits for it.
+ * The names of the functions to patch. The first is the goroutine that waits
+ * for signals. The second is the function in which `signal.Stop` waits for that
+ * goroutine to become idle.
  */
 const WAITING = ["os_signal.loop", "os_signal.signalWaitUntilIdle"];
 
@@ -24,10 +27,13 @@ const WAITING = ["os_signal.loop", "os_signal.signalWaitUntilIdle"];
 const RETURN = [0, 0x23, 0, 0x41, 8, 0x6a, 0x24, 0, 0x41, 0, 0x0f];
 const NOP = 0x01;
 
-/** Bytes before the first section. */
+/** The number of bytes before a module's first section. */
 const HEADER = 8;
 const [CUSTOM, IMPORTS, CODE] = [0, 2, 10];
-/** The ID of the function names in the custom section "name". */
+/**
+ * The ID of the subsection that lists function names in the custom section
+ * "name".
+ */
 const FUNCTION_NAMES = 1;
 
 const decoder = new TextDecoder();
@@ -83,8 +89,8 @@ function sectionsOf(reader: Reader): Map<number | string, Reader> {
 }
 
 /**
- * Returns a copy of a module that does not wait for signals. The copy is
- * unchanged if the module was not built by Go or lacks function names.
+ * Returns a copy of a module with the code that waits for signals removed. The
+ * copy is unchanged if the module was not built by Go or lacks function names.
  */
 export function withoutGoSignals(module: Uint8Array): Uint8Array<ArrayBuffer> {
   const copy = new Uint8Array(module);

@@ -1,9 +1,9 @@
 /**
  * The limit on the linear memory of all WebAssembly nodes of a run.
  *
- * An engine does not report `memory.grow`, so a module's memory is measured at
- * each of its WASI calls and when it ends. The sizes depend only on the seed,
- * not on the machine or its garbage collector.
+ * WebAssembly engines do not notify the host of `memory.grow`, so a module's
+ * memory is measured at each of its WASI calls and when it exits. The measured
+ * sizes depend only on the seed, not on the machine or its garbage collector.
  *
  * @module
  */
@@ -23,12 +23,18 @@ const MAX_TOTAL = 2048 * MIB;
  */
 export const MAX_PAGES_PER_MODULE: number = 1.25 * MAX_TOTAL / PAGE;
 
-/** The limit and the remedy, as sentences for a finding. */
+/**
+ * The text that a finding uses to explain the memory limit and how to stay
+ * within it.
+ */
 export const MEMORY_LIMIT: string =
   `The combined memory limit for all WebAssembly nodes in a run is ` +
   `${MAX_TOTAL / MIB} MiB. Look for a leak, or run fewer nodes.`;
 
-/** The nodes exceeded the limit. The message is the finding. */
+/**
+ * The error thrown when the nodes exceed the memory limit. Its message is
+ * reported to the user.
+ */
 export class MemoryLimitError extends Error {}
 
 /** Tracks the memory of the running nodes of one run. */

@@ -43,7 +43,7 @@ export interface ModuleOptions extends ClockOptions {
 /** The folders that exist when a node first starts. */
 const FOLDERS = [DATA_FOLDER, "tmp"];
 
-/** Lines of stderr that are shown when the node fails. */
+/** The number of lines from the end of stderr to show when the node fails. */
 const TAIL = 12;
 
 const SPINS = "calls sched_yield endlessly and never waits for input or a " +
@@ -51,8 +51,8 @@ const SPINS = "calls sched_yield endlessly and never waits for input or a " +
   "module without -ldflags=-s";
 
 /**
- * Matches the messages with which Go, Rust, C and the engine report a failed
- * allocation.
+ * Matches the messages with which Go, Rust, C and the WebAssembly engine report
+ * a failed allocation.
  */
 const OUT_OF_MEMORY = /out of memory|memory allocation of \d+ bytes failed/i;
 
@@ -65,12 +65,15 @@ export class ModuleNode implements NodeHost {
    */
   #frozen: (() => void)[] | undefined;
   #tail: string[] = [];
-  /** The machine's clock, which a restart does not reset. */
+  /**
+   * The clock of the node's simulated machine. A restart does not reset this
+   * clock.
+   */
   readonly #clock: Clock | undefined;
   /**
-   * This machine's clock offset, in ms. Programs often seed their random number
-   * generators with the time, so the nodes' clocks must differ by a few
-   * microseconds or all nodes would draw the same numbers.
+   * The offset of this machine's clock, in ms. Programs often seed their random
+   * number generators with the current time, so without a small offset per
+   * node, all nodes would generate the same random numbers.
    */
   readonly #ahead: number;
   readonly #disk: SimulatedFolders | undefined;
@@ -128,7 +131,7 @@ export class ModuleNode implements NodeHost {
         if (fd === 1) output.add(bytes);
         else if (logBudget.admit(id, bytes.length, abort)) {
           log(stderr.add(bytes));
-        } else wasi.kill(); // The run is ending, and this node may never wait.
+        } else wasi.kill(); // Stop it now, in case it is logging in a loop.
       },
       checkMemory: (bytes) => memoryBudget.update(id, bytes),
     });
@@ -201,7 +204,7 @@ export class ModuleNode implements NodeHost {
     );
   }
 
-  /** Fails the run with a finding, and ends the module. */
+  /** Fails the run with the given error message and terminates the module. */
   #abort(finding: string): void {
     this.events.failed(finding + this.evidence);
     this.#wasi?.kill();

@@ -19,11 +19,17 @@ import {
 } from "./wasi_abi.ts";
 import { WasiFiles } from "./wasi_files.ts";
 
-/** The environment of one incarnation of a module. */
+/**
+ * The environment of one execution of a module, from its start until it exits
+ * or is killed.
+ */
 export interface WasiWorld {
   /** The arguments, starting with the program's name. */
   readonly args: readonly string[];
-  /** Returns the true time in ms since the start of the run. */
+  /**
+   * Returns the simulation's time, which is unaffected by clock faults, in ms
+   * since the start of the run.
+   */
   time(): number;
   /** Returns the node's local time in ms, which may drift and jump. */
   clock(): number;
@@ -32,13 +38,16 @@ export interface WasiWorld {
   /** Returns an integer from 0 to 255. */
   randomByte(): number;
   after(ms: number, callback: () => void): { cancel(): void };
-  /** The source of the timing jitter that a real machine would have. */
+  /**
+   * The random number generator that simulates the timing jitter of a real
+   * machine.
+   */
   readonly timing: Random;
   /** Writes to stdout (1) or stderr (2). */
   print(fd: 1 | 2, bytes: Uint8Array): void;
   /**
-   * Receives the size of the module's memory before each WASI call and when the
-   * module ends. An exception ends the module.
+   * Called with the size of the module's memory before each WASI call and when
+   * the module exits. If this function throws, the module is terminated.
    */
   checkMemory(bytes: number): void;
   /** The node's disk. @default no disk */
@@ -53,12 +62,12 @@ class Exit extends Error {
 }
 
 /**
- * The module is yielding in an endless loop, although there are no other
- * threads.
+ * The error thrown when a module calls `sched_yield` in an endless loop,
+ * although it has no other threads to yield to.
  */
 export class Spinning extends Error {}
 
-/** The JSPI functions, which not every engine has. */
+/** The JSPI functions, which not every JavaScript engine provides. */
 interface Suspension {
   readonly promising?: (start: unknown) => () => Promise<void>;
   readonly Suspending?: new (wait: unknown) => WebAssembly.ImportValue;
@@ -88,7 +97,10 @@ const UPTIME = 1000;
  * the clock would never finish.
  */
 const [STEP, SHORTEST_STEP] = [0.01, 0.0002];
-/** The range of rates of the monotonic clock, which drifts but never jumps. */
+/**
+ * The minimum and maximum speed of the monotonic clock, relative to simulation
+ * time. This clock drifts but never jumps.
+ */
 const [SLOWEST, FASTEST] = [0.98, 1.02];
 /**
  * The delay added to every timer, in ms. Without it, rounding could leave the
@@ -98,15 +110,15 @@ const [SLOWEST, FASTEST] = [0.98, 1.02];
 const LATE = 0.001;
 
 /**
- * The maximum number of consecutive yields without waiting for input or a
- * timer. Reaching it takes about a second if the module reads the clock at each
- * yield.
+ * The maximum number of times that a module may yield without waiting for input
+ * or a timer. A module that reads the clock at each yield reaches this limit
+ * after about a second.
  */
 const MAX_YIELDS = 250_000;
 
 const encoder = new TextEncoder();
 
-/** One incarnation of a module. */
+/** One execution of a module, from its start until it exits or is killed. */
 export class Wasi {
   readonly #memory = new ModuleMemory();
   readonly #files: WasiFiles | undefined;
@@ -122,7 +134,10 @@ export class Wasi {
   /** The last readings of the wall clock and the monotonic clock. */
   #wallClock = 0;
   #uptime = UPTIME;
-  /** The callbacks that end the current wait, because of input or a kill. */
+  /**
+   * The callbacks that end the current wait. `wake` is called when input
+   * arrives, and `giveUp` is called when the module is killed.
+   */
   #waiting:
     | { readonly wake: () => void; readonly giveUp: (why: Exit) => void }
     | undefined;
@@ -224,7 +239,7 @@ export class Wasi {
     return { wasi_snapshot_preview1: imports };
   }
 
-  /** Returns the calls that do not need a disk. */
+  /** Returns the implementations of the WASI calls that do not need a disk. */
   #calls(): Calls {
     const { args } = this.world;
     const memory = this.#memory;
@@ -387,7 +402,10 @@ export class Wasi {
     return total;
   }
 
-  /** Waits until any subscription is ready, and reports all that are. */
+  /**
+   * Implements `poll_oneoff`. Waits until at least one subscription is ready,
+   * then reports every ready subscription.
+   */
   #poll(list: number, events: number, count: number, size: number) {
     const { data } = this.#memory;
     const start = Math.max(this.world.time(), this.#busyUntil);
@@ -429,7 +447,7 @@ export class Wasi {
 
 /** The calls that may suspend the module. */
 const WAITING = ["fd_read", "poll_oneoff"];
-/** The calls that may also suspend the module if it has a disk. */
+/** The additional calls that may suspend a module that has a disk. */
 const WAITING_FOR_DISK = ["fd_sync", "fd_datasync", "fd_write", "fd_pwrite"];
 
 /**

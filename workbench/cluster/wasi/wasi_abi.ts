@@ -8,7 +8,7 @@
 /** A function that a module imports. */
 export type Call = (...args: never[]) => unknown;
 
-/** Functions by their names. */
+/** The functions that a module can import, keyed by name. */
 export type Calls = Readonly<Record<string, Call>>;
 
 /** WASI's error codes. */
@@ -47,7 +47,10 @@ export class ModuleMemory {
     this.#memory = memory;
   }
 
-  /** The current memory. Growing the memory replaces its buffer. */
+  /**
+   * A view of the module's memory. The view is recreated when the memory grows,
+   * because growing replaces the underlying buffer.
+   */
   get data(): DataView {
     const buffer = this.#memory?.buffer ?? this.#data.buffer;
     if (buffer !== this.#data.buffer) {

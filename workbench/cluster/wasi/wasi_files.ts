@@ -29,7 +29,7 @@ class WasiError extends Error {
 export interface FilesWorld {
   /** Returns the time in ns since 1970. */
   now(): bigint;
-  /** Suspends the module for a time, in ms. */
+  /** Suspends the module for `ms` milliseconds, then calls `then`. */
   sleep(ms: number, then: () => number): Promise<number>;
 }
 
@@ -44,7 +44,8 @@ interface Opened {
 }
 
 /**
- * The descriptor of the disk's root, which follows stdin, stdout and stderr.
+ * The file descriptor of the disk's root folder. It is the first descriptor
+ * after stdin, stdout and stderr.
  */
 const ROOT = 3;
 /** WASI's open flags (`oflags`). */
@@ -67,7 +68,10 @@ export class WasiFiles {
     this.#opened = new Map([[ROOT, { entry: disk.root, flags: 0, at: 0 }]]);
   }
 
-  /** The calls by name. They handle only file descriptors 3 and above. */
+  /**
+   * The implementations of the WASI calls, keyed by name. They handle only file
+   * descriptors 3 and above.
+   */
   get calls(): Calls {
     const { memory } = this;
     const returnU32 = (at: number, value: number) => {
@@ -446,7 +450,8 @@ export class WasiFiles {
 }
 
 /**
- * The access time, the modification time, and flags that select which to set.
+ * The access time, the modification time, and flags that select which of these
+ * times to set.
  */
 type Times = [read: bigint, written: bigint, how: number];
 

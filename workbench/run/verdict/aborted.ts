@@ -15,7 +15,10 @@ import { NodeExited, type RunError } from "../../cluster/nodes/node_host.ts";
 /** The maximum time between a fatal log message and the node's exit, in ms. */
 const EXIT_DELAY = 1500;
 
-/** Returns the last problem that a node logged, if it exited right afterwards. */
+/**
+ * Returns the last problem that a node logged, if the node exited right
+ * afterward.
+ */
 export function fatalProblem(
   error: RunError | undefined,
   logged: readonly LoggedProblem[],

@@ -1,6 +1,6 @@
 /**
- * The checks that apply to every run, whether it has just ended or is read from
- * the store.
+ * The checks that apply to every run, whether the run has just ended or was
+ * loaded from stored results.
  *
  * @module
  */
@@ -43,8 +43,8 @@ export function checkRun(
 }
 
 /**
- * Combines the results. If no operation succeeded, the finding that reports
- * this is listed first.
+ * Combines the results of the three checkers. If no operation succeeded, the
+ * finding about the lack of successful operations is listed first.
  */
 export function overall(
   { stats, availability, workload }: Results,

@@ -13,12 +13,15 @@ import { type History, NEMESIS } from "../../../checkers/history.ts";
 import { type RunOptions } from "../../cluster/run_options.ts";
 
 /**
- * The workloads in which values can be relayed, so two nodes need only an
- * indirect path between them.
+ * The workloads in which nodes can relay values, so that an indirect path
+ * between two nodes is enough for a value to arrive.
  */
 const spreading: ReadonlySet<string> = new Set(["broadcast", "g-set"]);
 
-/** Returns a note if all faults were partitions and none of them mattered. */
+/**
+ * Returns a note if all faults were partitions and no client wrote a value
+ * while the cluster was split into disconnected groups.
+ */
 export function mildPartitionNotes(
   history: History,
   { workload, nodeIds }: RunOptions,
@@ -44,7 +47,10 @@ export function mildPartitionNotes(
   ];
 }
 
-/** Checks whether some node has no path from the first node. */
+/**
+ * Checks whether a partition makes any node unreachable from the first node,
+ * even through other nodes.
+ */
 function isSplit(partition: FaultPeriod, nodes: readonly string[]): boolean {
   const reached = new Set(nodes.slice(0, 1));
   const blockedSenders = nodes.map((node) =>

@@ -24,7 +24,7 @@ export function noFaultNotes(
   ];
 }
 
-/** The number of distinct reasons for stopping that are listed. */
+/** The maximum number of distinct reasons for node stops to list. */
 const MAX_REASONS = 10;
 
 /**

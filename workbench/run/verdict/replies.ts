@@ -105,7 +105,10 @@ function rejectedDraft(completion: Op): Draft {
   };
 }
 
-/** Shows the request, the reply and the expected form as the client saw them. */
+/**
+ * Builds the parts of a finding that show the request, the rejected reply and
+ * the format that the client expected.
+ */
 function rejection(completion: Op): Pick<Draft, "steps" | "remarks"> {
   const exchange = `${completion.error}`.replace(/^\w+: /, "").split("\n")
     .map((line) => truncate(line.trim(), MAX_EXAMPLE_LENGTH));
