@@ -9,8 +9,9 @@ import { loadWorkload } from "../workloads/load.ts";
 import { workloadIn } from "../run/run_flags.ts";
 
 /**
- * Loads the workload if the command line specifies it as a file. This must
- * happen before parsing, because a workload defines its own flags.
+ * Loads the workload if the command line specifies it as a file. The workload
+ * must be loaded before the rest of the command line is parsed, because it can
+ * define additional flags.
  *
  * @throws {RunError} if the file cannot be loaded
  */

@@ -61,8 +61,8 @@ function unknownCommand(name: string): UsageError {
 }
 
 /**
- * Rewrites the error for an unknown flag to list the other commands that accept
- * the flag, if there are any.
+ * Replaces an unknown-flag error with an error that lists the commands that do
+ * accept the flag. Returns the original error if no command accepts the flag.
  */
 async function withOwners(error: UnknownFlagError): Promise<UsageError> {
   const owners: string[] = [];

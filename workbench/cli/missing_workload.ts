@@ -12,16 +12,19 @@ import { type Verdict } from "../search/verdict.ts";
 import { workloadSpecs } from "../workloads/mod.ts";
 import { isFile } from "./given_file.ts";
 
-/** An explanation, and the command line with `-w`. */
+/**
+ * An explanation of the likely mistake, and a corrected command line that
+ * includes `-w`.
+ */
 export interface WorkloadAdvice {
   readonly hint: string;
   readonly next: string;
 }
 
 /**
- * Returns advice if `-w` is missing and the node accepted no updates of the
- * default workload, lin-kv. Successful reads are ignored, because other
- * workloads also use `read` requests.
+ * Returns advice if `-w` is missing and no write or compare-and-set of the
+ * default workload, lin-kv, succeeded. Successful reads do not show that the
+ * node implements lin-kv, because other workloads also use `read` requests.
  *
  * @param command the command's name, such as `workbench test`
  * @param args its arguments
@@ -46,14 +49,17 @@ export function adviseWorkload(
   return {
     hint:
       "-w is missing, so the default workload, lin-kv, was used. The node " +
-      `completed none of its writes.\n${advice}`,
+      `completed none of that workload's writes.\n${advice}`,
     next: `${calledAs(command)} ${
       quoted(["-w", guess ?? "WORKLOAD", ...args])
     }`,
   };
 }
 
-/** Guesses a program's workload from the strings in its file, or from its name. */
+/**
+ * Guesses which workload a program implements from the contents and the name of
+ * its file.
+ */
 function guessWorkload(program: string): string | undefined {
   const text = isFile(program) ? readFileSync(program, "latin1") : "";
   const fileName = basename(program).replaceAll("_", "-");

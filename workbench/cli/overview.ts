@@ -1,5 +1,5 @@
 /**
- * The list of commands with which `--help` begins.
+ * Formats the list of commands that appears at the top of the `--help` output.
  *
  * @module
  */

@@ -11,15 +11,15 @@ import { summarizeRun } from "./run_summary.ts";
 import { printResult, type ReportOptions } from "./terminal/output.ts";
 import { formatRun, type RunTextOptions } from "./terminal/run_text.ts";
 
-/** The context that a command adds to a run's result. */
+/** The advice and follow-up commands to show with a run's result. */
 export interface RunAdvice extends Pick<RunTextOptions, "hint" | "next"> {
-  /** The command that replays the run, for its report. */
+  /** The command that replays the run. It is shown in the HTML report. */
   readonly replay?: string;
 }
 
 /**
- * Prints the result of a run, and returns its HTML report for the caller to
- * render.
+ * Prints the result of a run and queues its HTML report. The caller must call
+ * `writeAll` on the returned queue to write the report.
  */
 export function printRun(
   result: TestResult,

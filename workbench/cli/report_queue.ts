@@ -1,6 +1,6 @@
 /**
- * Writes HTML reports after the verdicts have been printed, because rendering a
- * long run is slow.
+ * Defers writing HTML reports until the verdicts have been printed, because
+ * rendering the report of a long run is slow.
  *
  * @module
  */
@@ -24,8 +24,8 @@ export class ReportQueue {
   #pending: PendingReport[] = [];
 
   /**
-   * Queues the report of a run, and returns its future path, relative to the
-   * working directory.
+   * Queues the report of a run. Returns the path to which the report will be
+   * written, relative to the working directory.
    */
   enqueue(folder: string, command?: string): string {
     const page = relative("", `${folder}/${REPORT}`);
@@ -51,7 +51,9 @@ export class ReportQueue {
           const text = await renderFolder(folder, { command });
           return () => saveReport(folder, text);
         });
-        save(); // signals are deferred again, so the file is complete
+        // The signal handlers are installed again at this point, so a signal
+        // cannot interrupt the write.
+        save();
         status.erase();
       } catch (error) {
         status.erase();

@@ -9,8 +9,8 @@ import { workloadFlags, workloadIn, workloadOf } from "../run/run_flags.ts";
 import { loadCustomWorkload } from "./custom_workload.ts";
 
 /**
- * Jepsen's flags that are accepted but have no effect, each with the reason. An
- * empty reason means that no warning is needed.
+ * The Jepsen flags that are accepted but ignored, each mapped to the reason
+ * that its warning gives. A flag with an empty reason produces no warning.
  */
 export const jepsenFlagReasons: Readonly<Record<string, string>> = {
   "username": "nodes run as local processes",
@@ -19,7 +19,8 @@ export const jepsenFlagReasons: Readonly<Record<string, string>> = {
   "strict-host-key-checking": "nodes run as local processes",
   "no-ssh": "",
   "leave-db-running": "nodes are always stopped when the run ends",
-  "logging-json": "messages are in the store's journal.jsonl, one per line",
+  "logging-json":
+    "messages are always logged as JSON, in the run's journal.jsonl",
 };
 
 const takesValue = new Set(["username", "password", "ssh-private-key"]);

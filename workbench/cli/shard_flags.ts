@@ -1,5 +1,6 @@
 /**
- * The flags that divide a search among several machines.
+ * The flags that split a search over many seeds into shards, so that it can run
+ * on several machines.
  *
  * @module
  */
@@ -9,7 +10,12 @@ import { type Arguments } from "../run/arguments.ts";
 import { detectShard, schedulers } from "../search/shards/auto_shard.ts";
 import { type Shard } from "../search/shards/tally.ts";
 
-/** @throws {UsageError} if no scheduler assigns a shard to this machine */
+/**
+ * Reads this machine's shard from the environment variables of a job scheduler,
+ * such as Slurm.
+ *
+ * @throws {UsageError} if the environment does not specify a valid shard
+ */
 function shardOfMachine(): Shard {
   try {
     const shard = detectShard((name) => process.env[name]);
@@ -40,7 +46,7 @@ export const shardFlags = {
       const shard = { index: Number(index), count: Number(count) };
       if (shard.index <= shard.count) return shard;
       throw new UsageError(
-        `--${name} requires a shard such as 3/16, the third of 16, got "${text}"`,
+        `--${name} requires a shard such as 3/16 (shard 3 of 16), got "${text}"`,
       );
     },
     write: ({ index, count }) => `${index}/${count}`,
@@ -56,11 +62,14 @@ export const shardFlags = {
   },
 };
 
-/** @throws {UsageError} if each machine would run different seeds */
+/**
+ * @throws {UsageError} if `--shard` is given without `--seed`, because each
+ * machine would then choose a different base seed
+ */
 export function checkShardFlags(given: Arguments): void {
   if (given.has("shard") && !given.has("seed")) {
     throw new UsageError(
-      "--shard requires --seed BASE, the same on all machines",
+      "--shard requires --seed BASE; use the same BASE on all machines",
     );
   }
 }

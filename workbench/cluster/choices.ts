@@ -1,13 +1,17 @@
 /**
- * The registry behind each flag that accepts either a built-in name or the path
- * of a user's module: workloads, models, faults and latency distributions. Only
- * `loadChoice` in `user_module.ts` adds modules to it.
+ * A registry of choices, which are the values that a flag can select either by
+ * a built-in name or by the path of a user's module. Workloads, models, faults
+ * and latency distributions each have such a registry. Only `loadChoice` in
+ * `user_module.ts` adds modules to a registry.
  *
  * @module
  */
 import { type ExportRequirements } from "./user_file.ts";
 
-/** The rules for a file that provides a choice of type `T`. */
+/**
+ * The rules for validating a user's module and converting its export to a
+ * choice of type `T`.
+ */
 export interface FileRules<T, Export> extends ExportRequirements<Export> {
   /**
    * Converts the file's default export to a choice.

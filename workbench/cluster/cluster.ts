@@ -1,6 +1,6 @@
 /**
- * Connects the nodes under test and the services to the network, and starts,
- * kills, pauses and resumes the nodes.
+ * Manages the nodes under test: connects them and the built-in services to the
+ * network, and starts, kills, pauses and resumes them.
  *
  * @module
  */
@@ -41,8 +41,8 @@ export class Cluster implements Victim {
   readonly #incarnations = new Map<string, number>();
   readonly #pauses = new Map<string, number>();
   /**
-   * The incarnation of the node that each `init` request was sent to, keyed by
-   * the ID of the sending client.
+   * Maps the ID of each client that sent an `init` request to the incarnation
+   * of the node for which the request was intended.
    */
   readonly #initializers = new Map<string, number>();
 
@@ -243,7 +243,8 @@ export class Cluster implements Victim {
    * Applies a step of a fault script to a node. A nemesis does not restart or
    * resume a node that a script has killed or paused.
    *
-   * @returns the node's state, if that state makes the step impossible
+   * @returns undefined if the step was applied, or else a description of the
+   * node's state that prevented the step
    */
   handle(
     action: NodeStep["do"],

@@ -19,8 +19,8 @@ export interface Completion {
  * type is `fail` if the operation definitely did not happen, and `info` if the
  * outcome is indeterminate.
  *
- * @param idempotent whether the operation has no side effects, like a read. If
- * so, every RPC error is recorded as `fail`. @default false
+ * @param idempotent whether the operation has no side effects, as is true of a
+ * read. If so, every RPC error is recorded as `fail`. @default false
  */
 export function failure(
   { error }: Pick<RpcResult, "error">,

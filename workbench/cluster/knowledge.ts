@@ -1,7 +1,7 @@
 /**
  * Tracks which nodes and services knew each element (a broadcast value or set
- * member), based on messages and kills. A checker uses this record to allow the
- * loss of an element if every node that knew it was killed.
+ * member) by observing messages and node kills. A checker uses this record to
+ * allow the loss of an element if every node that knew it was killed.
  *
  * @module
  */
@@ -10,11 +10,11 @@ import { type NodeHost } from "./nodes/node_host.ts";
 import { type Random } from "./clock/random.ts";
 
 /**
- * Returns a generator of elements that can be recognized in any message. The
- * elements are 15-digit integers whose first six digits are a counter and whose
- * other digits are random. They cannot be confused with a program's own
+ * Returns a generator of elements that can be recognized in any message. Each
+ * element is a 15-digit integer that consists of a six-digit counter followed
+ * by nine random digits. Elements cannot be confused with a program's own
  * counters, which have fewer digits, or with timestamps in microseconds, which
- * have more.
+ * have more digits.
  */
 export function recognizableElements(random: Random): () => number {
   let next = 0;
@@ -61,15 +61,16 @@ const writeTypes: ReadonlySet<string> = new Set(["write", "cas"]);
 
 /**
  * A record of which nodes and services knew each element. A node knows an
- * element from the delivery of a message that contains it, after `init`, until
- * the node is killed. `lin-kv` and `seq-kv` know the elements of every `write`
- * or `cas` that they accepted.
+ * element from the time it receives a message that contains the element until
+ * it is killed. Messages that it receives before `init` do not count. `lin-kv`
+ * and `seq-kv` know the elements of every `write` or `cas` that they accepted.
  *
- * This assumes that nodes transmit elements as JSON numbers or as decimal
- * digits in strings, and that they learn elements only from messages. A node
- * that sends an element that it has not received since it started must have a
- * disk or its own encoding. In that case the record is unreliable, and no loss
- * is excused.
+ * The tracking assumes that nodes transmit elements as JSON numbers or as
+ * decimal digits in strings, and that they learn elements only from messages.
+ * If a node sends an element that it has not received since it started, it must
+ * have read the element from disk or received it in another encoding. The
+ * record is then unreliable, so the checker treats every lost element as an
+ * error.
  */
 export class Knowledge {
   readonly #holdings = new Map<number, Holding[]>();
@@ -95,8 +96,8 @@ export class Knowledge {
   }
 
   /**
-   * Wraps a host to record the deliveries to its node and the kills of that
-   * node.
+   * Wraps a node's host so that message deliveries to the node and kills of the
+   * node are recorded.
    */
   watch(id: string, host: NodeHost): NodeHost {
     return {
@@ -177,7 +178,9 @@ export class Knowledge {
     this.#holdings.getOrInsert(element, []).push(holding);
   }
 
-  /** The reason why no loss can be excused, if the record is unreliable. */
+  /**
+   * The reason why the record is unreliable, or undefined if it is reliable.
+   */
   get doubt(): string | undefined {
     return this.#doubt;
   }
@@ -191,8 +194,9 @@ export class Knowledge {
   }
 
   /**
-   * Describes which nodes knew an element. It lists the first node that
-   * received the element, then the nodes that survived.
+   * Describes which nodes knew an element. The description lists the first node
+   * that received the element, then the surviving nodes, and then the killed
+   * nodes.
    */
   story(element: unknown): string {
     const [first, ...others] = typeof element === "number"

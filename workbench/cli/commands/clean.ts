@@ -49,7 +49,10 @@ interface Run {
   readonly name: string;
 }
 
-/** The entries that the workbench creates in a store, apart from runs. */
+/**
+ * The files and links that the workbench creates in `store/` in addition to run
+ * folders.
+ */
 const STORE_METADATA: ReadonlySet<string> = new Set(["latest", ".gitignore"]);
 
 /** Recognizes a run of a custom workload by its name and its `test.json`. */

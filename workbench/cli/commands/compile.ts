@@ -13,10 +13,13 @@ import { beyond } from "../../workloads/challenges.ts";
 
 const ROOT = resolve(import.meta.dirname ?? "", "../../..");
 
-/** The time in which an executable must answer `init`, in ms. */
+/** The timeout for an executable's reply to `init`, in ms. */
 const INIT_TIMEOUT = 20_000;
 
-/** The length of the longest line that may be a message, in characters. */
+/**
+ * The maximum number of characters to buffer while waiting for the end of a
+ * line.
+ */
 const MAX_LINE = 10_000;
 
 /**
@@ -70,7 +73,10 @@ async function awaitInitOk(
   return `it exited with ${signal ?? `status ${code}`} without a reply`;
 }
 
-/** Sends `init` and closes the input. The process may have exited already. */
+/**
+ * Sends `init` and closes the process's stdin. Ignores a broken pipe, because
+ * the process may already have exited.
+ */
 async function sendInit(child: Deno.ChildProcess): Promise<void> {
   try {
     await new Blob([`${JSON.stringify(INIT)}\n`]).stream().pipeTo(child.stdin);
@@ -134,9 +140,9 @@ function permissionsOf(solution: string): string[] {
 function baseBinaryAdvice(): string {
   const denort = Deno.env.get("DENORT_BIN");
   if (denort) {
-    return `DENORT_BIN is set to ${denort}. It must name the denort binary of ` +
-      `Deno ${Deno.version.deno}, which is not the deno executable. Correct ` +
-      "it, or unset it so that Deno downloads denort.";
+    return `DENORT_BIN is set to ${denort}. It must point to the denort binary ` +
+      `for Deno ${Deno.version.deno}, not to the deno executable. Correct ` +
+      "the variable, or unset it so that Deno downloads denort.";
   }
   return "Deno downloads its base binary, denort, from dl.deno.land on first " +
     "use. If that host is unreachable, set DENORT_BIN to the path of a copy.";
@@ -149,7 +155,8 @@ function baseBinaryAdvice(): string {
  * @throws {CompileError} compilation or the check failed
  */
 async function compile(solution: string, output: string): Promise<void> {
-  // The folder is next to the output, so that the rename is atomic.
+  // Create the staging folder on the same file system as the output, so that
+  // the rename is atomic.
   const staging = await Deno.makeTempDir({
     dir: join(output, ".."),
     prefix: ".compiling-",
@@ -157,8 +164,8 @@ async function compile(solution: string, output: string): Promise<void> {
   try {
     const candidate = join(staging, basename(output));
     const { success } = await new Deno.Command("deno", {
-      // The solutions need nothing from deno.json, so ignore it, as their
-      // shebang lines do.
+      // Ignore deno.json, because the solutions do not need it. Their shebang
+      // lines also pass --no-config.
       args: [
         "compile",
         "--quiet",

@@ -182,7 +182,8 @@ const flagsByModel = () =>
   }).join("\n");
 
 /**
- * The table cells of each anomaly, with the consistency models that forbid it.
+ * One entry per anomaly: the cells of its table row, and the consistency models
+ * that forbid the anomaly.
  */
 const findings = Object.entries(anomalyNames)
   .map(([type, { name, meaning }]) => ({

@@ -1,5 +1,6 @@
 /**
- * The `merge` command, which combines the result files of a sharded search.
+ * The `merge` command, which combines the result files of a seed search that
+ * was split into shards.
  *
  * @module
  */
@@ -84,8 +85,8 @@ function read(path: string): TallyFile {
 }
 
 /**
- * Checks a few distinctive fields, which suffices because only `--save-counts`
- * writes such files.
+ * Checks whether a value is a result file. Testing a few distinctive fields is
+ * enough, because only `--save-counts` writes files with these fields.
  */
 const isTally = (value: unknown): value is TallyFile =>
   typeof value === "object" && value !== null && "search" in value &&
@@ -98,8 +99,9 @@ function checkShards(files: readonly (readonly [string, TallyFile])[]): void {
       "there is nothing to merge; pass result files or folders",
     );
   }
-  // Prefer a reference file that records its origin (its working directory and
-  // input files), because that allows a stricter comparison.
+  // Compare every file with one reference file. Prefer a reference that records
+  // its origin (the search's working directory and input files), because the
+  // origin allows a stricter comparison.
   const [referencePath, reference] =
     files.find(([, file]) => file.origin !== undefined) ?? files[0];
   for (const [path, file] of files) {
@@ -123,8 +125,10 @@ function checkShards(files: readonly (readonly [string, TallyFile])[]): void {
     .filter((index) => !seen.has(index));
   if (missing.length > 0) {
     throw new UsageError(
-      `missing shards: ${missing.join(", ")} of ${count}. Either a machine ` +
-        "was interrupted, or its file was not passed to merge.",
+      `missing shards: ${
+        missing.join(", ")
+      } of ${count}. Either these shards ` +
+        "did not finish, or their result files were not passed to merge.",
     );
   }
 }

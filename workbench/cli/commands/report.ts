@@ -11,7 +11,8 @@ import { type CommandModule } from "../command_module.ts";
 const syntax: Command = {
   name: "workbench report",
   synopsis: "[RUN FOLDER ...]",
-  description: "Writes `report.html` into each folder, or into `store/latest`.",
+  description:
+    "Writes `report.html` into each given run folder (by default, `store/latest`).",
   flags: {},
   takesPositionals: true,
 };
@@ -20,8 +21,8 @@ export const command: CommandModule = {
   syntax,
   async run(args) {
     const { words: folders } = new Arguments(args, syntax);
-    // Import the renderer only now, because it needs packages that `--help` and
-    // usage errors should not have to load.
+    // Import the renderer lazily, so that printing help or a usage error does
+    // not load the renderer's dependencies.
     const { writeReport } = await import("../../store/write_report.ts");
     for (const folder of folders.length > 0 ? folders : ["store/latest"]) {
       say(relative("", await writeReport(folder)));

@@ -49,7 +49,7 @@ export interface TestOptions extends RunOptions, ReportOptions {
   readonly testCount: number;
 }
 
-/** The number of runs that is suggested after one valid run. */
+/** The `--test-count` value to suggest after a single valid run. */
 const SUGGESTED_RUNS = 10;
 
 const testFlags = {

@@ -9,7 +9,10 @@ const numbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 
 /** The interruption state of a command. */
 export interface Interruption {
-  /** Aborted by the first signal or failed write. */
+  /**
+   * Aborted when the process receives a signal, or when a write to stdout or
+   * stderr fails.
+   */
   readonly signal: AbortSignal;
   /**
    * Returns the exit code after an interruption, following shell conventions.
@@ -18,8 +21,8 @@ export interface Interruption {
 }
 
 /**
- * The state of a command that installs no signal handlers, so that a signal
- * ends the process immediately.
+ * The interruption state for commands that install no signal handlers. It is
+ * never aborted, because a signal terminates such a command immediately.
  */
 export const uninterrupted: Interruption = {
   signal: new AbortController().signal,

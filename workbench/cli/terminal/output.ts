@@ -23,7 +23,7 @@ import {
 export const outputFlags = {
   "verbose": toggle(
     "print every finding with its definition and details, the failed " +
-      "operations, and all figures",
+      "operations, and all statistics",
   ),
   "json": toggle("print one JSON object to stdout, and other text to stderr"),
   "quiet": toggle("print nothing if the result is valid"),
@@ -69,7 +69,10 @@ export interface Output {
   readonly findings?: readonly Finding[];
 }
 
-/** Redirects progress messages. Call it before printing anything. */
+/**
+ * Redirects progress messages to stderr for `--json`, or suppresses them for
+ * `--quiet`. Call this function before printing anything.
+ */
 export function prepareOutput({ json, quiet }: OutputOptions): void {
   if (json) divert("stderr");
   else if (quiet) divert("nowhere");

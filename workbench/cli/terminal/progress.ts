@@ -1,6 +1,6 @@
 /**
- * Shows the progress of a search, as a status line on a terminal and as
- * periodic log lines elsewhere.
+ * Shows the progress of a search over many seeds. It draws a status line if
+ * stderr is a terminal, and otherwise prints a log line periodically.
  *
  * @module
  */

@@ -26,13 +26,13 @@ export class RunProgress {
   /** Recent samples of the operation count, for computing the rate. */
   #samples: { readonly time: number; readonly operations: number }[] = [];
 
-  /** @param timeLimit the duration of the load, in seconds */
+  /** @param timeLimit how long clients send requests, in seconds */
   constructor(private readonly timeLimit: number) {}
 
   /**
    * Returns the text of the status line.
    *
-   * @param time ms since the load began
+   * @param time the time since clients began sending requests, in ms
    */
   line(history: History | undefined, time: number): string {
     if (history === undefined) return "starting the nodes";
@@ -51,7 +51,7 @@ export class RunProgress {
     return [
       seconds < this.timeLimit
         ? `${seconds} of ${this.timeLimit} s`
-        : `${seconds} s, the load is over`,
+        : `${seconds} s, finishing`,
       `${this.#operations} operations (${this.#rate(time)}/s)`,
       `${this.#notOk} not ok`,
       ...(faults === "" ? [] : [faults]),

@@ -24,8 +24,8 @@ export interface RunTextOptions {
 }
 
 /**
- * Formats a run. Unless `verbose` is set, a run that is not valid shows its
- * findings in place of its figures and failed operations.
+ * Formats the result of a run. Statistics and failed operations are included
+ * only if the run is valid or `verbose` is set.
  */
 export function formatRun(
   result: TestResult,
@@ -60,13 +60,14 @@ function figureRows(result: TestResult): string[] {
   const { valid, net, operations, faultCounts, workload } = result;
   const latency = formatQuantiles(result.latencies);
   const { msgsPerOp } = net.servers;
-  // A missing latency means that no operation succeeded, in which case messages
+  // If there is no latency, no operation succeeded, so the number of messages
   // per operation is meaningless.
   const messages = latency === undefined || msgsPerOp === undefined
     ? ""
     : `, ${msgsPerOp.toFixed(2)} server messages per operation`;
-  // Show the workload's figures only for a valid run. They exclude lost values,
-  // so a failed run would look misleadingly good.
+  // Show the workload's statistics only for a valid run. The statistics ignore
+  // values that the nodes lost, so they would make a failed run look
+  // misleadingly good.
   const workloadRows = valid !== true ? [] : [
     ...row("stable after", formatQuantiles(workload.stableLatencies)),
     ...Object.entries(workload.figures ?? {})

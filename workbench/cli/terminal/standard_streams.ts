@@ -2,8 +2,8 @@
  * Writes to the stdout and stderr of a command, and detects a closed pipe.
  *
  * Unix tools exit when the reader of their output closes the pipe. Deno and
- * Node.js ignore SIGPIPE, and their consoles ignore write errors, so a command
- * must check its own writes to behave in the same way.
+ * Node.js ignore SIGPIPE, and their `console` methods ignore write errors, so a
+ * command must detect failed writes itself in order to exit as Unix tools do.
  *
  * @module
  */
@@ -23,7 +23,7 @@ const CLOSED: readonly unknown[] = ["EPIPE", "ECONNRESET", "EIO"];
 
 const DESCRIPTORS: Readonly<Record<Stream, number>> = { stdout: 1, stderr: 2 };
 
-/** The most bytes that a non-blocking pipe accepts atomically on Linux. */
+/** The maximum size of an atomic write to a pipe on Linux, in bytes. */
 const PIPE_BUF = 4096;
 /** Delay before a write to a full non-blocking pipe is retried, in ms. */
 const RETRY_DELAY = 1;
@@ -34,8 +34,9 @@ let hasFailed = false;
 let onFailure: (exitCode: number) => void = (code) => process.exit(code);
 
 /**
- * Sets the handler of the first failed write, which must end the process with
- * the given exit code. By default the process exits immediately.
+ * Sets the handler that is called when a write first fails. The handler must
+ * end the process with the given exit code. The default handler exits
+ * immediately.
  */
 export function onOutputFailure(handler: (exitCode: number) => void): void {
   onFailure = handler;
@@ -55,8 +56,8 @@ export function guardOutput(): void {
 }
 
 /**
- * Writes a text synchronously, without escaping it. After a write has failed,
- * all output to both streams is discarded.
+ * Writes text synchronously, without escaping control characters. Once a write
+ * has failed, all further output to stdout and stderr is discarded.
  */
 export function writeTrusted(stream: Stream, text: string): void {
   if (hasFailed) return;

@@ -2,9 +2,9 @@
  * A progress line at the bottom of a terminal, which is erased before other
  * output is printed.
  *
- * It does not save the cursor, disable wrapping or change any other terminal
- * state. Other output therefore wraps and scrolls normally, and a killed
- * program leaves the terminal usable.
+ * Drawing the line does not save the cursor position, disable wrapping or
+ * change any other terminal state. Other output therefore wraps and scrolls
+ * normally, and the terminal remains usable if the program is killed.
  *
  * @module
  */
@@ -21,8 +21,8 @@ export interface Terminal {
 }
 
 /**
- * Stderr with synchronous writes, so that the line stays in order with other
- * output.
+ * The default terminal. It writes to stderr synchronously, so that the status
+ * line and other output appear in the order in which they were written.
  */
 const stderr: Terminal = {
   isTTY: process.stderr.isTTY === true,
@@ -59,7 +59,7 @@ export class StatusLine {
     this.#isShown = true;
   }
 
-  /** Erases the line, and leaves the cursor at its start. */
+  /** Erases the line and leaves the cursor in the first column. */
   erase(): void {
     if (this.#isShown) this.terminal.write("\r\x1b[K");
     this.#isShown = false;

@@ -2,17 +2,20 @@
  * Waits until the microtask queue is empty, however long the promise chains
  * are.
  *
- * In Deno and Node.js, a `process.nextTick` callback that is requested from a
- * microtask runs after all microtasks, which costs about 0.1 µs. In browsers
- * and their workers, a `MessageChannel` has the same effect and costs a few
- * microseconds.
+ * In Deno and Node.js, a `process.nextTick` callback that is scheduled from a
+ * microtask runs after all other microtasks. Waiting in this way takes about
+ * 0.1 µs. In browsers and web workers, the module uses a `MessageChannel`
+ * instead, which takes a few microseconds.
  *
- * The module captures the functions that it needs when it is imported, because
- * a simulation later disables the real timers.
+ * The module saves references to the global scheduling functions at import
+ * time, because a simulation later disables the real timers.
  *
  * @module
  */
-/** Runs a callback after all microtasks, including any that they queue. */
+/**
+ * Runs a callback after all pending microtasks have run, including any further
+ * microtasks that they queue.
+ */
 export const afterPromiseJobs: (callback: () => void) => void =
   deferWithNextTick() ??
     deferWithMessageListeners();
@@ -38,8 +41,9 @@ function deferWithNextTick(): Defer | undefined {
 
 function deferWithMessageListeners(): Defer {
   /**
-   * The number of listeners on the port, and therefore of callbacks that one
-   * message can run. The engine drains the microtask queue after each listener.
+   * The number of listeners on the port. Each listener runs one callback, and
+   * the engine drains the microtask queue after each listener, so one message
+   * can run up to this many callbacks.
    */
   const count = 1000;
   const { port1, port2 } = new MessageChannel();
@@ -54,7 +58,8 @@ function deferWithMessageListeners(): Defer {
     callback?.();
   };
   for (let n = 0; n < count; n++) {
-    // Each listener needs its own closure, because duplicates are ignored.
+    // Create a new closure each time, because `addEventListener` ignores a
+    // function that is already registered.
     port1.addEventListener("message", () => runNextCallback());
   }
   port1.start();

@@ -1,7 +1,7 @@
 /**
  * Seeded random numbers. All randomness in a run derives from one seed. Each
- * component draws from its own stream, so an extra draw in one component does
- * not affect the others.
+ * component draws from its own stream, so drawing an extra number in one
+ * component does not change the numbers that other components receive.
  *
  * @module
  */
@@ -9,11 +9,14 @@ import { uniformFloat64 } from "pure-rand/distribution/uniformFloat64";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plusFromState } from "pure-rand/generator/xoroshiro128plus";
 
-/** A stream of random numbers, determined by its name. */
+/** A deterministic stream of random numbers. The stream's name is its seed. */
 export class Random {
   readonly #generator;
 
-  /** @param name the run's seed, followed by the path of the stream */
+  /**
+   * @param name the run's seed, followed by the labels passed to `fork`,
+   * separated by slashes
+   */
   constructor(readonly name: string) {
     this.#generator = xoroshiro128plusFromState(hash128(name));
   }

@@ -15,7 +15,8 @@ export interface Timer {
 export interface Scheduler {
   now(): number;
   /**
-   * Schedules a callback for the given time. It is never called synchronously.
+   * Schedules a callback for the given time. The callback never runs
+   * synchronously, even if that time has already passed.
    */
   at(time: number, callback: () => void): Timer;
   after(ms: number, callback: () => void): Timer;
@@ -157,7 +158,7 @@ export class RealScheduler implements Scheduler {
     return this.at(this.now() + ms, callback);
   }
 
-  /** Abandons all pending events, so that the process can exit. */
+  /** Discards all pending events, so that the process can exit. */
   stop(): void {
     this.#stopped = true;
     clearTimeout(this.#timeout);
@@ -241,7 +242,9 @@ export class VirtualScheduler implements Scheduler {
   run<T>(work: Promise<T>): Promise<T> {
     let done = false;
     const finished = work.finally(() => done = true);
-    finished.catch(() => {}); // The caller receives the rejection.
+    // Prevent an unhandled rejection. The caller still receives the error
+    // through the returned promise.
+    finished.catch(() => {});
     return new Promise((resolve, reject) => {
       let events = 0;
       const next = () => {

@@ -1,7 +1,7 @@
 /**
  * Simulates the clock of one machine. Real clocks drift by about a second per
- * day and jump when an operator or NTP sets them. These clocks exaggerate both
- * effects.
+ * day and jump when an operator or NTP sets them. The simulated clocks
+ * exaggerate both effects.
  *
  * @module
  */
@@ -10,12 +10,13 @@ import { type Random } from "./random.ts";
 /** A machine's local clock. */
 export interface Clock {
   /**
-   * Returns the local time at a true time. Calls must be in chronological
-   * order.
+   * Converts a true (simulation) time to this machine's local time. Successive
+   * calls must not pass decreasing times.
    */
   at(time: number): number;
   /**
-   * Returns the true duration of `ms` local milliseconds that start at `time`.
+   * Returns how much true time passes before a timer fires, if the timer is set
+   * at true time `time` for `ms` milliseconds of local time.
    */
   delay(ms: number, time: number): number;
 }
@@ -100,7 +101,7 @@ export class SkewedClock implements Clock {
     this.at(time);
     const delay = ms / this.#rate;
     const untilJump = this.#nextJump - time;
-    // Consider only the next jump, because a timer rarely spans two.
+    // Consider only the next jump, because a timer rarely spans two jumps.
     return delay <= untilJump ? delay : Math.max(untilJump, delay - this.#jump);
   }
 }
@@ -109,7 +110,10 @@ export class SkewedClock implements Clock {
 export interface ClockOptions {
   /** The size of the largest random jump, in ms. @default 0 */
   readonly clockSkew?: number;
-  /** The jumps from a fault script, in chronological order. @default none */
+  /**
+   * The clock jumps that the user scheduled in a fault script, in chronological
+   * order. @default none
+   */
   readonly jumps?: readonly { readonly at: number; readonly by: number }[];
 }
 

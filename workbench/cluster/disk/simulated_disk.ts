@@ -12,13 +12,16 @@ import { flipRandomBit, SimulatedFile, sizeOf } from "./simulated_file.ts";
 
 /** The properties of the simulated disks in a run. */
 export interface DiskOptions {
-  /** The mean duration of a sync, in ms. Each sync varies by up to 50%. */
+  /**
+   * The mean duration of a sync, in ms. An individual sync may be up to 50%
+   * shorter or longer.
+   */
   readonly diskLatency: number;
   /** The capacity of each node's disk, in bytes. */
   readonly diskSize: number;
-  /** The probability that a kill flips a bit in the synced data. */
+  /** The probability that killing the node flips a bit in its synced data. */
   readonly pCorrupt: number;
-  /** Whether a kill deletes all of the node's files. */
+  /** Whether killing the node deletes all of its files. */
   readonly wipe: boolean;
 }
 
@@ -34,8 +37,8 @@ class File extends SimulatedFile {
    */
   successor: Uint8Array | undefined;
   /**
-   * Whether the replacement in progress creates the file, which does not exist
-   * until then.
+   * Whether this entry is a placeholder for a new file that will exist only
+   * once the pending replacement completes.
    */
   isPlaceholder = false;
   /**
@@ -68,7 +71,10 @@ export class SimulatedDisk {
     private readonly options: DiskOptions,
   ) {}
 
-  /** Opens the disk for one incarnation of the node. */
+  /**
+   * Opens the disk for one incarnation of the node, which lasts until the node
+   * is killed or exits.
+   */
   open(clock: DiskClock): Disk {
     const files = this.#files;
     const fileOf = (name: string) =>
@@ -122,7 +128,7 @@ export class SimulatedDisk {
     }
   }
 
-  /** Applies the effects of a kill to the files. */
+  /** Updates the files to simulate a process crash or a power failure. */
   crash(kind: KillKind = "power-failure"): void {
     const { random, options: { wipe, pCorrupt } } = this;
     if (wipe) this.#files.clear();
@@ -139,8 +145,9 @@ export class SimulatedDisk {
   }
 
   /**
-   * Returns the file that has this file's name after a process crash, if any.
-   * The crash interrupts a replacement before or after its rename.
+   * Returns the version of the file that survives a process crash, or undefined
+   * if none does. If an atomic replacement is in progress, the crash occurs at
+   * random either before or after the new file is renamed into place.
    */
   #afterProcessCrash(file: File): File | undefined {
     const { successor } = file;
@@ -154,7 +161,10 @@ export class SimulatedDisk {
     return renamed;
   }
 
-  /** Returns the file that has this file's name after a power failure, if any. */
+  /**
+   * Returns the version of the file that survives a power failure, or undefined
+   * if none does.
+   */
   #afterPowerFailure(file: File): File | undefined {
     const { random } = this;
     const { length, unsynced, successor, unsyncedRename } = file;

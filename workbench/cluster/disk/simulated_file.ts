@@ -44,7 +44,8 @@ export class SimulatedFile {
   }
 
   /**
-   * The total number of steps so far, which can be passed to {@linkcode sync}.
+   * The total number of steps so far. Pass this value to {@linkcode sync} later
+   * to make only the changes up to this point durable.
    */
   get steps(): number {
     return this.#steps;
@@ -148,7 +149,8 @@ export const sizeOf = (files: Iterable<SimulatedFile>): number =>
   [...files].reduce((size, { length }) => size + length, 0);
 
 /**
- * Flips a random bit in one of the files. At least one file must not be empty.
+ * Flips a random bit in one of the files. The files must contain at least one
+ * byte in total.
  */
 export function flipRandomBit(
   files: readonly SimulatedFile[],

@@ -34,8 +34,8 @@ export interface Naming {
 export class SimulatedFolders {
   readonly root: Folder = new Folder();
   /**
-   * An undo log that stores, for each unsynced change, what the affected names
-   * referred to before.
+   * The undo log. For each unsynced change, it stores the previous bindings of
+   * the affected names.
    */
   #changes: (readonly Naming[])[] = [];
   /** The modification times, in ns since 1970 on the node's clock. */
@@ -111,8 +111,9 @@ export class SimulatedFolders {
   }
 
   /**
-   * Applies the effects of a kill to the files. After a process crash, unsynced
-   * writes and directory changes remain visible and remain unsynced.
+   * Updates the files to simulate a process crash or a power failure. After a
+   * process crash, unsynced writes and folder changes are still visible, but a
+   * later power failure can revert them.
    */
   crash(kind: KillKind = "power-failure"): void {
     const { random, options: { wipe, pCorrupt } } = this;

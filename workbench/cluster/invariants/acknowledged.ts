@@ -1,5 +1,6 @@
 /**
- * Checks that every acknowledged write appears in a log of commands.
+ * Checks that every write that was acknowledged to a client appears in the
+ * committed Raft log.
  *
  * @module
  */
@@ -34,7 +35,10 @@ const batchEntry = object({
   }),
 });
 
-/** Returns a write in the format of the log, or undefined for other operations. */
+/**
+ * Encodes a `write` or `cas` operation as it appears in the Raft log. Returns
+ * undefined for other operations.
+ */
 function writeOf({ f, value }: Op): string | undefined {
   if (!Array.isArray(value)) return undefined;
   const [key, argument] = value;
@@ -46,8 +50,9 @@ function writeOf({ f, value }: Op): string | undefined {
 }
 
 /**
- * Finds a lin-kv write that was acknowledged more often than it was committed.
- * This detects a lost write even if no client reads the key.
+ * Finds a lin-kv write that was acknowledged more times than it was committed.
+ * Identical writes are indistinguishable, so the check compares their counts.
+ * It detects a lost write even if no client reads the key.
  *
  * @param committed the JSON of `[previous term, entry]` for each committed
  * entry, or undefined if the entry is unknown
@@ -61,7 +66,9 @@ export function lostWrite(
     if (text === undefined) return undefined;
     const [, found]: unknown[] = JSON.parse(text);
     if (!commandEntry.test(found)) continue;
-    if (!batchEntry.test(found)) return undefined; // The log belongs to another store.
+    // A command in any other format means that the program is not this
+    // project's lin-kv store, so its log cannot be checked.
+    if (!batchEntry.test(found)) return undefined;
     const { by, life, writes } = found.command;
     for (const [number, op] of writes) {
       // A retried write may appear in the log several times but is applied only

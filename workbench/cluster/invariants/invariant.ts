@@ -8,8 +8,8 @@ import { type History } from "../../../checkers/history.ts";
 
 /**
  * A check of one kind of internal state, which nodes expose by calling
- * `node.reveal`. Each run has its own instance, which covers all nodes. The
- * methods report a violation by returning a sentence that identifies the node.
+ * `node.reveal`. Each run creates one instance of the check for all of its
+ * nodes. To report a violation, `check` and `end` return a description of it.
  * Any violation makes the run invalid.
  */
 export interface Invariant<S extends object> {
@@ -18,8 +18,9 @@ export interface Invariant<S extends object> {
   /** Discards the state of a node that was killed. */
   killed?(id: string): void;
   /**
-   * Checks a node after it has handled a message, a timer or a disk event. A run
-   * calls this about 100,000 times, so it should examine only new state.
+   * Checks a node after it has handled a message, a timer or a disk event. This
+   * method is called about 100,000 times per run, so it should examine only the
+   * state that has changed since the previous call.
    */
   check(id: string): string | undefined;
   /** Checks the final state against the history. */

@@ -36,7 +36,10 @@ export interface Broken {
   readonly text: string;
 }
 
-/** The notifications that a simulated node sends to the invariants. */
+/**
+ * The callbacks through which a simulated node notifies the invariant checks of
+ * its activity.
+ */
 export interface Observer {
   revealed(kind: string, state: object): void;
   /** Reports that the node has handled an event. */
@@ -69,7 +72,8 @@ export class Invariants {
           kind,
           () => this.known[kind](),
         );
-        // The kind determines the type of the state.
+        // The cast is needed because the type of `state` depends on `kind`,
+        // which is known only at run time.
         invariant.revealed(id, state as never);
       },
       acted: () => void this.#active.add(id),
@@ -82,7 +86,10 @@ export class Invariants {
     };
   }
 
-  /** Checks the active nodes. Call it after an event and its microtasks have run. */
+  /**
+   * Checks the nodes that have handled an event since the last check. Call this
+   * method after an event and its microtasks have run.
+   */
   check(): void {
     if (this.#active.size === 0) return;
     for (const id of this.#active) {

@@ -21,8 +21,8 @@ export interface RevealedKafka {
   readonly committed: ReadonlyMap<string, number>;
   readonly machine: {
     /**
-     * How far this copy has advanced. Two copies at the same position must be
-     * identical.
+     * The number of slots of the replicated command log that this copy has
+     * applied. Two copies at the same position must be identical.
      */
     readonly position: number;
     /** Whether the node is ready to serve clients. */
@@ -35,7 +35,10 @@ interface Message {
   readonly message: unknown;
 }
 
-/** A node's log of one key, and the number of messages that have been checked. */
+/**
+ * A node's log for one key, and the number of its messages that have been
+ * checked.
+ */
 interface Log {
   readonly key: string;
   readonly messages: readonly unknown[];
@@ -47,18 +50,25 @@ interface Log {
 interface Copy {
   readonly state: RevealedKafka;
   /**
-   * The state of the node's most recent incarnation that served clients. It is
-   * kept for comparison until this incarnation is ready.
+   * The state of the most recent earlier incarnation of the node that served
+   * clients. Once the restarted node is ready, its state is compared with this
+   * state to detect lost data.
    */
   before: RevealedKafka | undefined;
   position: number;
   isReady: boolean;
   readonly logs: Log[];
-  /** The last committed offsets, in the order in which their keys appeared. */
+  /**
+   * The committed offset of each key at the previous check, in the order in
+   * which the keys first appeared.
+   */
   readonly offsets: number[];
 }
 
-/** A checksum of a copy at one position. */
+/**
+ * The total log length and the sum of the committed offsets of a node's copy.
+ * They serve as a checksum for comparing copies at the same position.
+ */
 interface Sums {
   readonly by: string;
   readonly messages: number;
@@ -75,7 +85,10 @@ interface Sums {
  */
 export class KafkaInvariant implements Invariant<RevealedKafka> {
   readonly #copies = new Map<string, Copy>();
-  /** The last state of dead nodes. */
+  /**
+   * The state that each killed node had when it was last ready, keyed by node
+   * ID.
+   */
   readonly #before = new Map<string, RevealedKafka>();
   readonly #first = new Map<string, Message[]>();
   readonly #sums = new Map<number, Sums>();
@@ -159,7 +172,9 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
   end(history: History): string | undefined {
     const ready = [...this.#copies.values().map(({ state }) => state)]
       .filter(({ machine }) => machine.isReady);
-    if (ready.length === 0) return undefined; // The state is only in lin-kv.
+    // If no node is ready, the data may exist only in the lin-kv service, which
+    // this check cannot inspect.
+    if (ready.length === 0) return undefined;
     for (const { f, key, offset, message } of acknowledged(history)) {
       const isPresent = ready.some(({ logs, committed }) =>
         f === "send"
@@ -198,7 +213,9 @@ function findLost(
 ): string | undefined {
   for (const [key, { length }] of before.logs) {
     const now = logs.get(key)?.length ?? 0;
-    if (now < length) return `${now} of its ${length} messages of key ${key}`;
+    if (now < length) {
+      return `only ${now} of its ${length} messages for key ${key}`;
+    }
   }
   for (const [key, offset] of before.committed) {
     const now = committed.get(key);
@@ -213,7 +230,8 @@ function findLost(
 
 interface Acknowledged {
   /**
-   * The operation: `send` appended a message, and `poll` committed an offset.
+   * The type of the operation. A `send` appends a message. A `poll` also
+   * commits the offset of the last message that it received.
    */
   readonly f: "send" | "poll";
   readonly key: string;

@@ -1,11 +1,11 @@
 /**
  * The invariants of `beyond/list_append.ts` under all of its consistency models.
  *
- * - **Lists**: every node's list is a prefix of one common list, and only grows. In
- *   the end, every acknowledged append is in that list or in flight, and no element
- *   appears more often than it was appended.
- * - **Registers**: a node never returns to an earlier write, and each timestamp has
- *   the same value on all nodes.
+ * - **Lists**: each node's list only grows and is a prefix of one common list.
+ *   At the end of the run, every acknowledged append is either in that list or
+ *   still in flight, and no element appears more times than it was appended.
+ * - **Registers**: a node never replaces a write with an earlier write, and all
+ *   nodes store the same value for a given key and timestamp.
  *
  * Keys that are used both as a list and as a register are ignored.
  *
@@ -38,21 +38,27 @@ interface Version {
 }
 
 /**
- * Compares timestamps without using the program's own comparison, which may be
- * the bug.
+ * Compares two timestamps. It does not reuse the node program's comparison
+ * function, because that function may itself contain a bug.
  */
 const isBefore = ([a, x]: Stamp, [b, y]: Stamp): boolean =>
   a < b || a === b && x < y;
 
 export class ListsInvariant implements Invariant<Revealed> {
   readonly #nodes = new Map<string, Revealed>();
-  /** The kind of writes to each key, or "mixed". */
+  /**
+   * The kind of write that each key has received, or "mixed" if the key has
+   * received more than one kind.
+   */
   readonly #kinds = new Map<string, string>();
   /** The longest list that has been seen on any node, by key. */
   readonly #lists = new Map<string, readonly unknown[]>();
   /** The latest write that has been seen on any node, by key. */
   readonly #latest = new Map<string, Version>();
-  /** Whether a killed node has lost appends that other nodes may still wait for. */
+  /**
+   * Whether a node without durable storage has been killed. Its appends may
+   * then be lost, so lists are no longer checked.
+   */
   #hasLostAppends = false;
   #problem: string | undefined;
 
@@ -105,7 +111,7 @@ export class ListsInvariant implements Invariant<Revealed> {
     for (let i = 0; i < length; i++) {
       if (sameJson(visible[i], longest[i])) continue;
       return `${id} has ${canonicalJson(visible[i])} as element ${i} of key ` +
-        `${name}, but that element was ${canonicalJson(longest[i])} before`;
+        `${name}, but that element was previously ${canonicalJson(longest[i])}`;
     }
     if (visible.length > longest.length) this.#lists.set(name, visible);
     return undefined;
@@ -121,8 +127,8 @@ export class ListsInvariant implements Invariant<Revealed> {
     const before = stamps.get(name);
     stamps.set(name, stamp);
     if (before && isBefore(stamp, before)) {
-      return `${id} replaced the write at ${before} to key ${name} with the ` +
-        `earlier one at ${stamp}`;
+      return `${id} replaced the write to key ${name} that has timestamp ${before} ` +
+        `with an earlier write that has timestamp ${stamp}`;
     }
     const latest = this.#latest.get(name);
     if (latest === undefined || isBefore(latest.stamp, stamp)) {
@@ -132,8 +138,12 @@ export class ListsInvariant implements Invariant<Revealed> {
     if (isBefore(stamp, latest.stamp) || sameJson(value, latest.value)) {
       return undefined;
     }
-    return `${id} has ${canonicalJson(value)} for the write at ${stamp} to ` +
-      `key ${name}, but its value was ${canonicalJson(latest.value)} before`;
+    return `${id} has ${
+      canonicalJson(value)
+    } for key ${name} at timestamp ${stamp}, ` +
+      `but the value for that timestamp was previously ${
+        canonicalJson(latest.value)
+      }`;
   }
 
   end(history: History): string | undefined {
@@ -153,7 +163,7 @@ export class ListsInvariant implements Invariant<Revealed> {
   }
 }
 
-/** Counts the appends of each element to each key. */
+/** Counts how many times each element was appended to each key. */
 class Appends {
   readonly #registers = new Set<string>();
   readonly #counts = new Map<

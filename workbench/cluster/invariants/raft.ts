@@ -1,7 +1,7 @@
 /**
  * Checks Raft's safety properties (Ongaro and Ousterhout, 2014, Figure 3) after
  * every event. Also checks that votes and acknowledged entries are on disk,
- * because those properties depend on it.
+ * because the safety properties require them to survive a restart.
  *
  * @module
  */
@@ -16,19 +16,27 @@ export type RaftState = Pick<
   "applied" | "commit" | "followers" | "isLeader" | "lives" | "log" | "members"
 >;
 
-/** An incarnation of a server, as of the last check. */
+/**
+ * The state of one incarnation of a server (from a start until the next kill),
+ * as of the last check.
+ */
 interface Server {
   readonly raft: RaftState;
-  /** The index up to which entries are in a snapshot, and therefore committed. */
+  /**
+   * The index of the last entry that a snapshot covers. All entries up to this
+   * index are committed.
+   */
   from: number;
   /** The terms of the entries after `from`. */
   terms: number[];
   newest: unknown;
   committed: number;
   members: readonly string[];
-  /** The index of the last membership change, or 0. */
+  /** The log index of the last membership change, or 0 if there is none. */
   changed: number;
-  /** The term in which the server is the leader, or 0. */
+  /**
+   * The term in which the server is the leader, or 0 if it is not the leader.
+   */
   leads: number;
   /** The state on the server's disk. */
   safe: RaftState["log"]["safe"];
@@ -45,10 +53,14 @@ export class RaftInvariant implements Invariant<RaftState> {
   readonly #servers = new Map<string, Server>();
   /**
    * For each server, the earlier incarnation that had the longest synced log.
-   * It shows which entries were on disk before any corruption.
+   * That incarnation's log shows which entries the server had stored, even if
+   * disk corruption has since destroyed them.
    */
   readonly #before = new Map<string, Server>();
-  /** The last index that each server reported as synced when it was killed. */
+  /**
+   * The highest log index that each server had reported as synced when it was
+   * killed.
+   */
   readonly #syncedAtKill = new Map<string, number>();
   /** Each entry with the term of its predecessor, keyed by term and index. */
   readonly #entries = new Map<string, string>();
@@ -57,7 +69,10 @@ export class RaftInvariant implements Invariant<RaftState> {
   readonly #leaders = new Map<number, string>();
   /** The vote on each server's disk, for each term. */
   readonly #votes = new Map<number, Map<string, string>>();
-  /** Whether a server has lost its whole disk, which voids the guarantees. */
+  /**
+   * Whether a server has lost all data on its disk. Raft's guarantees no longer
+   * apply in that case, so all checks are skipped.
+   */
   #wasDiskWiped = false;
 
   /** The number of committed entries. */
@@ -116,19 +131,23 @@ export class RaftInvariant implements Invariant<RaftState> {
 
   /**
    * Checks that a restarted server still has the entries that it reported as
-   * synced, unless it has detected disk corruption. The other checks rely on
-   * those reports being true.
+   * synced, unless it has detected disk corruption. The other checks assume
+   * that an entry that is reported as synced really is on disk.
    */
   #checkRestart(id: string, { raft: { log } }: Server): string | undefined {
     const synced = this.#syncedAtKill.get(id);
     this.#syncedAtKill.delete(id);
-    // Earlier releases of the library do not report whether there was damage.
+    // Skip the check if `wasDamaged` is undefined, as it is in earlier releases
+    // of the library, because corruption cannot then be ruled out.
     if (synced === undefined || log.wasDamaged !== false) return undefined;
     if (log.last[0] >= synced) return undefined;
     return `${id} restarted without entry ${synced}, which it had reported as synced`;
   }
 
-  /** Checks that a server votes once per term, even across restarts. */
+  /**
+   * Checks that a server's term never decreases and that it votes for at most
+   * one candidate per term, even across restarts.
+   */
   #checkBallot(id: string, server: Server): string | undefined {
     const { safe } = server.raft.log;
     const { term, vote } = safe;
@@ -203,20 +222,20 @@ export class RaftInvariant implements Invariant<RaftState> {
         return `${id} lacks entry ${index}, although its log ends at ${last}`;
       }
       if (before !== undefined && entry.term < before) {
-        return `${id} has entry ${index} of term ${entry.term} after one of ` +
+        return `${id} has entry ${index} of term ${entry.term} after an entry of ` +
           `term ${before}`;
       }
       const text = JSON.stringify([before, entry]);
       const name = `${entry.term}/${index}`;
       const leader = this.#leaders.get(entry.term) ?? id;
       if (leader !== id && !this.#entries.has(name)) {
-        return `${id} created entry ${index} of term ${entry.term}, whose ` +
-          `leader is ${leader}`;
+        return `${id} created entry ${index} of term ${entry.term}, but the ` +
+          `leader of that term is ${leader}`;
       }
       const known = this.#entries.getOrInsert(name, text);
       if (known !== text) {
-        return `entry ${index} of term ${entry.term}, or the term before it, is ` +
-          `${text} on ${id}, but was ${known} before`;
+        return `the pair [previous term, entry] for entry ${index} of term ${entry.term} is ` +
+          `${text} on ${id}, but was previously ${known}`;
       }
       if (entry.members) {
         const broken = this.#checkChange(id, server, index);
@@ -261,7 +280,7 @@ export class RaftInvariant implements Invariant<RaftState> {
       const known = this.#committed[index] ??= term;
       if (term !== known) {
         return `${id} committed entry ${index} of term ${term}, but another ` +
-          `server committed one of term ${known}`;
+          `server committed an entry of term ${known} at that index`;
       }
     }
     server.committed = commit;
@@ -280,7 +299,10 @@ export class RaftInvariant implements Invariant<RaftState> {
     return `${id} committed entry ${commit}, which is not on the disks of a majority`;
   }
 
-  /** Checks whether a server has an entry on disk, or had it before corruption. */
+  /**
+   * Checks whether a server has an entry on disk, or had it on disk in an
+   * earlier incarnation.
+   */
   #has(id: string, index: number, term: number): boolean {
     return [this.#servers.get(id), this.#before.get(id)].some((server) =>
       server && server.safe.last >= index &&
@@ -297,7 +319,9 @@ export class RaftInvariant implements Invariant<RaftState> {
     }
     for (const [other, { match }] of followers) {
       const follower = this.#servers.get(other);
-      if (follower?.safe.term !== term) continue; // It may follow another leader.
+      // Skip a follower that is down or in a different term, because it may
+      // have accepted entries from another leader.
+      if (follower?.safe.term !== term) continue;
       const known = this.#termAt(server, match);
       if (known === undefined || this.#has(other, match, known)) continue;
       return `${id} assumes that ${other} has entry ${match}, which is not on its disk`;
@@ -313,8 +337,9 @@ export class RaftInvariant implements Invariant<RaftState> {
       return `${id} became the leader in term ${term} without a majority of ` +
         `votes on disk (voters: ${voters.join(", ") || "none"})`;
     }
-    // A candidate can win an old term through delayed votes. It may then
-    // legitimately lack entries that were committed in a later term.
+    // Delayed votes can make a candidate the leader of an old term after a
+    // later term already has a leader. Such a stale leader may legitimately
+    // lack entries that were committed in the later term.
     if (this.#leaders.keys().some((other) => other > term)) return undefined;
     const { committed } = this;
     if (this.#termAt(server, committed) === this.#committed[committed]) {
@@ -326,7 +351,9 @@ export class RaftInvariant implements Invariant<RaftState> {
   #hasVoted(id: string, candidate: string, term: number): boolean {
     const vote = this.#votes.get(term)?.get(id);
     if (vote !== undefined) return vote === candidate;
-    // The server may have moved to a later term between two checks.
+    // The server may have voted and then moved to a later term between two
+    // checks. Its vote was not observed in that case, so assume that it voted
+    // for the candidate.
     const server = this.#servers.get(id) ?? this.#before.get(id);
     return server !== undefined && server.safe.term > term;
   }

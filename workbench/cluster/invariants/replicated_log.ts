@@ -10,12 +10,15 @@ import { type Invariant } from "./invariant.ts";
 export interface RevealedLog {
   readonly name: string;
   readonly log: {
-    /** The number of applied slots. */
+    /** The number of slots (log positions) that the node has applied. */
     readonly length: number;
     /** Whether the node is ready to serve clients. */
     readonly isReady: boolean;
   };
-  /** The entries that were applied in the latest segments, by segment index. */
+  /**
+   * The applied entries of the most recent segments (ranges of consecutive
+   * slots), keyed by segment index.
+   */
   readonly unsaved: ReadonlyMap<number, readonly unknown[]>;
 }
 
@@ -23,14 +26,20 @@ export interface RevealedLog {
 interface Known {
   /** The highest number of slots that any copy has applied. */
   length: number;
-  /** The entries of each segment, each with the first node that applied it. */
+  /**
+   * The entries of each segment. Each entry is stored with the ID of the first
+   * node that applied it.
+   */
   readonly segments: Map<number, { by: string; entry: unknown }[]>;
 }
 
 interface Copy {
   readonly state: RevealedLog;
   readonly known: Known;
-  /** The number of slots that any copy had applied when this node started. */
+  /**
+   * The highest number of slots that any copy had applied when this node
+   * started.
+   */
   readonly owed: number;
   length: number;
   isReady: boolean;
@@ -39,14 +48,16 @@ interface Copy {
 }
 
 /**
- * Checks that a node's copy of the log only grows, and that each slot (log
- * position) has the same effect on all nodes. Also checks that a node serves
- * clients only after it has applied every slot that any node had applied when
- * it started.
+ * Checks that a node's copy of the log only grows, and that each slot has the
+ * same effect on all nodes. Also checks that a newly started node does not
+ * serve clients until it has caught up with every slot that any node had
+ * applied before the start.
  */
 export class ReplicatedLogInvariant implements Invariant<RevealedLog> {
   readonly #logs = new Map<string, Known>();
-  /** The copies on each node, which may have several logs. */
+  /**
+   * The log copies of each node, keyed by node ID. A node may use several logs.
+   */
   readonly #copies = new Map<string, Copy[]>();
 
   revealed(id: string, state: RevealedLog): void {

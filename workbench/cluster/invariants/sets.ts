@@ -11,7 +11,7 @@ import { canonicalJson } from "../../../lib/maelstrom.ts";
 import { type History, pairs } from "../../../checkers/history.ts";
 import { type Invariant } from "./invariant.ts";
 
-/** The state that a node reveals. */
+/** The state that a node exposes by calling `node.reveal`. */
 export interface RevealedSet {
   /** The elements, keyed by their canonical JSON. */
   readonly elements: ReadonlyMap<string, unknown>;
@@ -62,7 +62,8 @@ export class SetsInvariant implements Invariant<RevealedSet> {
     if (elements.size < seen.length) {
       return `the set of ${id} shrank from size ${seen.length} to ${elements.size}`;
     }
-    // An exhausted iterator never resumes, so never read past the last element.
+    // A Map iterator also returns elements that are added later, but only if it
+    // has not yet reported `done`. Therefore never read past the last element.
     while (seen.length < elements.size) {
       const { value, done } = rest.next();
       if (done) return `${id} replaced elements of its set`;

@@ -13,8 +13,9 @@ export interface RevealedMachine {
     readonly position: number;
   };
   /**
-   * The number of the last batch applied in each lane. A lane is a sequence of
-   * batches from one node, with increasing numbers.
+   * The sequence number of the last batch that was applied in each lane. A lane
+   * is a series of batches that one node submits with increasing sequence
+   * numbers.
    */
   readonly lanes: ReadonlyMap<string, number>;
 }
@@ -26,8 +27,9 @@ interface Copy {
 }
 
 /**
- * The modulus of the checksums. It keeps them within the exact integer range,
- * so the order of addition does not matter.
+ * The modulus that is applied to each term of a checksum. It keeps the sum
+ * small enough to avoid floating-point rounding, which would make the result
+ * depend on the order of addition.
  */
 const PRIME = 2 ** 31 - 1;
 

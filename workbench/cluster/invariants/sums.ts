@@ -1,11 +1,12 @@
 /**
- * The invariants of `counter.ts`. Each node owns a versioned sum of the adds
- * that it accepted, and stores the newest known version of every other node's
- * sum.
+ * The invariants of `counter.ts`. Each node owns a versioned sum of the `add`
+ * operations that it accepted, and stores the newest known version of every
+ * other node's sum.
  *
- * A version of a sum is never replaced by an older version, and has the same
- * value on all nodes. At the end of the run, some node stores the newest
- * version, which must include every add that the sum's owner acknowledged.
+ * A node must never replace a sum with an older version, and a given version
+ * must have the same value on all nodes. At the end of the run, some node must
+ * store the newest version of each sum, and that version must include every
+ * `add` that the sum's owner acknowledged.
  *
  * @module
  */
@@ -55,7 +56,7 @@ export class SumsInvariant implements Invariant<RevealedSums> {
         this.#newest.set(owner, sum);
       } else if (sum[0] === newest[0] && sum[1] !== newest[1]) {
         return `${id} has ${sum[1]} as version ${sum[0]} of ${owner}'s sum, ` +
-          `but that version was ${newest[1]} before`;
+          `but that version previously had the value ${newest[1]}`;
       }
     }
     return undefined;
@@ -79,8 +80,9 @@ export class SumsInvariant implements Invariant<RevealedSums> {
 }
 
 /**
- * Returns the lowest and highest possible value of each node's sum. They differ
- * because an indeterminate add may or may not have taken effect.
+ * Returns the lowest and highest possible value of each node's sum. The bounds
+ * can differ because an `add` with an indeterminate outcome may or may not have
+ * taken effect.
  */
 function boundsOf(history: History) {
   const bounds = new Map<string, { least: number; most: number }>();

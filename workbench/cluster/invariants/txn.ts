@@ -6,7 +6,8 @@
 import { type Invariant } from "./invariant.ts";
 
 /**
- * A write, ordered by Lamport time and then by the incarnation that made it.
+ * A write to a key. Writes are ordered by Lamport time, and ties are broken by
+ * `origin`, which identifies the node and incarnation that accepted the write.
  */
 type Write = readonly [
   key: string,
@@ -15,9 +16,12 @@ type Write = readonly [
   origin: string,
 ];
 
-/** The state that a node reveals. */
+/** The state that a node exposes by calling `node.reveal`. */
 export interface Versions {
-  /** Returns the node's versions in order of arrival. Replaced ones may be absent. */
+  /**
+   * Returns the node's versions in order of arrival. Versions that have been
+   * overwritten may be omitted.
+   */
   changes(): readonly {
     readonly key: string;
     readonly value: unknown;
@@ -29,7 +33,9 @@ export interface Versions {
 interface Copy {
   readonly versions: Versions;
   readonly writes: Map<string, Write>;
-  /** The number of the last change that has been checked. */
+  /**
+   * The sequence number (`change`) of the last version that has been checked.
+   */
   last: number;
 }
 
@@ -42,13 +48,17 @@ const isOlder = (a: Write, b: Write) =>
  * - A running node never replaces a version with an older version.
  * - A node stores either all writes of a transaction or none. A write that was
  *   overwritten by a later write to the same key is treated as present.
- * - Each write that a node accepts has a later timestamp than every write that
- *   it accepted before, even before a restart. Otherwise, an old write that
- *   arrives from another node could overwrite the new write.
+ * - Each write that a node accepts from a client has a later timestamp than all
+ *   writes that the node accepted earlier, including those before a restart.
+ *   Otherwise, an old write that arrives from another node could overwrite the
+ *   new write.
  */
 export class TxnInvariant implements Invariant<Versions> {
   readonly #copies = new Map<string, Copy>();
-  /** The keys that a transaction wrote, by its time and origin. */
+  /**
+   * The keys that each transaction wrote, indexed by the transaction's time and
+   * origin.
+   */
   readonly #keys = new Map<string, string[]>();
   /** The time of the last write that each node accepted, in any incarnation. */
   readonly #accepted = new Map<string, number>();

@@ -29,8 +29,9 @@ export const latencies = new Choices<LatencyDistribution>({
 const TRIALS = 100;
 
 /**
- * Returns a distribution, wrapping a user-defined one so that every sample is
- * validated.
+ * Returns the latency distribution with the given name. A user-defined
+ * distribution is first tested with trial samples, and is wrapped so that every
+ * later sample is also validated.
  *
  * @param name a built-in name, or the absolute path of a loaded module
  * @throws {UnusableError} if a trial sample is not a valid latency. The

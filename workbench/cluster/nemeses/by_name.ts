@@ -22,8 +22,8 @@ export const nemeses = new Choices<Nemesis>({
   kill,
   pause,
   "one-way": oneWay,
-  // Faults end in this order. Membership comes last so that all nodes are
-  // running again when it sends its final requests.
+  // Active faults are ended in the order of this list. `membership` comes last
+  // so that all nodes are running again when it sends its final requests.
   membership,
 }, {
   flag: "nemesis",
@@ -37,8 +37,9 @@ export const nemeses = new Choices<Nemesis>({
 export const faults: readonly string[] = nemeses.names;
 
 /**
- * Creates a fault cycle for each kind, with the built-in kinds first and in
- * their listed order.
+ * Creates a fault cycle (an object that repeatedly begins and ends a fault) for
+ * each nemesis in `kinds`. The built-in nemeses come first, in the order in
+ * which `nemeses` lists them.
  *
  * @throws {UnusableError} if a user-defined nemesis throws or does not return a
  * cycle

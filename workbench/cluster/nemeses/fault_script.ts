@@ -25,7 +25,10 @@ interface Step {
 export interface NodeStep extends Step {
   readonly do: "kill" | "start" | "pause" | "resume";
   readonly node: string;
-  /** The kind of a `kill`. @default "power-failure" */
+  /**
+   * For a `kill` step, whether to simulate a process crash or a power failure.
+   * @default "power-failure"
+   */
   readonly kind?: KillKind;
 }
 
@@ -42,7 +45,7 @@ export interface LinkStep extends Step {
 export type MessageStep =
   & Step
   & {
-    /** The message's ID in the journal. */
+    /** The message's ID in the run's journal (its log of network messages). */
     readonly message: number;
   }
   & (
@@ -75,7 +78,10 @@ export class FaultScriptError extends Error {
   override readonly name = "FaultScriptError";
 }
 
-/** The fields of each kind of step besides `at` and `do`, in output order. */
+/**
+ * The fields that each kind of step has in addition to `at` and `do`, in the
+ * order in which they are written.
+ */
 const fields: Readonly<Record<FaultStep["do"], readonly string[]>> = {
   kill: ["node", "kind"],
   start: ["node"],
@@ -95,8 +101,8 @@ const isKind = (value: unknown): value is FaultStep["do"] =>
 /**
  * Parses a fault script. The steps need not be in chronological order.
  *
- * @param nodeIds the cluster's nodes, if known. Steps for other nodes are
- * rejected.
+ * @param nodeIds the cluster's nodes, if known. A step that names any other
+ * node is rejected.
  * @throws {FaultScriptError} if a line is not a valid step
  */
 export function parseFaultScript(
@@ -219,7 +225,7 @@ function parseStep(line: string, number: number): FaultStep {
 
 const isNumber = (value: unknown): value is number =>
   typeof value === "number" && Number.isFinite(value);
-// Reject times so large that adding 1 ms would not change them.
+// Reject times that are too large to be represented with millisecond precision.
 const isTime = (value: unknown): value is number =>
   isNumber(value) && Math.abs(value) <= Number.MAX_SAFE_INTEGER;
 const isNonNegative = (value: unknown): value is number =>

@@ -32,8 +32,9 @@ export function subset(ids: readonly string[], random: Random): string[] {
 export const kill: Nemesis = (victim, random) => ({
   begin() {
     const value = subset(victim.nodeIds, random);
-    // Pick the kind of kill here instead of in `apply`, so that it stays the
-    // same when shrinking a failed run skips earlier kills.
+    // Choose between a crash and a power failure here instead of in `apply`.
+    // Shrinking a failed run skips some `apply` calls, which would otherwise
+    // change the random choices for later kills.
     const kind = victim.nextKillKind?.() ?? "power-failure";
     return { f: "kill", value, kind, apply: () => victim.kill(value, kind) };
   },

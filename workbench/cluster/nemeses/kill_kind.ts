@@ -9,8 +9,9 @@
  * The kind of a kill.
  *
  * - `power-failure`: the machine goes down, so unsynced data may be lost.
- * - `crash`: only the process ends. Unsynced data stays in the page cache. The
- *   next incarnation reads it, and a later power failure may still lose it.
+ * - `crash`: only the process ends. Unsynced data stays in the page cache, so
+ *   the restarted node can read it, but it may still be lost in a later power
+ *   failure.
  */
 export type KillKind = "power-failure" | "crash";
 
@@ -19,7 +20,10 @@ export function isKillKind(value: unknown): value is KillKind {
   return value === "power-failure" || value === "crash";
 }
 
-/** Returns a function that picks the kind of each kill at random. */
+/**
+ * Returns a function that randomly chooses a crash with probability `pCrash`,
+ * and a power failure otherwise.
+ */
 export function randomKillKinds(
   pCrash: number,
   random: { chance(probability: number): boolean },

@@ -3,8 +3,9 @@
  * by sending requests to random nodes, as an operator would.
  *
  * The request types come from https://github.com/jepsen-io/maelstrom/pull/101.
- * As the reviewer of that pull request suggests, a nemesis sends them instead
- * of a workload's clients, so that they can be combined with any workload.
+ * As the reviewer of that pull request suggests, these requests are sent by a
+ * nemesis rather than by a workload's clients, so that membership changes can
+ * be combined with any workload.
  *
  * @module
  */
@@ -42,19 +43,21 @@ export const membership: Nemesis = (victim, random) =>
 
 class Membership implements FaultCycle {
   /**
-   * Each node's membership according to the replies. All nodes start as
-   * members.
+   * Each node's membership status, as inferred from the replies to this
+   * nemesis's requests. All nodes start as members.
    */
   readonly #view: Map<string, "in" | "out" | "perhaps">;
   /**
-   * The nodes that have had an indeterminate removal. Such a request may wait
-   * in a paused node and take effect after a later, acknowledged addition, so
-   * these nodes are added again at the end of every fault.
+   * The nodes for which a `remove_member` request had an indeterminate outcome.
+   * Such a request may be queued at a paused node and take effect after a later
+   * `add_member` has been acknowledged. These nodes are therefore added again
+   * at the end of every fault.
    */
   readonly #maybeRemoved = new Set<string>();
   /**
-   * The random stream that picks the recipient of each request. It is separate
-   * from the main stream because the number of draws depends on the replies.
+   * The random stream that picks the recipient of each request. The number of
+   * requests depends on the replies, so using the main stream would let the
+   * replies change the random choices of later faults.
    */
   readonly #targetRandom: Random;
   /** The minimum number of members. */
@@ -86,8 +89,9 @@ class Membership implements FaultCycle {
     const { nodeIds } = victim;
     this.#targetRandom = random.fork("asked");
     this.#view = new Map(nodeIds.map((id) => [id, "in"]));
-    // A majority of two nodes is both nodes, which would rule out any removal.
-    // Allow such a cluster to shrink to one node.
+    // Normally a majority of the nodes must remain members. In a two-node
+    // cluster, that rule would prevent any removal, so allow such a cluster to
+    // shrink to one node.
     this.#minMembers = Math.max(
       1,
       Math.min(majority(nodeIds.length), nodeIds.length - 1),
@@ -170,7 +174,7 @@ class Membership implements FaultCycle {
   }
 
   /**
-   * Returns the nodes whose membership is uncertain, including nodes that a
+   * Returns the nodes that are not known to be members, and the nodes that a
    * delayed request could still remove.
    */
   #missing(): string[] {
@@ -253,7 +257,8 @@ function endingOf(result: RpcResult, change: Change): Ending {
     if (type === `${change}_ok`) return { ended: "ok" };
     return { ended: "info", error: `answered ${type}` };
   }
-  // A node that replies that it is not a member has made no change.
+  // A `notAMember` error means that the recipient rejected the request, so the
+  // change definitely did not happen.
   const isDefinite = isCode(result.error, ErrorCode.notAMember);
   const { type, error } = failure(result, isDefinite);
   return { ended: type, error };

@@ -1,6 +1,6 @@
 /**
- * The interfaces of a nemesis, which repeatedly injects one kind of fault and
- * ends it.
+ * The interfaces that define a nemesis, a component that repeatedly starts and
+ * ends one kind of fault.
  *
  * @module
  */
@@ -18,14 +18,25 @@ import { type Random } from "../clock/random.ts";
 export interface Victim {
   readonly nodeIds: readonly string[];
   /**
-   * Replaces the set of blocked links. Each kind of partition has its own set.
+   * Replaces the set of blocked links with `grudge`. The network keeps a
+   * separate set for each kind of partition, and only the set for `kind` is
+   * replaced.
    */
   partition(grudge: Grudge, kind?: GrudgeKind): void;
-  /** Kills nodes. {@linkcode nextKillKind} picks the kind of kill. */
+  /**
+   * Kills nodes. {@linkcode nextKillKind} chooses between a process crash and a
+   * power failure.
+   */
   kill(ids: readonly string[]): void;
-  /** Kills nodes with the given kind of kill. */
+  /**
+   * Kills nodes by simulating a process crash or a power failure, as specified
+   * by `kind`.
+   */
   kill(ids: readonly string[], kind: KillKind): void;
-  /** Picks the kind of a kill at random, according to `--p-crash`. */
+  /**
+   * Randomly chooses between a process crash and a power failure, according to
+   * `--p-crash`.
+   */
   nextKillKind?(): KillKind;
   /** Restarts the nodes that are down. */
   start(): void;
@@ -68,7 +79,10 @@ export interface FaultOperation {
   readonly f: string;
   /** The affected nodes or links, as a JSON value. */
   readonly value: unknown;
-  /** The kind of a kill. The history records it unless it is a power failure. */
+  /**
+   * Whether a kill is a process crash or a power failure. The history records
+   * this field only for a crash.
+   */
   readonly kind?: KillKind;
   apply(tell: Tell): void;
 }
@@ -80,13 +94,13 @@ export interface FaultOperation {
 export interface FaultCycle {
   begin(): FaultOperation | undefined;
   /**
-   * Ends the fault. It is also called when the load ends, even if no fault has
-   * begun.
+   * Ends the fault. This method is also called when the clients finish their
+   * main operations, even if no fault has begun.
    */
   end(): FaultOperation | undefined;
   /**
-   * Stops all activity, because the final operations are starting or the run is
-   * over. It may be called twice.
+   * Stops all activity when the clients' final operations are about to start or
+   * the run is over. This method may be called twice.
    *
    * @param hadTime whether the cluster was given time to recover after the main
    * operations ended

@@ -4,8 +4,8 @@ import { type Nemesis } from "./nemesis.ts";
 
 /**
  * Blocks links in one direction only, so that a node can send to a peer but
- * cannot receive from it (jepsen-io/maelstrom issue 23). It can be combined
- * with ordinary partitions.
+ * cannot receive from it (jepsen-io/maelstrom issue 23). This nemesis can be
+ * combined with ordinary partitions.
  */
 export const oneWay: Nemesis = (victim, random) => ({
   begin() {
@@ -27,7 +27,10 @@ export const oneWay: Nemesis = (victim, random) => ({
   }),
 });
 
-/** A blocked direction of a link: the receiver and the sender. */
+/**
+ * A link that is blocked in one direction, given as its receiver and its
+ * sender.
+ */
 type BlockedLink = readonly [to: string, from: string];
 
 const between = (
@@ -54,8 +57,8 @@ const shapes: Record<
     );
     return random.shuffle(links).slice(0, Math.ceil(links.length / 2));
   },
-  // One half of the nodes cannot receive from the other half. The bridge node
-  // stays fully connected to both halves.
+  // One node, the bridge, stays connected to all other nodes. The other nodes
+  // form two halves, and the first half cannot receive from the second.
   "bridge": ([_bridge, ...others]) => {
     const size = Math.ceil(others.length / 2);
     return between(others.slice(0, size), others.slice(size));

@@ -2,7 +2,10 @@ import { type Grudge } from "../network/network.ts";
 import { type Nemesis } from "./nemesis.ts";
 import { majority, minorityThird } from "./kill_and_pause.ts";
 
-/** Partitions the network in one of Jepsen's four shapes. */
+/**
+ * Partitions the network, using a randomly chosen one of the four partition
+ * layouts that Jepsen uses.
+ */
 export const partition: Nemesis = (victim, random) => ({
   begin() {
     const shape = random.pick(Object.keys(shapes));

@@ -10,20 +10,23 @@ import { type Packet } from "../network/journal.ts";
 import { type KillKind, killMark } from "./kill_kind.ts";
 import { type Network } from "../network/network.ts";
 
-/** Adds a step that was carried out to the history. */
+/** Records an executed step in the history. */
 type Record = (
   f: FaultStep["do"],
   value: unknown,
   marks?: { readonly kind?: KillKind },
 ) => void;
 
-/** The number of skipped steps to list. Any others are only counted. */
+/**
+ * The maximum number of skipped steps to describe individually. Further skipped
+ * steps are reported as a count.
+ */
 const MAX_NOTES = 10;
 
 /**
- * Executes the steps of a script during the load, the phase in which clients
- * send their main operations. When the load ends, it undoes any faults that are
- * still active and skips all remaining steps except clock jumps.
+ * Executes the steps of a script during the load phase, in which clients send
+ * their main operations. When that phase ends, the runner undoes any faults
+ * that are still active and skips all remaining steps except clock jumps.
  */
 export class FaultScriptRunner {
   /** The steps that have not been attempted. */
@@ -55,9 +58,10 @@ export class FaultScriptRunner {
   }
 
   /**
-   * Schedules the steps when the load begins. Steps that were due earlier are
-   * postponed until now, because a fault during `init` or the setup would leave
-   * a run that cannot be checked.
+   * Schedules the steps. Call this method when the load phase begins. Steps
+   * with an earlier time are executed at the start of that phase, because a
+   * fault during `init` or the workload's setup would make the run impossible
+   * to check.
    */
   begin(scheduler: Scheduler, record: Record): void {
     this.#record = record;
@@ -74,8 +78,9 @@ export class FaultScriptRunner {
   }
 
   /**
-   * Executes a step. If the step is already known to have no effect, returns
-   * the reason.
+   * Executes a step. Returns the reason if the step has to be skipped. A step
+   * that acts on a message may be skipped later, in which case a callback
+   * reports the reason.
    */
   #perform(step: FaultStep): string | undefined {
     switch (step.do) {
@@ -116,7 +121,8 @@ export class FaultScriptRunner {
 
   #skew({ node, by }: SkewStep): string | undefined {
     const reason = this.#findUnknownNode([node]);
-    // The clock was created with all of its jumps, so only record the step.
+    // The node's clock was given all of its scripted jumps when it was created,
+    // so the step only needs to be recorded here.
     if (reason === undefined) this.#record("skew", { node, by });
     return reason;
   }
@@ -146,8 +152,8 @@ export class FaultScriptRunner {
   }
 
   /**
-   * Reports an unknown node, which means that the script is for another
-   * cluster.
+   * Returns an error message if any of the named nodes is not in the cluster,
+   * as happens when the script was written for a different cluster.
    */
   #findUnknownNode(names: readonly string[]): string | undefined {
     const name = names.find((id) => !this.cluster.nodeIds.includes(id));

@@ -59,14 +59,19 @@ export class Packet {
     return this.#text ??= stringifyJson(this.#body);
   }
 
-  /** The body. It is shared, so do not modify it. */
+  /**
+   * The parsed body. All users of the packet share this object, so do not
+   * modify it.
+   */
   get body(): Body {
     return this.#body ??= parseJson(this.text) as Body;
   }
 
   /**
-   * @internal Returns a private copy of the body, with numbers as a node process
-   * would parse them.
+   * @internal Returns a copy of the body that the caller may modify. Its
+   * numbers
+   * have the values that a real node process would get by parsing the JSON
+   * text.
    */
   copyBody(): Body {
     const mayBeRounded = this.#text !== undefined && mayBeInexact(this.#text);
@@ -85,8 +90,8 @@ export class Packet {
 
 /**
  * The reason why a message was dropped: random loss (`lost`), a partition (`cut
- * off`), a recipient that is down or gone (`undelivered`), or a fault script
- * (`dropped by hand`).
+ * off`), a recipient that is down or no longer exists (`undelivered`), or a
+ * step in a fault script (`dropped by hand`).
  */
 export type Loss = "lost" | "cut off" | "undelivered" | "dropped by hand";
 
@@ -108,7 +113,7 @@ export interface Drop {
   readonly time: number;
   /** The type of the event. */
   readonly type: "drop";
-  /** The reason. */
+  /** The reason why the message was dropped. */
   readonly why: Loss;
   /** The message. */
   readonly packet: Packet;
@@ -117,7 +122,10 @@ export interface Drop {
 /** An event in the network. */
 export type JournalEvent = Transfer | Drop;
 
-/** Counts of one class of messages, as Maelstrom reports them. */
+/**
+ * The message counts for client messages, server messages or all messages, in
+ * the format that Maelstrom reports.
+ */
 export interface NetStats {
   /** The number of messages sent. */
   sendCount: number;
@@ -133,7 +141,8 @@ export const involvesClient = ({ src, dest }: Pick<Packet, "src" | "dest">) =>
   isClient(src) || isClient(dest);
 
 /**
- * A consumer of events as they happen, which avoids keeping them all in memory.
+ * A function that receives each event as it happens, so that the journal does
+ * not have to keep events in memory.
  */
 export type JournalSink = (event: JournalEvent) => void;
 
@@ -173,8 +182,9 @@ export class Journal {
   /**
    * Creates an empty journal.
    *
-   * @param keep whether to keep the events in memory, which suits only short
-   * runs
+   * @param keep whether to keep the events in memory, which is practical only
+   * for
+   * short runs
    * @param sinks functions that receive every event
    */
   constructor(private readonly keep: boolean, ...sinks: JournalSink[]) {

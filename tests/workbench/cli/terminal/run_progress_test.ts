@@ -42,6 +42,6 @@ Deno.test("run progress: the line shows operations, their rate, failures and act
   history.push(op(NEMESIS, "info", "stop-partition", null));
   assert.equal(
     progress.line(history, 21_500),
-    "21 s, the load is over  30 operations (0/s)  3 not ok",
+    "21 s, finishing  30 operations (0/s)  3 not ok",
   );
 });

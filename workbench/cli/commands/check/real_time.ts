@@ -12,15 +12,16 @@ import {
 import { plain } from "../../../../checkers/findings/sentence.ts";
 
 /**
- * The maximum number of events for which a history is checked a second time,
- * with real-time order required, to add detail to the note.
+ * The size limit, in events, for the second check of a history. That check
+ * requires real-time order, so that the note can cite a specific violation.
  */
 const MAX_EVENTS = 1000;
 
 const STRICT = "strict-serializable";
 
 /**
- * Returns a note on a valid history if its consistency models ignore real time.
+ * Returns a note explaining that the selected consistency models do not require
+ * real-time order. Call it only for a valid history.
  */
 export function realTimeNotes(
   history: History,

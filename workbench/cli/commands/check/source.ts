@@ -172,7 +172,10 @@ function readJson<T>(path: string, read: (stored: Stored) => T): T {
   }
 }
 
-/** Runs an action, and adds the file's name to any error in its history. */
+/**
+ * Runs an action, and prefixes the message of any `HistoryError` that it throws
+ * with the file name.
+ */
 export function namingFile<T>(name: string, action: () => T): T {
   try {
     return action();

@@ -19,7 +19,7 @@ import { latenciesOf } from "../../../../checkers/run/latencies.ts";
 import { type History } from "../../../../checkers/history.ts";
 import { countOperations } from "../../../run/verdict/checks.ts";
 
-/** The verdict on a history, with its findings and figures. */
+/** The verdict on a history, with its findings and statistics. */
 export interface Verdict extends Reported {
   readonly valid: Validity;
   readonly asMaelstrom: MaelstromVerdict;

@@ -1,5 +1,5 @@
 /**
- * The command line of `simulate`.
+ * Defines and parses the command-line options of `simulate`.
  *
  * @module
  */

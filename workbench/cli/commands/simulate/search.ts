@@ -1,5 +1,5 @@
 /**
- * `simulate --seeds`, which runs many seeds of one test.
+ * Implements `simulate --seeds`, which runs one test with many different seeds.
  *
  * @module
  */
@@ -53,7 +53,8 @@ export async function search(
       counted(pool.size, "core")
     }`,
   );
-  // The files are hashed now because they may be edited during a long search.
+  // Hash the input files before the search starts, because the user may edit
+  // them while it runs.
   const origin = results === undefined ? undefined : originOf(options);
   using progress = new Progress(size);
   const tally = new Tally({
@@ -93,7 +94,8 @@ export async function search(
   }
   progress.stop();
   if (results !== undefined) tally.write(results, origin);
-  // With --quiet, the examples above were not printed.
+  // With --quiet, the example failures were not printed during the search, so
+  // include them in the result.
   const withheld = options.quiet ? tally.examples : [];
   printResult(options, {
     title: "simulate",

@@ -85,7 +85,10 @@ export async function shrink(
   return exitCode(verdict);
 }
 
-/** Gives the fault script a new file name if shrinking has shortened it. */
+/**
+ * Gives the fault script a new file name if shrinking has removed any of its
+ * steps.
+ */
 function withRenamedScript(
   { run, verdict }: Failure,
   before: FaultScript | undefined,

@@ -1,6 +1,6 @@
 /**
- * The `simulate` command, which searches seeds for a failure under virtual time,
- * replays one seed, or shrinks it.
+ * The `simulate` command, which runs a node program under virtual time. It can
+ * search many seeds for a failure, replay one seed, or shrink a failing run.
  *
  * @module
  */
@@ -56,7 +56,8 @@ export const command: CommandModule = {
  * Runs the command and returns its exit code.
  *
  * @param printReplay prints the result of a single seed
- * @param openPool starts the runner of seeds; the default uses processes
+ * @param openPool creates the pool that runs the seeds; by default, the pool
+ * uses child processes
  * @throws {UsageError}
  * @throws {RunError} if the program cannot be run at all
  */
@@ -131,7 +132,7 @@ export async function simulateCommand(
   }
 }
 
-/** Returns the user's modules that a run imports. */
+/** Returns the paths of the user-supplied modules that a run imports. */
 function modulesOf(run: SimulatedRun): string[] {
   const { program, workload, nemesis, latencyDist } = run;
   return [program, ...[workload, ...nemesis, latencyDist].filter(isModulePath)];
