@@ -187,7 +187,7 @@ export default function linKv(
 
   serveClients(node, (op) => {
     if (raft.isMember) return perform(op);
-    throw new RpcError(ErrorCode.notAMember, `${node.id} is no member`);
+    throw new RpcError(ErrorCode.notAMember, `${node.id} is not a member`);
   });
 
   // ------------------------------------------------------------- forwarding
@@ -225,7 +225,7 @@ export default function linKv(
           (isWrite(op) ? written : read).shift() ?? abandoned
         );
       }
-      throw new RpcError(ErrorCode.timeout, "nobody leads, or nobody answers");
+      throw new RpcError(ErrorCode.timeout, "no leader is known or reachable");
     } finally {
       for (const [number] of writes) inFlight.delete(number);
     }
@@ -334,7 +334,7 @@ export default function linKv(
 
   async function changeMembers(id: string, isMember: boolean): Promise<void> {
     if (!node.ids.includes(id)) {
-      throw new RpcError(ErrorCode.malformedRequest, `there is no node ${id}`);
+      throw new RpcError(ErrorCode.malformedRequest, `unknown node ${id}`);
     }
     const { leader, log: { term } } = raft;
     if (raft.isLeader || leader === undefined) {

@@ -661,7 +661,7 @@ export class Node implements RpcClient {
     if (this.#isHeld(message)) {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
-        `not ready yet, and ${MAX_HELD} requests wait for it`,
+        `not ready yet, and ${MAX_HELD} requests are already waiting`,
       );
     }
     const handler = this.#handlers.get(type);

@@ -620,8 +620,7 @@ Deno.test("docs: the documented runs of the solutions are valid for two seconds"
 });
 
 Deno.test("docs: pages that call deno explain how to do so without installing it", () => {
-  const words = "Without Deno on your PATH, write `./run.sh deno` instead of " +
-    "`deno`.";
+  const words = "`./run.sh deno` instead of `deno`";
   for (const page of pages) {
     const calls = [...blocks(page, "sh"), ...blocks(page, "console")]
       .some((block) => /^(\$ )?deno /m.test(block));

@@ -133,9 +133,9 @@ const appended = message("appended", {
    */
   match: optional(natural),
   /**
-   * A report that the follower's log does not contain the `prev` entry of the
-   * append message, whose index is `at`. The follower's log may match the
-   * leader's up to index `hint`.
+   * A report that the follower's log lacks the append message's `prev` entry.
+   * `at` is the index of that entry. The follower's log may match the leader's
+   * up to index `hint`.
    */
   conflict: optional(tuple<[at: number, hint: number]>(natural, natural)),
 });
@@ -206,7 +206,7 @@ interface Read extends Waiting<void> {
 /** The shortest election timeout, and the time between heartbeats, in ticks. */
 const ELECTION = 10;
 const HEARTBEAT = 2;
-/** The maximum number of times that failed elections double the timeout. */
+/** How often the timeout may be doubled after failed elections. */
 const MAX_BACKOFF = 4;
 /**
  * The sentinel value of `#lostUpTo` while the server waits for the leader to
@@ -536,12 +536,12 @@ export class Raft<C, R> {
   }
 
   /**
-   * Sets a new election timeout. The timeout doubles if a majority supported
-   * this server and still no leader was elected, because that means that
-   * replies arrive too late or that there are several candidates (section 5.2
-   * of the paper). It does not grow if servers fail to reply or deny their
-   * votes, as a server with a damaged log does. In those cases, waiting longer
-   * would not help and would only delay the election once a majority can vote.
+   * Sets a new election timeout. The timeout doubles if no leader was elected
+   * even though a majority supported this server. Such a failure indicates late
+   * replies or competing candidates (section 5.2 of the paper). It does not
+   * grow if servers fail to reply or deny their votes, as a server with a
+   * damaged log does. In those cases, waiting longer would not help and would
+   * only delay the election once a majority can vote.
    */
   #resetElectionTimeout(): void {
     const backoff = 2 ** Math.min(this.#failures, MAX_BACKOFF);
@@ -723,8 +723,9 @@ export class Raft<C, R> {
 
   /**
    * Appends entries to the leader's log. This is the only code that creates
-   * entries, and no other server may create any in this term. If the leadership
-   * in which the caller started has ended, no entries are added.
+   * entries, and no other server may create any in this term. If this server
+   * has stepped down since the caller obtained `leadership`, no entries are
+   * added.
    *
    * @throws {RpcError} {@linkcode ErrorCode.temporarilyUnavailable} if the
    * leadership has ended
@@ -837,7 +838,7 @@ export class Raft<C, R> {
     if (this.#change !== undefined || this.#log.changedAt > this.#commit) {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
-        "another change of the members is not committed yet",
+        "another membership change is in progress",
       );
     }
     if (this.members.includes(id) === isMember) return;
@@ -847,7 +848,7 @@ export class Raft<C, R> {
     if (members.length === 0) {
       throw new RpcError(
         ErrorCode.preconditionFailed,
-        `${id} is the only member that is left`,
+        `${id} is the only remaining member`,
       );
     }
     await new Promise<void>((resolve, reject) => {
@@ -971,11 +972,12 @@ export class Raft<C, R> {
    * never lowers the match index. Replies to rounds of other terms are ignored.
    *
    * The exception is a follower that has lost part or all of its log. The
-   * leader detects this when the follower reports a conflict below its match
-   * index, in a later round than the one in which that index was recorded. The
-   * follower then does not count toward a majority until it has the entries
-   * again. Entries that were committed with its help stay committed, because a
-   * server that has detected a loss does not vote.
+   * leader detects the loss when the follower reports a conflict at or below
+   * its match index. The report counts only if it answers a round that began
+   * after the match index was recorded. The follower then does not count toward
+   * a majority until it has the entries again. Entries that were committed with
+   * its help stay committed, because a server that has detected a loss does not
+   * vote.
    */
   #onAppended(
     { term, round, match, conflict }: Of<typeof appended.request>,
@@ -1093,7 +1095,9 @@ export class Raft<C, R> {
     if (same >= 0) {
       if (index + same < this.#commit) {
         throw new Error(
-          `${from} contradicts committed entry ${index + same + 1}`,
+          `${from} sent an entry that conflicts with committed entry ${
+            index + same + 1
+          }`,
         );
       }
       log.put(index + 1 + same, fresh.slice(same));
@@ -1245,9 +1249,9 @@ export class Raft<C, R> {
 }
 
 const noLeader = () =>
-  new RpcError(ErrorCode.temporarilyUnavailable, "this node does not lead");
+  new RpcError(ErrorCode.temporarilyUnavailable, "this node is not the leader");
 const unknownOutcome = () =>
   new RpcError(
     ErrorCode.timeout,
-    "this node leads no more: ask the next leader",
+    "this node is no longer the leader, so the request may or may not take effect",
   );

@@ -286,7 +286,8 @@ const bugs: readonly Bug[] = [
   {
     name: "members change before an entry of the leader's term is committed",
     file: "lib/blocks/raft.ts",
-    from: "await this.confirm(); // This also",
+    from:
+      "await this.confirm();\n    this.#checkLeads(leadership);\n    if (this.#change",
     to: "if (!this.isLeader) throw noLeader(); // This also",
     detector: changedEarly,
   },

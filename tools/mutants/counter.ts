@@ -62,8 +62,8 @@ export const counterBugs: readonly Bug[] = [
     name: "counter-waits-for-ever",
     bug: "a rejected write is retried without rereading the store",
     file: "counter.ts",
-    from: "await fetch(id); // seq-kv",
-    to: "// seq-kv",
+    from: "await fetch(id);\n      const [version",
+    to: "\n      const [version",
     flags: `-w g-counter --node-count 3 --rate 50 --p-loss 0.05 ` +
       `--nemesis partition ${recovery}`,
   },

@@ -66,8 +66,10 @@ export const raftBugs: readonly Bug[] = [
     bug:
       "a leader starts a membership change before committing an entry in its current term",
     file: "lib/blocks/raft.ts",
-    from: "await this.confirm(); // This also",
-    to: "await this.#log.saved(); // This also",
+    from:
+      "await this.confirm();\n    this.#checkLeads(leadership);\n    if (this.#change",
+    to:
+      "await this.#log.saved();\n    this.#checkLeads(leadership);\n    if (this.#change",
     flags: changes,
   },
   {

@@ -117,7 +117,7 @@ export function overwrittenWrite(
     type: "lost-update",
     text: say`${node} read ${
       formatStoredValue(key)
-    } from ${store} and did not see ${
+    } from ${store} and received a value without ${
       describeWrite(write)
     }. It then overwrote that key, which erased the change. A read followed by a write is not atomic, so use compare-and-set, with \`create_if_not_exists\` for a new key.${staleness}`,
     lesson: "counter/1_read_then_write",

@@ -74,7 +74,7 @@ export function cone(events: Events, start: Moment, end: Moment): Highlight {
   };
 }
 
-/** Tracks which part of each incarnation of each lane has been reached. */
+/** Tracks the causally connected time span of each node incarnation. */
 export class Reachability {
   readonly #deaths: Events["deaths"];
   readonly #duration: number;
