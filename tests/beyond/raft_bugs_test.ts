@@ -288,7 +288,8 @@ const bugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from:
       "await this.confirm();\n    this.#checkLeads(leadership);\n    if (this.#change",
-    to: "if (!this.isLeader) throw noLeader(); // This also",
+    to:
+      "if (!this.isLeader) throw noLeader();\n    this.#checkLeads(leadership);\n    if (this.#change",
     detector: changedEarly,
   },
   {
