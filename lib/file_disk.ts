@@ -23,7 +23,7 @@ export function openFileDisk(folder: string, owner: string): Disk {
   const path = (file: string) => `${nodeFolder}/${file}`;
 
   const failed = (action: string, file: string, error: unknown): DiskError =>
-    new DiskError(`${file} can't be ${action}: ${messageOf(error)}`);
+    new DiskError(`${file} could not be ${action}: ${messageOf(error)}`);
 
   function fileOf(file: string): Deno.FsFile {
     let handle = files.get(file);

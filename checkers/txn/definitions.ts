@@ -20,7 +20,8 @@ const definitions: Readonly<Record<string, string>> = {
     "transaction",
   "G1b": "a transaction read an intermediate value, which the writing " +
     "transaction later overwrote",
-  "future-read": "a transaction read a value that it wrote only later",
+  "future-read":
+    "a transaction read one of its own writes before performing that write",
   "G1c": "information flowed between transactions in a cycle",
   "internal": "a read contradicts an earlier read or write of the same " +
     "transaction",
@@ -32,8 +33,8 @@ const definitions: Readonly<Record<string, string>> = {
   "causality-violation": "a transaction saw an effect without its cause",
   "missing-your-writes": "a client did not see its own earlier write",
   "non-monotonic-reads": "a client no longer saw a write that it had seen",
-  "session-order-violation": "the orders in which clients wrote and read the " +
-    "versions of a key contradict each other",
+  "session-order-violation": "clients wrote and read the versions of a key " +
+    "in contradictory orders",
   "realtime-order-violation": "the operations on a key have no order that " +
     "respects real time",
   "program-order-violation": "the individual reads and writes have no order " +
@@ -42,8 +43,8 @@ const definitions: Readonly<Record<string, string>> = {
     "then updated it, so none of them saw the others' updates",
   "G-single-item": "a dependency cycle in which exactly one transaction " +
     "missed a write of the next one",
-  "G-nonadjacent-item": "a dependency cycle in which several transactions, " +
-    "no two of them adjacent, missed a write of the next one",
+  "G-nonadjacent-item": "a dependency cycle in which several nonadjacent " +
+    "transactions each missed a write of the next one",
   "G2-item": "a dependency cycle in which several transactions missed a " +
     "write of the next one",
 };
@@ -68,7 +69,7 @@ export function definitionOf(type: string): string {
       "share a key";
   }
   if (type.endsWith("-realtime")) {
-    return `${definition}, given their real-time order`;
+    return `${definition}, given the real-time order of the transactions`;
   }
   if (type.endsWith("-process")) {
     return `${definition}, given the order of each client's transactions`;

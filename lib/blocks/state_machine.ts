@@ -22,8 +22,8 @@ type Batch<C> = [lane: string, number: number, commands: C[]];
 type Slot<C> = [index: number, batches: Batch<C>[]];
 
 /**
- * How long a writer waits before it reports a slot to the nodes that have no
- * batch in that slot, in ms.
+ * The delay, in ms, before the node that wrote a log entry (a slot) reports it
+ * to peers that contributed no batch to it.
  */
 const SHARE_INTERVAL = 50;
 /**
@@ -77,8 +77,8 @@ export interface StateMachineOptions<C, R> {
  * once, in log order. One node, the *owner*, normally writes for the whole
  * cluster (group commit). A node that gets no reply from the owner sends its
  * commands to another reachable writer or writes them itself. Sharing a writer
- * is only an optimization that saves messages. Safety depends only on each slot
- * of the log being written once. A node can have only one such machine.
+ * is only an optimization that saves messages. Safety requires only that no log
+ * slot is written more than once. A node can have only one such machine.
  *
  * | message | from            | to         | meaning                      |
  * | ------- | --------------- | ---------- | ---------------------------- |
@@ -150,8 +150,9 @@ export class StateMachine<C, R> {
   /**
    * Resolves when startup is complete. Batches must wait for this promise,
    * because a batch submitted during startup could reuse a batch number from
-   * before the restart. Such a batch could also be read back as part of a
-   * merged segment of the log, which yields no results for individual commands.
+   * before the restart. The node could also read such a batch back from a
+   * segment, in which several slots are merged and the results of individual
+   * commands are unavailable.
    */
   #starting: Promise<void> | undefined;
   #isReady = false;
@@ -164,10 +165,11 @@ export class StateMachine<C, R> {
   readonly #inFlight = new Map<number, (results: R[]) => void>();
   readonly #writers: WriterChoice;
   /**
-   * The last peer to report a slot. It is cleared when this node wins a slot.
+   * The last peer to report a slot. This field is cleared when this node
+   * successfully writes a slot.
    */
   #lastWriter: string | undefined;
-  /** Writes batches into one of the next slots. */
+  /** Queues batches for the next available log slot. */
   readonly #write: (batches: Batch<C>[]) => Promise<void>;
   /**
    * For each peer, the slots that this node has written but not yet reported to
@@ -179,7 +181,8 @@ export class StateMachine<C, R> {
   readonly #toRelay: Slot<C>[] = [];
 
   /**
-   * Creates a node's copy of the machine. Call this in the program function.
+   * Creates a node's copy of the machine. Call this constructor in the function
+   * that you pass to `run()`.
    *
    * @param name the name of its {@linkcode ReplicatedLog}
    */
@@ -251,7 +254,7 @@ export class StateMachine<C, R> {
   /** Rejects batches and slots from senders outside the cluster. */
   #refuseClients(src: string): void {
     if (this.#node.ids.includes(src)) return;
-    throw new RpcError(ErrorCode.malformedRequest, "expected a node");
+    throw new RpcError(ErrorCode.malformedRequest, "the sender must be a node");
   }
 
   // ------------------------------------------------------------------ the state

@@ -312,8 +312,8 @@ const bugs: readonly Bug[] = [
   {
     name: "a removed leader does not step down",
     file: "lib/blocks/raft.ts",
-    from: "(4.2.2).\n    this.#follow(this.#log.term);",
-    to: "(4.2.2).",
+    from: "this.#sendAll();\n    this.#follow(this.#log.term);",
+    to: "this.#sendAll();",
     detector: compareTrace("raft_members.txt"),
   },
 ];

@@ -124,11 +124,15 @@ export interface WorkloadSpec {
    */
   readonly finalGenerator?: Generator;
   /**
-   * Returns the mean delay between final operations across all threads, in ms.
+   * Returns the mean interval between operations in the final phase, in ms. The
+   * interval applies to all threads combined.
    * @default 1
    */
   readonly finalGap?: () => number;
-  /** The time limit for starting final operations, in ms. @default 10,000 */
+  /**
+   * The time into the final phase after which no operation starts, in ms.
+   * @default 10,000
+   */
   readonly finalTimeLimit?: number;
   /**
    * Returns a generator for a second round of final operations if the results

@@ -19,8 +19,8 @@ import { ignoredRefusal, nonAtomicCas, staleReplica } from "./replicas.ts";
 export function explainRegister(run: RunDocument, finding: Finding): Finding {
   const operations = operationsOf(run, finding)
     .sort((a, b) => endOf(a) - endOf(b));
-  // Find the last operation that the finding lists. Its timeline may also
-  // include later operations, which are ignored here.
+  // Find the last operation that the finding lists. The finding's timeline may
+  // also include later operations, which are ignored here.
   const last = operations.findLast(({ index }) =>
     finding.operations.includes(index)
   );
@@ -29,9 +29,9 @@ export function explainRegister(run: RunDocument, finding: Finding): Finding {
   }
   const involved = distinctNodes(operations.flatMap(({ node }) => node ?? []));
   const isIsolated = neverCommunicated(run) !== undefined;
-  // If the nodes never communicate, check the handlers only if the finding
-  // involves a single node, because isolated nodes can disagree even if their
-  // handlers are correct.
+  // Nodes that never communicate can disagree even if their handlers are
+  // correct. For such nodes, check the handlers only if the finding involves a
+  // single node.
   const alone = involved.length === 1 ? involved : [];
   for (const node of isIsolated ? alone : run.nodes) {
     const cause = handlerMistake(run, node, finding.key, endOf(last));
