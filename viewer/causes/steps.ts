@@ -119,7 +119,7 @@ export function describeDrop(group: readonly Message[]): string {
     case "dropped by hand":
       return `An injected fault dropped the ${subject}.`;
     default:
-      return `The ${subject} arrived while the recipient was down.`;
+      return `The ${subject} was addressed to a node that was down.`;
   }
 }
 

@@ -253,7 +253,7 @@ function describeLoss(messages: readonly Message[]): string {
   const be = messages.length === 1 ? "was" : "were";
   const fates = new Set(messages.map(({ fate }) => fate));
   if (fates.isSubsetOf(new Set(["arrived", "undelivered"]))) {
-    return "arrived while the recipient was down";
+    return `${be} addressed to a node that was down`;
   }
   if (fates.size > 1) return `${be} lost`;
   if (fates.has("cut off")) return `${be} dropped by a partition`;
