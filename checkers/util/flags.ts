@@ -28,6 +28,11 @@ export interface Flag<T> {
   readonly value?: string;
   /** The description in the help. It may contain Markdown code spans. */
   readonly help: string;
+  /**
+   * For a flag that may be repeated, returns the text of each occurrence.
+   * Printed commands use it instead of `write`.
+   */
+  writeEach?(value: T): readonly string[];
   /** A link to further documentation. */
   readonly see?: string;
   /**

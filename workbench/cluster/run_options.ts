@@ -20,6 +20,8 @@ export interface RunOptions {
   readonly own: Readonly<Record<string, unknown>>;
   /** Arguments for the node. */
   readonly args: readonly string[];
+  /** Extra environment variables for the nodes, each as `NAME=VALUE`. */
+  readonly env: readonly string[] | undefined;
   readonly nodeIds: readonly string[];
   /** Number of clients. */
   readonly concurrency: number;
@@ -100,6 +102,8 @@ export interface RunOptions {
 export interface SimulatedRun extends RunOptions {
   /** Absolute path of the module whose default export is a node's program. */
   readonly program: string;
+  /** Whether `program` is an executable from `--bin`, which runs traced. */
+  readonly isExecutable?: true;
 }
 
 /** Converts a bound to a number, with Infinity for "unbounded". */
@@ -112,4 +116,14 @@ export const DATA_FOLDER = "data";
 /** Returns the command-line arguments of a node. */
 export function nodeArguments({ args, disk }: RunOptions): readonly string[] {
   return disk ? [...args, "--data-dir", DATA_FOLDER] : args;
+}
+
+/** Returns the variables of `--env` by name. A later value overrides an earlier one. */
+export function nodeEnvironment(
+  { env = [] }: Pick<RunOptions, "env">,
+): Record<string, string> {
+  return Object.fromEntries(env.map((entry) => {
+    const separator = entry.indexOf("=");
+    return [entry.slice(0, separator), entry.slice(separator + 1)];
+  }));
 }

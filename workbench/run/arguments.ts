@@ -217,6 +217,9 @@ export function argumentsFor<F extends Flags>(
     if (isDefault) return [];
     const long = `--${flag.alias ?? name}`;
     if (flag.value === undefined) return [long];
+    if (flag.writeEach !== undefined) {
+      return flag.writeEach(value).flatMap((each) => [long, each]);
+    }
     if (LEADING_DASHES.test(text)) return [`${long}=${text}`];
     return [flag.short === undefined ? long : `-${flag.short}`, text];
   });

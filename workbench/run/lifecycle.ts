@@ -24,6 +24,7 @@ import {
   NodeExited,
   type NodeHost,
   RunError,
+  UnsupportedError,
   UnusableError,
 } from "../cluster/nodes/node_host.ts";
 import { boundOf, type RunOptions } from "../cluster/run_options.ts";
@@ -180,6 +181,7 @@ export async function executeRun(
     },
     failed,
     refused: (text) => fail(new UnusableError(text)),
+    unsupported: (text) => fail(new UnsupportedError(text)),
   };
   const stops: Stop[] = [];
   const stopped = (id: string, why: string) => {

@@ -17,6 +17,7 @@ import { loadChoice } from "../cluster/user_module.ts";
 import {
   DATA_FOLDER,
   nodeArguments,
+  nodeEnvironment,
   type RunOptions,
 } from "../cluster/run_options.ts";
 import { UnusableError } from "../cluster/nodes/node_host.ts";
@@ -64,6 +65,7 @@ export async function runTest(
       new ProcessNode(id, {
         bin: options.bin,
         args: nodeArguments(options),
+        env: nodeEnvironment(options),
         folder: folder && store.path,
         wiped: options.wipe ? `${folder}/${encodeURIComponent(id)}` : undefined,
         log: store.log(id),

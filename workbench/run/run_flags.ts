@@ -370,6 +370,20 @@ export const workbenchRunFlags = {
     ...toggle("erase a node's disk when it is killed; requires `--disk`"),
     alias: "wipe-on-kill",
   },
+  "env": {
+    value: "NAME=VALUE",
+    help: "set an environment variable for the nodes; may be repeated",
+    default: undefined,
+    defaultText: "none",
+    read(entry, _, entries = []) {
+      if (/^[A-Za-z_]\w*=/.test(entry)) return [...entries, entry];
+      throw new UsageError(
+        `--env requires NAME=VALUE, such as LOG_LEVEL=debug, got "${entry}"`,
+      );
+    },
+    write: (entries = []) => entries.join(" "),
+    writeEach: (entries = []) => entries,
+  } as Flag<readonly string[] | undefined>,
   ...maelstromVerdictFlag,
   "seed": text({
     value: "TEXT",
@@ -440,6 +454,15 @@ export const virtualTimeFlags = {
     value: "HASH",
     help: "expected hash of the journal, from an earlier run of this seed; " +
       "the run fails if its hash differs",
+  }),
+};
+
+/** The flag that selects the tracer, which the lab does not have. */
+export const executable = {
+  "bin": text({
+    value: "FILE",
+    help: "the node as any executable or script, which runs unchanged under " +
+      "virtual time (Linux on x86-64 only)",
   }),
 };
 
@@ -584,7 +607,8 @@ export function parseRun(words: readonly string[]): SimulatedRun {
  * reconstructs the run.
  */
 export function wordsFor(run: SimulatedRun): string[] {
-  return wordsWith(run, ["--program", programArgument(run.program)]);
+  const flag = run.isExecutable ? "--bin" : "--program";
+  return wordsWith(run, [flag, programArgument(run.program)]);
 }
 
 /** Shortens the absolute path of a program that is in the working directory. */

@@ -12,7 +12,7 @@ import { parseJson } from "../../checkers/util/json.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
 import { LOG_LIMIT, logLimitAt } from "../cluster/nodes/log_limit.ts";
 import { MAX_PAGES_PER_MODULE } from "../cluster/wasi/memory_limit.ts";
-import { RunError } from "../cluster/nodes/node_host.ts";
+import { RunError, UnsupportedError } from "../cluster/nodes/node_host.ts";
 import { signalGroup, Watchdog } from "../cluster/nodes/watchdog.ts";
 import { afterCpuTime } from "./cpu_time.ts";
 import { explainTimeout, type SeedProgress } from "./seed_progress.ts";
@@ -33,6 +33,11 @@ export interface SeedPoolOptions {
    * module that workers run in its place.
    */
   readonly built?: { readonly source: string; readonly module: string };
+  /**
+   * Whether the workers trace executables. They then have every permission,
+   * because they call libc and start the user's program.
+   */
+  readonly tracesExecutables?: boolean;
   /** A folder that the processes may write to. @default none */
   readonly storePath?: string;
   /** The CPU time limit of a run, in seconds. */
@@ -167,7 +172,7 @@ export class SeedPool implements SeedRunner {
     ];
     return new SeedProcess(
       this.#worker,
-      permissions,
+      this.options.tracesExecutables ? ["--allow-all"] : permissions,
       this.options,
       this.#watchdog,
     );
@@ -183,7 +188,11 @@ export class SeedPool implements SeedRunner {
   async #verdict(process: SeedProcess, job: SeedJob): Promise<Verdict> {
     const verdict = await process.perform(job);
     if (this.#closed) throw new Error("interrupted");
-    if ("unusable" in verdict) throw new UnusableProgram(verdict.unusable);
+    if ("unusable" in verdict) {
+      throw verdict.isUnsupported
+        ? new UnsupportedError(verdict.unusable)
+        : new UnusableProgram(verdict.unusable);
+    }
     return verdict;
   }
 

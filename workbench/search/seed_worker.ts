@@ -14,7 +14,7 @@ import { messageOf } from "../../lib/errors.ts";
 import { type Program } from "../../lib/maelstrom.ts";
 import { withoutGoSignals } from "../cluster/wasi/go_signals.ts";
 import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
-import { RunError } from "../cluster/nodes/node_host.ts";
+import { RunError, UnsupportedError } from "../cluster/nodes/node_host.ts";
 import { canSuspend } from "../cluster/wasi/wasi.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
@@ -171,7 +171,10 @@ async function performGuarded(
         log: (_, text) => detectDenial(text),
       });
   } catch (error) {
-    if (error instanceof RunError) return { unusable: error.message };
+    if (error instanceof RunError) {
+      const isUnsupported = error instanceof UnsupportedError;
+      return { unusable: error.message, isUnsupported };
+    }
     throw error;
   }
   const { journal, history, ...result } = run;

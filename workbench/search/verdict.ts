@@ -74,6 +74,8 @@ export interface Verdict {
 /** The reason why a program cannot run with any seed. */
 export interface Unusable {
   readonly unusable: string;
+  /** Whether the cause is a limit of the simulator and not of the program. */
+  readonly isUnsupported?: boolean;
 }
 
 /** Summarizes a simulated run. */

@@ -57,6 +57,11 @@ export interface NodeEvents {
   logged?(text: string): void;
   /** The program cannot run with any seed, so the run has no verdict. */
   refused?(text: string): void;
+  /**
+   * The node reached a limit of the simulator. This is not a bug in the node,
+   * so the run has no verdict.
+   */
+  unsupported?(text: string): void;
   /** The node exited for a reason that is not a bug, such as a full disk. */
   stopped?(why: string): void;
 }
@@ -81,5 +86,10 @@ export class NodeExited extends RunError {
  * for a node.
  */
 export class UnusableError extends RunError {
-  override readonly name = "UnusableError";
+  override readonly name: string = "UnusableError";
+}
+
+/** The simulator cannot run a node that may work as a real process. */
+export class UnsupportedError extends UnusableError {
+  override readonly name = "UnsupportedError";
 }

@@ -35,6 +35,8 @@ export interface ProcessOptions {
   /** Absolute path of the executable. */
   readonly bin: string;
   readonly args: readonly string[];
+  /** Variables to add to the inherited environment. */
+  readonly env?: Readonly<Record<string, string>>;
   /** The working directory. @default the system's temporary folder */
   readonly folder?: string;
   /** A folder to erase when the node restarts after a kill. @default none */
@@ -115,6 +117,7 @@ export class ProcessNode implements NodeHost {
       child = new Deno.Command(command, {
         args: [...first, ...args],
         cwd: folder,
+        env: this.options.env,
         stdin: "piped",
         stdout: "piped",
         stderr: "piped",

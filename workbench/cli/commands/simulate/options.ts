@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { resolve } from "node:path";
 import {
   number,
   optional,
@@ -12,9 +13,11 @@ import {
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
 import { Arguments, type Command } from "../../../run/arguments.ts";
 import {
+  executable,
   maelstromRunFlags,
   nodeFlags,
   program,
+  runOptions,
   simulatedRun,
   virtualTimeFlags,
   withWorkload,
@@ -69,12 +72,12 @@ const searchFlags = {
 /** The flags that `simulate` accepts and `test` does not. */
 export const simulationFlags = {
   ...program,
+  ...executable,
   ...searchFlags,
   ...virtualTimeFlags,
 };
 
 const replacements: ReadonlyMap<string, string> = new Map([
-  ["bin", "--bin is a flag of test; simulate uses --program"],
   ["test-count", "--test-count is a flag of test; simulate uses --seeds"],
 ]);
 
@@ -100,7 +103,10 @@ export const simulateSyntax: Command = {
 /** @throws {UsageError} */
 export function parseSimulateOptions(args: readonly string[]): SimulateOptions {
   const given = new Arguments(args, withWorkload(simulateSyntax, args));
-  const run = simulatedRun(given);
+  const { bin } = given.values(executable);
+  const run: SimulatedRun = bin === undefined
+    ? simulatedRun(given)
+    : { ...runOptions(given), program: resolve(bin), isExecutable: true };
   const search = given.values(searchFlags);
   const isOneSeed = given.has("seed") && search.seeds === undefined;
   if (search.shrink && !isOneSeed) {

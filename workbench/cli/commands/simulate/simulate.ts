@@ -22,6 +22,7 @@ import { loadWorkload } from "../../../workloads/load.ts";
 import { buildProgram } from "../../build/build_program.ts";
 import { type CommandModule } from "../../command_module.ts";
 import { type ReportQueue } from "../../report_queue.ts";
+import { givenProgram } from "../../given_file.ts";
 import { adviseWorkload } from "../../missing_workload.ts";
 import { loadCustomWorkload } from "../../custom_workload.ts";
 import { printRun, type RunAdvice } from "../../print_run.ts";
@@ -78,11 +79,15 @@ export async function simulateCommand(
   prepareOutput(options);
   const { name } = await loadWorkload(options.workload);
   const isReplay = options.seeds === undefined && !options.shrink;
-  using built = buildProgram(options.program);
+  using built = options.isExecutable
+    ? undefined
+    : buildProgram(options.program);
+  const path = built?.path ?? givenProgram(options.program);
   const store = isReplay ? Store.make(name) : undefined;
   await using pool = openPool({
-    programs: modulesOf({ ...options, program: built.path }),
-    built: { source: options.program, module: built.path },
+    programs: built ? modulesOf({ ...options, program: path }) : [],
+    built: built && { source: options.program, module: path },
+    tracesExecutables: options.isExecutable,
     storePath: store?.path || undefined,
     size: isReplay ? 1 : undefined,
     timeout: options.seedTimeout,
@@ -124,7 +129,7 @@ export async function simulateCommand(
     if (journalHash === undefined || shortHash(verdict) === journalHash) {
       return exitCode(verdict);
     }
-    say(`\n${explainHashMismatch(built.path)}`);
+    say(`\n${explainHashMismatch(path)}`);
     return exitCode(verdict) || 1;
   } catch (error) {
     if (!signal.aborted) store?.discard();
