@@ -14,15 +14,17 @@ import {
   statSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, extname, join, relative } from "node:path";
+import { basename, dirname, extname, join } from "node:path";
 import process from "node:process";
 import { quoted } from "../../../checkers/util/flags.ts";
 import { isCompiled } from "../../cluster/nodes/executable.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
+import { RunError, UnsupportedError } from "../../cluster/nodes/node_host.ts";
 import { warn } from "../../cluster/terminal.ts";
 import { calledAs } from "../../run/called_as.ts";
 import { pathArgument } from "../../run/path_argument.ts";
+import { cargoBinaryArguments, isInCargoProject } from "./cargo_binaries.ts";
 import { goSourceArguments } from "./go_overlay.ts";
+import { severalPrograms } from "./several_programs.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -37,8 +39,8 @@ interface BuildContext {
 
 /** How a language's compiler is called. */
 interface Toolchain {
-  /** Matches the single files that this toolchain builds. */
-  readonly file?: RegExp;
+  /** Returns whether this toolchain builds a file. */
+  buildsFile(path: string, env: Environment): boolean;
   /** Matches the files that mark a folder as a project of this toolchain. */
   readonly inFolder?: RegExp;
   /**
@@ -58,6 +60,8 @@ interface Toolchain {
   readonly needed: string;
   /** Matches errors that are caused by the toolchain, not by the program. */
   readonly lacking: RegExp;
+  /** Matches errors that are caused by a feature that WASI lacks. */
+  readonly unsupported: RegExp;
   /**
    * Returns advice to show instead of the compiler's output, for errors where
    * that output is misleading.
@@ -77,6 +81,8 @@ const rust = {
     "Debian: apt install libstd-rust-dev-wasm32)",
   lacking:
     /target may not be installed|target specification|linker .* not found|rustup default/,
+  unsupported:
+    /supported on wasm|doesn't support the compile target|(could not|cannot) find `unix` in `os`/,
 };
 
 /**
@@ -114,7 +120,7 @@ function targetFolderArguments(crate: string, output: string): string[] {
 
 const toolchains: readonly Toolchain[] = [
   {
-    file: /\.go$/,
+    buildsFile: (path) => path.endsWith(".go"),
     inFolder: /^go\.mod$|\.go$/,
     command: (source, output, { cwd }) => [
       "go",
@@ -130,6 +136,7 @@ const toolchains: readonly Toolchain[] = [
     // dependency.
     lacking:
       /unsupported GOOS|requires go|build constraints exclude|undefined: (syscall|unix)\.|@v\d\S*\.go:\d/,
+    unsupported: /build constraints exclude|undefined: (syscall|unix)\./,
     advice: (stderr, folder) =>
       /go\.mod file not found|cannot find main module/.test(stderr)
         ? "There is no go.mod in the program's folder or any parent folder. Create one: " +
@@ -143,10 +150,12 @@ const toolchains: readonly Toolchain[] = [
       ).stdout.split("\n").filter(Boolean),
   },
   {
+    buildsFile: isInCargoProject,
     inFolder: /^Cargo\.toml$/,
-    command: (_source, output, context) => [
+    command: (source, output, context) => [
       "cargo",
       "build",
+      ...cargoBinaryArguments(join(context.cwd, source), context.env),
       "--release",
       "--target",
       rustTarget(context),
@@ -158,13 +167,13 @@ const toolchains: readonly Toolchain[] = [
     modules: (stdout) =>
       stdout.split("\n").filter(Boolean).flatMap((line): string[] => {
         const { target, filenames = [] } = JSON.parse(line);
-        return target?.kind.includes("bin")
+        return target?.kind.includes("bin") || target?.kind.includes("example")
           ? filenames.filter((name: string) => name.endsWith(".wasm"))
           : [];
       }),
   },
   {
-    file: /\.rs$/,
+    buildsFile: (path) => path.endsWith(".rs"),
     command: (source, output, context) => [
       "rustc",
       "--edition",
@@ -180,7 +189,7 @@ const toolchains: readonly Toolchain[] = [
     ...rust,
   },
   {
-    file: /\.c$/,
+    buildsFile: (path) => path.endsWith(".c"),
     command: (source, output) => [
       "clang",
       "--target=wasm32-wasi",
@@ -193,6 +202,8 @@ const toolchains: readonly Toolchain[] = [
       "libclang-rt-dev-wasm32)",
     lacking:
       /'(std\w+|string|unistd|bits\/.*)\.h' file not found|crt1|libclang_rt|library -lc\b|unable to execute|No available targets/,
+    unsupported:
+      /'(pthread|netdb|spawn|sys\/(wait|epoll))\.h' file not found|(undefined symbol: |undeclared function ')(pthread_\w+|fork|exec\w+|pipe|popen|system|socket|getpid)\b|wasm lacks|WASI lacks/,
   },
 ];
 
@@ -245,8 +256,17 @@ export function buildProgram(
   }
   const isFolder = found.isDirectory();
   const files = isFolder ? readdirSync(path) : [];
-  const toolchain = toolchains.find(({ file, inFolder }) =>
-    isFolder ? files.some((name) => inFolder?.test(name)) : file?.test(path)
+  if (isFolder && !files.includes("Cargo.toml")) {
+    // The folder may hold one binary of a package, as `src/bin/echo/` does.
+    const main = join(path, "main.rs");
+    if (files.includes("main.rs") && isInCargoProject(main, env)) {
+      return buildProgram(main, env);
+    }
+  }
+  const toolchain = toolchains.find(({ buildsFile, inFolder }) =>
+    isFolder
+      ? files.some((name) => inFolder?.test(name))
+      : buildsFile(path, env)
   );
   if (toolchain === undefined) {
     if (isFolder) {
@@ -304,16 +324,15 @@ function build(
   const inside = isFolder ? programs?.(path, env) ?? [] : [];
   const others = [...built, ...inside];
   if (others.length > 0 && !others.includes(realpathSync(path))) {
-    throw new RunError(
-      `${path} is not a single program. Choose one of these: ` +
-        others.map((other) => quoted([pathArgument(relative("", other))])).join(
-          ", ",
-        ),
-    );
+    throw severalPrograms(path, others);
   }
-  throw new RunError(
+  const report =
     `Cannot build ${path} for WASI. ${program} reported:\n${stderr.trim()}` +
-      (lacking.test(stderr) ? `\nThe build requires ${needed}.` : ""),
+    (lacking.test(stderr) ? `\nThe build requires ${needed}.` : "");
+  if (!toolchain.unsupported.test(stderr)) throw new RunError(report);
+  throw new UnsupportedError(
+    `${report}\nThe program or a dependency needs a feature that WASI does ` +
+      "not provide, such as threads, sockets, signals or subprocesses.",
   );
 }
 

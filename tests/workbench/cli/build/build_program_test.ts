@@ -60,6 +60,10 @@ Deno.test("build: the error for a Go module with several programs lists them", (
     );
   }));
 
+/** Returns a fake Cargo that can build a project but cannot list its binaries. */
+const cargo = (script: string) =>
+  compiler(`[ $1 = build ] || exit 1\n${script}`);
+
 /** Returns the relevant fields of Cargo's message about an artifact. */
 const artifact = (kind: string, file: string) =>
   `{"reason":"compiler-artifact","target":{"kind":["${kind}"]},` +
@@ -68,7 +72,7 @@ const artifact = (kind: string, file: string) =>
 Deno.test("build: a Cargo project yields the module of its binary", () =>
   withFiles({
     "node/Cargo.toml": "",
-    "bin/cargo": compiler(
+    "bin/cargo": cargo(
       `echo '${artifact("lib", "/lib.rlib")}'\n` +
         `echo '${artifact("bin", "/node.wasm")}'\n` +
         `echo '{"reason":"build-finished","success":true}'`,
@@ -81,7 +85,7 @@ Deno.test("build: a Cargo project yields the module of its binary", () =>
 Deno.test("build: the error for a crate with several binaries lists their modules", () =>
   withFiles({
     "Cargo.toml": "",
-    "bin/cargo": compiler(
+    "bin/cargo": cargo(
       `echo '${artifact("bin", "/a.wasm")}'\n` +
         `echo '${artifact("bin", "/b.wasm")}'`,
     ),
@@ -123,6 +127,22 @@ for (
   Deno.test(`build: a mistake in ${file} is not blamed on the toolchain`, () =>
     withFiles({ [file]: "", [`bin/${name}`]: FAILING_COMPILER }, (folder) => {
       assert.throws(() => buildIn(folder, file), /reported:\n.*$/);
+    }));
+}
+
+for (
+  const [file, name, stderr] of [
+    ["main.go", "go", "undefined: syscall.Flock"],
+    ["main.rs", "rustc", "Only features sync,rt are supported on wasm."],
+    ["main.c", "clang", "undefined symbol: pthread_create"],
+  ] as const
+) {
+  Deno.test(`build: a feature that WASI lacks is a limit of the simulator (${name})`, () =>
+    withFiles({
+      [file]: "",
+      [`bin/${name}`]: compiler(`echo "${stderr}" >&2; exit 1`),
+    }, (folder) => {
+      assert.throws(() => buildIn(folder, file), { name: "UnsupportedError" });
     }));
 }
 
