@@ -18,6 +18,7 @@ import { judge } from "./verdict.ts";
 import {
   boundOf,
   nodeArguments,
+  nodeEnvironment,
   type RunOptions,
 } from "../cluster/run_options.ts";
 import { type TestResult } from "../store/test_result.ts";
@@ -26,6 +27,7 @@ import { print } from "../cluster/terminal.ts";
 import { limitedLog, LogBudget } from "../cluster/nodes/log_limit.ts";
 import { LogScanner } from "../cluster/nodes/log_scanner.ts";
 import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
+import { wasiNotes } from "../cluster/wasi/wasi_notes.ts";
 
 /** The result of a simulated run, with its journal and history. */
 export interface Simulation
@@ -125,6 +127,7 @@ export async function simulateLoaded(
         ? new ModuleNode(id, scheduler, {
           ...nodeOptions,
           module: program,
+          env: nodeEnvironment(options),
           logBudget,
           memoryBudget,
           // A WebAssembly node may write log files, so it gets a disk even
@@ -152,8 +155,12 @@ export async function simulateLoaded(
     scanner.add(mapPaths(trace));
   }
   const logged = [...result.logged ?? [], ...scanner.finish()];
+  const hostNotes = program instanceof WebAssembly.Module
+    ? wasiNotes(result.findings, history)
+    : [];
   return {
     ...result,
+    notes: [...result.notes, ...hostNotes],
     ...logged.length > 0 && { logged },
     journal,
     history,

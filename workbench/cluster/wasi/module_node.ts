@@ -19,7 +19,8 @@ import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { DATA_FOLDER } from "../run_options.ts";
 import { type DiskOptions } from "../disk/simulated_disk.ts";
 import { SimulatedFolders } from "../disk/simulated_folders.ts";
-import { Spinning, Wasi } from "./wasi.ts";
+import { Wasi } from "./wasi.ts";
+import { limitInLog, WasiLimit } from "./wasi_limits.ts";
 import { type LogBudget } from "../nodes/log_limit.ts";
 import { LogLines } from "../nodes/log_lines.ts";
 import {
@@ -31,6 +32,8 @@ import {
 export interface ModuleOptions extends ClockOptions {
   readonly module: WebAssembly.Module;
   readonly args: readonly string[];
+  /** The environment variables, by name. */
+  readonly env: Readonly<Record<string, string>>;
   readonly random: Random;
   readonly log: (text: string) => void;
   /** The budgets that all nodes of the run share. */
@@ -45,10 +48,6 @@ const FOLDERS = [DATA_FOLDER, "tmp"];
 
 /** The number of lines from the end of stderr to show when the node fails. */
 const TAIL = 12;
-
-const SPINS = "calls sched_yield endlessly and never waits for input or a " +
-  "timer. In Go, signal.Notify causes this. Remove the call, or build the " +
-  "module without -ldflags=-s";
 
 /**
  * Matches the messages with which Go, Rust, C and the WebAssembly engine report
@@ -93,7 +92,7 @@ export class ModuleNode implements NodeHost {
 
   start(): void {
     const { id, scheduler } = this;
-    const { args, random, module, logBudget, memoryBudget } = this.options;
+    const { args, env, random, module, logBudget, memoryBudget } = this.options;
     const incarnationRandom = random.fork(`${++this.#starts}`);
     const clock = this.#clock;
     const isAlive = () => this.#wasi === wasi;
@@ -117,6 +116,7 @@ export class ModuleNode implements NodeHost {
     };
     const wasi = new Wasi({
       args: ["node", ...args],
+      env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
       ahead: this.#ahead,
       disk: this.#disk,
       time: () => scheduler.now(),
@@ -150,7 +150,7 @@ export class ModuleNode implements NodeHost {
       // An invalid module cannot run with any seed.
       if (error instanceof TypeError) {
         refused(`The program cannot run: ${error.message}`);
-      } else if (error instanceof Spinning) this.#fail(SPINS);
+      } else if (error instanceof WasiLimit) this.#unsupported(error.message);
       else if (error instanceof MemoryLimitError) this.#abort(error.message);
       else this.#ended(wasi, `crashed: ${error}`);
     });
@@ -158,7 +158,7 @@ export class ModuleNode implements NodeHost {
 
   /**
    * Reports that the module has exited. An exit fails the run unless the node's
-   * disk is full or corrupted.
+   * disk is full or corrupted, or the node reached a limit of WASI.
    */
   #ended(wasi: Wasi, how: string): void {
     this.#wasi = undefined;
@@ -175,6 +175,13 @@ export class ModuleNode implements NodeHost {
       if (isOutOfMemory) {
         return this.#abort(`Node ${this.id} ${how}. ${MEMORY_LIMIT}`);
       }
+      const limit = limitInLog(this.#tail);
+      if (limit !== undefined) return this.#unsupported(limit);
+      if (wasi.missingCall !== undefined) {
+        return this.#unsupported(
+          `${how} after calling ${wasi.missingCall}, which the simulator does not provide`,
+        );
+      }
       const { failed, exited = failed } = this.events;
       return exited(`Node ${this.id} ${how}.${this.evidence}`);
     }
@@ -183,6 +190,14 @@ export class ModuleNode implements NodeHost {
       ? ""
       : `. Its last log line was: ${truncate(last, MAX_QUOTED_LINE)}`;
     stopped(`${this.id} ${how} while its disk was ${diskState}${lastOutput}`);
+  }
+
+  /** Ends the run without a verdict, because of a limit of WASI. */
+  #unsupported(cause: string): void {
+    const { failed, unsupported = failed } = this.events;
+    unsupported(
+      `Node ${this.id} cannot be simulated as WebAssembly. It ${cause}.${this.evidence}`,
+    );
   }
 
   #logged(line: string): void {

@@ -17,7 +17,9 @@ import {
   ModuleMemory,
   openedAs,
 } from "./wasi_abi.ts";
+import { OutputStalls } from "./output_stalls.ts";
 import { WasiFiles } from "./wasi_files.ts";
+import { BusyLoopDetector, unknownImport } from "./wasi_limits.ts";
 
 /**
  * The environment of one execution of a module, from its start until it exits
@@ -26,6 +28,8 @@ import { WasiFiles } from "./wasi_files.ts";
 export interface WasiWorld {
   /** The arguments, starting with the program's name. */
   readonly args: readonly string[];
+  /** The environment variables, each as `NAME=VALUE`. */
+  readonly env: readonly string[];
   /**
    * Returns the simulation's time, which is unaffected by clock faults, in ms
    * since the start of the run.
@@ -60,12 +64,6 @@ class Exit extends Error {
     super(`exit ${code}`);
   }
 }
-
-/**
- * The error thrown when a module calls `sched_yield` in an endless loop,
- * although it has no other threads to yield to.
- */
-export class Spinning extends Error {}
 
 /** The JSPI functions, which not every JavaScript engine provides. */
 interface Suspension {
@@ -109,13 +107,6 @@ const [SLOWEST, FASTEST] = [0.98, 1.02];
  */
 const LATE = 0.001;
 
-/**
- * The maximum number of times that a module may yield without waiting for input
- * or a timer. A module that reads the clock at each yield reaches this limit
- * after about a second.
- */
-const MAX_YIELDS = 250_000;
-
 const encoder = new TextEncoder();
 
 /** One execution of a module, from its start until it exits or is killed. */
@@ -125,7 +116,10 @@ export class Wasi {
   /** The unread input on stdin. */
   readonly #input: Uint8Array[] = [];
   #available = 0;
-  #isNonblocking = false;
+  /** The streams that the module has switched to nonblocking mode. */
+  readonly #nonblocking = new Set<number>();
+  readonly #stalls: OutputStalls;
+  readonly #busyLoop = new BusyLoopDetector();
   /**
    * The time until which the module is busy computing, in ms since the start of
    * the run.
@@ -142,11 +136,11 @@ export class Wasi {
     | { readonly wake: () => void; readonly giveUp: (why: Exit) => void }
     | undefined;
   #isOver = false;
-  /** The number of yields since the last wait. */
-  #yields = 0;
+  #missingCall: string | undefined;
 
   constructor(private readonly world: WasiWorld) {
-    const { disk } = world;
+    const { disk, timing } = world;
+    this.#stalls = new OutputStalls(timing.fork("stalls"), () => world.time());
     this.#files = disk && new WasiFiles(this.#memory, disk, {
       now: () => this.#time(0),
       sleep: (ms, then) => this.#until(then, ms, false),
@@ -158,10 +152,9 @@ export class Wasi {
    *
    * @returns the exit code
    * @throws {WebAssembly.RuntimeError} if the module crashes
-   * @throws {Spinning} if the module yields endlessly
+   * @throws {WasiLimit} if the module has unsupported imports or a busy loop
    * @throws any exception from {@linkcode WasiWorld.checkMemory}
-   * @throws {TypeError} if the module is not a WASI program or has unsupported
-   * imports
+   * @throws {TypeError} if the module is not a WASI program
    */
   async run(module: WebAssembly.Module): Promise<number> {
     const { exports } = new WebAssembly.Instance(module, this.#imports(module));
@@ -195,6 +188,14 @@ export class Wasi {
     return this.#files?.isFull ?? false;
   }
 
+  /**
+   * The unimplemented WASI function, such as `sock_accept`, that the module has
+   * called since it last waited for input.
+   */
+  get missingCall(): string | undefined {
+    return this.#missingCall;
+  }
+
   /** Appends text to stdin. */
   input(text: string): void {
     const bytes = encoder.encode(text);
@@ -217,31 +218,39 @@ export class Wasi {
     const forFiles = new Map(Object.entries(this.#files?.calls ?? {}));
     const forStreams = new Map(Object.entries(this.#calls()));
     const waiting = this.#files ? [...WAITING, ...WAITING_FOR_DISK] : WAITING;
-    const imports: Record<string, WebAssembly.ImportValue> = {};
-    for (const { module: from, name } of WebAssembly.Module.imports(module)) {
-      if (from !== "wasi_snapshot_preview1") {
-        throw new TypeError(
-          `it imports ${from}.${name}, but only WASI preview 1 is available`,
-        );
-      }
-      const perform = dispatchByDescriptor(
-        forStreams.get(name),
-        forFiles.get(name),
-      );
+    const link = (name: string, forStream = forStreams.get(name)) => {
+      const perform = dispatchByDescriptor(forStream, forFiles.get(name)) ??
+        (() => {
+          this.#missingCall = name;
+          return errno.notThere;
+        });
       const call: Call = (...args) => {
         this.#checkMemory();
         return perform(...args);
       };
-      imports[name] = waiting.includes(name) && engine.Suspending !== undefined
+      return waiting.includes(name) && engine.Suspending !== undefined
         ? new engine.Suspending(call)
         : call;
+    };
+    const imports: Record<string, WebAssembly.ImportValue> = {};
+    for (const { module: from, name } of WebAssembly.Module.imports(module)) {
+      if (from !== "wasi_snapshot_preview1") throw unknownImport(from, name);
+      imports[name] = link(name);
     }
+    // Go imports fd_write twice. The first import belongs to the runtime, which
+    // prints panics and crashes if a write stalls. The second import belongs to
+    // package os, which retries. The engine reads the property once per import.
+    const firstWrite = [imports.fd_write];
+    const stallingWrite = link("fd_write", this.#writeOrStall.bind(this));
+    Object.defineProperty(imports, "fd_write", {
+      get: () => firstWrite.pop() ?? stallingWrite,
+    });
     return { wasi_snapshot_preview1: imports };
   }
 
   /** Returns the implementations of the WASI calls that do not need a disk. */
   #calls(): Calls {
-    const { args } = this.world;
+    const { args, env } = this.world;
     const memory = this.#memory;
     return {
       args_sizes_get: (count: number, size: number) =>
@@ -249,13 +258,15 @@ export class Wasi {
       args_get: (list: number, at: number) =>
         memory.writeStrings(args, list, at),
       environ_sizes_get: (count: number, size: number) =>
-        memory.writeStringSizes([], count, size),
-      environ_get: () => errno.ok,
+        memory.writeStringSizes(env, count, size),
+      environ_get: (list: number, at: number) =>
+        memory.writeStrings(env, list, at),
       clock_res_get: (_clock: number, at: number) => {
         memory.data.setBigUint64(at, 1000n, true);
         return errno.ok;
       },
       clock_time_get: (clock: number, _precision: bigint, at: number) => {
+        this.#busyLoop.checked();
         this.#compute();
         memory.data.setBigUint64(at, this.#time(clock), true);
         return errno.ok;
@@ -266,7 +277,7 @@ export class Wasi {
         return errno.ok;
       },
       sched_yield: () => {
-        if (++this.#yields > MAX_YIELDS) throw new Spinning();
+        this.#busyLoop.yielded();
         return errno.ok;
       },
       proc_exit: (code: number) => {
@@ -276,16 +287,13 @@ export class Wasi {
         this.#write(fd, list, count, at),
       fd_fdstat_get: (fd: number, at: number) => {
         if (fd > 2) return errno.badFile;
-        const flags = fd === 0 && this.#isNonblocking
-          ? openedAs.nonblocking
-          : 0;
+        const flags = this.#nonblocking.has(fd) ? openedAs.nonblocking : 0;
         return memory.writeFdstat(at, kind.stream, flags);
       },
       fd_fdstat_set_flags: (fd: number, flags: number) => {
         if (fd > 2) return errno.badFile;
-        if (fd === 0) {
-          this.#isNonblocking = (flags & openedAs.nonblocking) !== 0;
-        }
+        if (flags & openedAs.nonblocking) this.#nonblocking.add(fd);
+        else this.#nonblocking.delete(fd);
         return errno.ok;
       },
       fd_filestat_get: (fd: number, at: number) =>
@@ -304,7 +312,9 @@ export class Wasi {
           return errno.ok;
         };
         if (this.#available > 0) return read();
-        return this.#isNonblocking ? errno.again : this.#until(read);
+        if (!this.#nonblocking.has(fd)) return this.#until(read);
+        this.#busyLoop.checked();
+        return errno.again;
       },
       poll_oneoff: (
         list: number,
@@ -315,9 +325,13 @@ export class Wasi {
     };
   }
 
-  /** Suspends the module until `ms` have passed or input arrives. */
+  /**
+   * Suspends the module until `ms` have passed or, if `takesInput` is set,
+   * until input arrives.
+   */
   #until(act: () => number, ms = Infinity, takesInput = true): Promise<number> {
-    this.#yields = 0;
+    this.#busyLoop.waited();
+    if (takesInput) this.#missingCall = undefined;
     return new Promise((resolve, reject) => {
       if (this.#isOver) return reject(new Exit(137));
       const timers: { cancel(): void }[] = [];
@@ -373,6 +387,12 @@ export class Wasi {
       BigInt(Math.floor((ms - whole) * 1e6));
   }
 
+  #writeOrStall(fd: number, list: number, count: number, at: number): number {
+    const mayStall = fd !== 0 && this.#nonblocking.has(fd);
+    if (mayStall && this.#stalls.stalls(fd)) return errno.again;
+    return this.#write(fd, list, count, at);
+  }
+
   #write(fd: number, list: number, count: number, at: number): number {
     if (this.#isOver) throw new Exit(137); // Break out of any loop that prints.
     if (fd !== 1 && fd !== 2) return errno.badFile;
@@ -413,18 +433,20 @@ export class Wasi {
       const at = list + SUBSCRIPTION * i;
       const kind = data.getUint8(at + 8);
       const name = data.getBigUint64(at, true);
-      const isStdin = kind === READ && data.getUint32(at + 16, true) === 0;
-      if (kind !== CLOCK) return { kind, name, isStdin, end: Infinity };
+      const fd = data.getUint32(at + 16, true);
+      const isStdin = kind === READ && fd === 0;
+      if (kind !== CLOCK) {
+        const end = isStdin ? Infinity : this.#stalls.writableAt(fd);
+        return { kind, name, isStdin, end };
+      }
       const time = data.getBigUint64(at + 24, true);
       const isAbsolute = (data.getUint16(at + 40, true) & 1) !== 0;
       const now = this.#time(data.getUint32(at + 16, true));
       const left = Number(isAbsolute ? time - now : time) / 1e6;
       return { kind, name, isStdin, end: left > 0 ? start + left : 0 };
     });
-    const isReady = ({ kind, isStdin, end }: typeof subscriptions[number]) =>
-      kind === CLOCK
-        ? end <= this.world.time()
-        : !isStdin || this.#available > 0;
+    const isReady = ({ isStdin, end }: typeof subscriptions[number]) =>
+      isStdin ? this.#available > 0 : end <= this.world.time();
     const writeEvents = (): number => {
       const ready = this.world.timing.shuffle(subscriptions.filter(isReady));
       const { data } = this.#memory;
@@ -439,9 +461,13 @@ export class Wasi {
       data.setUint32(size, ready.length, true);
       return errno.ok;
     };
-    if (subscriptions.some(isReady)) return writeEvents();
+    if (subscriptions.some(isReady)) {
+      this.#busyLoop.checked();
+      return writeEvents();
+    }
     const first = Math.min(...subscriptions.map(({ end }) => end));
-    return this.#until(writeEvents, first - this.world.time());
+    const takesInput = subscriptions.some(({ isStdin }) => isStdin);
+    return this.#until(writeEvents, first - this.world.time(), takesInput);
   }
 }
 
@@ -452,14 +478,14 @@ const WAITING_FOR_DISK = ["fd_sync", "fd_datasync", "fd_write", "fd_pwrite"];
 
 /**
  * Dispatches a call by file descriptor. Descriptors 0 to 2 are streams, and the
- * others are files.
+ * others are files. Returns undefined if the call is not implemented.
  */
 function dispatchByDescriptor(
   forStreams: Call | undefined,
   forFiles: Call | undefined,
-): Call {
+): Call | undefined {
   if (forStreams === undefined || forFiles === undefined) {
-    return forFiles ?? forStreams ?? (() => errno.notThere);
+    return forFiles ?? forStreams;
   }
   return (...args) => (args[0] > 2 ? forFiles : forStreams)(...args);
 }

@@ -66,7 +66,6 @@ for (
   const [habit, ...facts] of [
     ["flood", '"type":"more"'],
     ["half", '"echo_ok"'],
-    ["yield", "n0", "sched_yield", "signal.Notify"],
     ["crash", "n0", "RuntimeError: unreachable"],
   ] as const
 ) {
@@ -79,6 +78,15 @@ for (
       assertMentions(explanation.join("\n"), ...facts);
     }));
 }
+
+Deno.test("module: a loop that only yields is a limit of the simulator", async () => {
+  const options = parseRun("-w echo --program x --node-count 1".split(" "));
+  const module = new WebAssembly.Module(wasmNode("yield"));
+  await assert.rejects(simulateRun(options, module), {
+    name: "UnsupportedError",
+    message: /n0 .*sched_yield.*signal\.Notify/,
+  });
+});
 
 Deno.test("module: a node that never waits times out its seed without hanging the search", () =>
   withModule("spin", async (_, file) => {
