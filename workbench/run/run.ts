@@ -142,7 +142,10 @@ export async function replay(
   storePath: string,
   log: (text: string) => void,
   onMessage?: JournalSink,
-  settings?: Pick<SimulationSettings, "onEvent" | "onEnd" | "uncaught">,
+  settings?: Pick<
+    SimulationSettings,
+    "onEvent" | "onModuleRun" | "onEnd" | "uncaught"
+  >,
 ): Promise<Simulation> {
   const store = new Store(storePath);
   const document = await newDocument();

@@ -52,6 +52,8 @@ export interface SimulationSettings {
   readonly log?: (id: string, text: string) => void;
   /** Called after each simulated event, with the virtual time in ms. */
   readonly onEvent?: (time: number) => void;
+  /** Called just before a WebAssembly node starts or resumes. */
+  readonly onModuleRun?: (id: string) => void;
   /** Called when the run has ended, before it is checked. */
   readonly onEnd?: () => void;
   /**
@@ -127,6 +129,7 @@ export async function simulateLoaded(
         ? new ModuleNode(id, scheduler, {
           ...nodeOptions,
           module: program,
+          onRun: () => settings.onModuleRun?.(id),
           env: nodeEnvironment(options),
           logBudget,
           memoryBudget,

@@ -9,6 +9,7 @@ import {
   involvesClient,
   type JournalSink,
 } from "../cluster/network/journal.ts";
+import { type StuckNodeWatcher } from "./stuck_node.ts";
 
 /** A progress report. */
 export interface SeedProgress {
@@ -19,6 +20,8 @@ export interface SeedProgress {
   readonly ofClients: number;
   /** Whether the run has ended and is being checked. */
   readonly isOver: boolean;
+  /** The WebAssembly node that has been running without waiting. */
+  readonly stuckNode?: string;
 }
 
 // Save the real clock now, because access to it is blocked during a simulation.
@@ -40,7 +43,13 @@ export class SeedProgressReporter {
   #events = 0;
   #reportedAt = now();
 
-  constructor(private readonly report: (reach: SeedProgress) => void) {}
+  constructor(
+    private readonly report: (reach: SeedProgress) => void,
+    private readonly watcher?: StuckNodeWatcher,
+  ) {}
+
+  readonly onModuleRun = (id: string): void =>
+    this.watcher?.enter(id, this.#reach);
 
   readonly onMessage: JournalSink = ({ type, packet }) => {
     if (type !== "send") return;
@@ -49,6 +58,7 @@ export class SeedProgressReporter {
   };
 
   readonly onEvent = (time: number): void => {
+    this.watcher?.leave();
     this.#reach.time = time;
     if (
       ++this.#events % EVENTS_PER_CHECK > 0 ||
@@ -58,7 +68,10 @@ export class SeedProgressReporter {
     this.report(this.#reach);
   };
 
-  readonly onEnd = (): void => this.report({ ...this.#reach, isOver: true });
+  readonly onEnd = (): void => {
+    this.watcher?.leave();
+    this.report({ ...this.#reach, isOver: true });
+  };
 }
 
 /**
@@ -76,6 +89,13 @@ export function explainTimeout(
     "than --seed-timeout.";
   if (reach === undefined) {
     return `Virtual time stopped advancing near the start: ${loops}`;
+  }
+  if (reach.stuckNode !== undefined) {
+    return `Node ${reach.stuckNode} stopped waiting for input or timers at ` +
+      `${(reach.time / 1000).toFixed(3)} s, so virtual time cannot advance. ` +
+      "The node is in a busy loop, or computes for longer than " +
+      "--seed-timeout. WebAssembly cannot interrupt such a loop to run other " +
+      "goroutines. In Go, a select with an empty default case causes this.";
   }
   const { time, messages, ofClients, isOver } = reach;
   const why = isOver

@@ -21,6 +21,7 @@ import { linesOf } from "../../checkers/util/lines.ts";
 import { type ExportRequirements } from "../cluster/user_file.ts";
 import { loadUserModule } from "../cluster/user_module.ts";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
+import { StuckNodeWatcher } from "./stuck_node.ts";
 import { figuresOfRun } from "./run_figures.ts";
 import {
   loadCustomModules,
@@ -104,11 +105,13 @@ const whyDenied = (path: string, access: string) =>
 export async function perform(
   job: SeedJob,
   report: (reach: SeedProgress) => void = () => {},
+  watcher?: StuckNodeWatcher,
 ): Promise<Verdict | Unusable> {
   machineGuard.start();
   try {
-    return await performGuarded(job, new SeedProgressReporter(report));
+    return await performGuarded(job, new SeedProgressReporter(report, watcher));
   } finally {
+    watcher?.leave();
     machineGuard.stop();
   }
 }
@@ -143,6 +146,7 @@ async function performGuarded(
   const settings = {
     onEvent: reporter.onEvent,
     onEnd: reporter.onEnd,
+    onModuleRun: reporter.onModuleRun,
     uncaught: async ({ valid }: TestResult) => {
       // The engine reports rejections in a later turn of the event loop.
       if (valid !== true || storePath !== undefined) {
@@ -245,15 +249,18 @@ export async function work(): Promise<void> {
     detectDenial(error.message);
     console.error(error.stack);
   });
+  const watcher = new StuckNodeWatcher();
+  const report = (reach: SeedProgress) => answer({ reach });
   answer("ready");
   for await (const line of linesOf(process.stdin)) {
     try {
-      answer(await perform(JSON.parse(line), (reach) => answer({ reach })));
+      answer(await perform(JSON.parse(line), report, watcher));
     } catch (error) {
       const text = error instanceof Error ? error.stack : `${error}`;
       answer(abortedVerdict(`${text}`));
     }
   }
+  watcher.close();
 }
 
 if (import.meta.main) await work();

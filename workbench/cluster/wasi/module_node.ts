@@ -36,6 +36,8 @@ export interface ModuleOptions extends ClockOptions {
   readonly env: Readonly<Record<string, string>>;
   readonly random: Random;
   readonly log: (text: string) => void;
+  /** Called just before the module starts or resumes. */
+  readonly onRun: () => void;
   /** The budgets that all nodes of the run share. */
   readonly logBudget: LogBudget;
   readonly memoryBudget: MemoryBudget;
@@ -118,6 +120,7 @@ export class ModuleNode implements NodeHost {
       args: ["node", ...args],
       env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
       ahead: this.#ahead,
+      onRun: this.options.onRun,
       disk: this.#disk,
       time: () => scheduler.now(),
       clock: () => clock?.at(scheduler.now()) ?? scheduler.now(),

@@ -47,6 +47,8 @@ export interface WasiWorld {
    * machine.
    */
   readonly timing: Random;
+  /** Called just before the module starts or resumes. */
+  readonly onRun: () => void;
   /** Writes to stdout (1) or stderr (2). */
   print(fd: 1 | 2, bytes: Uint8Array): void;
   /**
@@ -167,6 +169,7 @@ export class Wasi {
     this.#memory.set(memory);
     try {
       this.#checkMemory();
+      this.world.onRun();
       await engine.promising?.(start)();
       return 0;
     } catch (error) {
@@ -229,7 +232,7 @@ export class Wasi {
         return perform(...args);
       };
       return waiting.includes(name) && engine.Suspending !== undefined
-        ? new engine.Suspending(call)
+        ? new engine.Suspending(this.#announcingResume(call))
         : call;
     };
     const imports: Record<string, WebAssembly.ImportValue> = {};
@@ -246,6 +249,20 @@ export class Wasi {
       get: () => firstWrite.pop() ?? stallingWrite,
     });
     return { wasi_snapshot_preview1: imports };
+  }
+
+  /**
+   * Wraps a suspending call so that `onRun` is called when the call completes.
+   * The engine subscribes to the result later, so it resumes the module
+   * directly after `onRun`.
+   */
+  #announcingResume(call: Call): Call {
+    const { onRun } = this.world;
+    return (...args) => {
+      const result = call(...args);
+      Promise.resolve(result).then(onRun, onRun);
+      return result;
+    };
   }
 
   /** Returns the implementations of the WASI calls that do not need a disk. */

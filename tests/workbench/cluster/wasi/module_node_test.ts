@@ -13,7 +13,6 @@ import { simulate as simulateRun } from "../../../../workbench/run/run.ts";
 import { onPath } from "../../../support/on_path.ts";
 import { InProcessSeeds, printed } from "../../../support/seeds.ts";
 import { TRIES_ALL } from "../../../support/tries.ts";
-import { explainTimeout } from "../../../../workbench/search/seed_progress.ts";
 import {
   explainHashMismatch,
   NOT_DETERMINISTIC,
@@ -91,16 +90,11 @@ Deno.test("module: a loop that only yields is a limit of the simulator", async (
 Deno.test("module: a node that never waits times out its seed without hanging the search", () =>
   withModule("spin", async (_, file) => {
     const { code, text } = await simulate(
-      "-w echo --node-count 1 --time-limit 1 --seeds 1 --seed-timeout 1",
+      "-w echo --nodes north --time-limit 1 --seeds 1 --seed-timeout 2",
       file,
     );
     assert.equal(code, 1, text);
-    assertMentions(
-      text,
-      "timeout",
-      "1 s",
-      explainTimeout(undefined, 1).split("\n")[0],
-    );
+    assertMentions(text, "2 s", "Node north", "busy loop");
   }));
 
 Deno.test("module: the seed determines how long the nodes run before the load begins", async () => {
