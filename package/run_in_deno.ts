@@ -1,6 +1,6 @@
 /**
- * Restarts a command in Deno when Node.js cannot run it. Installs Deno from npm
- * if necessary.
+ * Downloads Deno from npm, and restarts a command in Deno when Node.js cannot
+ * run it.
  *
  * @module
  */
@@ -8,14 +8,18 @@ import { execFileSync, spawn } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
+  readdirSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { readdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
+import {
+  hasDeno,
+  useDownloadedDeno,
+} from "../workbench/cluster/nodes/deno_on_path.ts";
 
 /** The version of Deno to install. */
 const VERSION = "2.9.6";
@@ -28,7 +32,11 @@ export async function runInDeno(
   module: string,
   args: readonly string[],
 ): Promise<void> {
-  const deno = isRecent("deno") ? "deno" : fetched();
+  const deno = isRecent("deno")
+    ? "deno"
+    : downloadDeno("Simulated programs need a sandbox, which Node.js lacks.");
+  // A traced node may also be a script for Deno.
+  if (!hasDeno()) useDownloadedDeno(deno);
   const child = spawn(
     deno,
     ["run", "--quiet", "--allow-all", "--no-lock", module, ...args],
@@ -61,16 +69,19 @@ function isRecent(deno: string): boolean {
 
 /**
  * Returns the path of the cached Deno executable, and downloads it on first
- * use.
+ * use. The file is named `deno`, so that its folder can be added to PATH.
+ *
+ * @param reason a sentence that explains why Deno is needed
  */
-function fetched(): string {
+export function downloadDeno(reason: string): string {
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), ".cache");
-  const folder = join(cache, "glomers");
-  const deno = join(folder, `deno-${VERSION}${isWindows ? ".exe" : ""}`);
+  const folder = join(cache, "glomers", VERSION);
+  const file = isWindows ? "deno.exe" : "deno";
+  const deno = join(folder, file);
   if (existsSync(deno)) return deno;
   console.error(
-    `Simulated programs need a sandbox, which Node.js lacks. Fetching Deno ` +
-      `${VERSION} from npm into ${folder} (first run only) ...`,
+    `${reason} Fetching Deno ${VERSION} from npm into ${folder} ` +
+      "(first run only) ...",
   );
   const work = join(folder, `fetch-${process.pid}`);
   try {
@@ -87,7 +98,7 @@ function fetched(): string {
     ], { cwd: work, stdio: ["ignore", "ignore", "inherit"], shell: isWindows });
     const packages = join(work, "node_modules", "@deno");
     const [name] = readdirSync(packages);
-    renameSync(join(packages, name, isWindows ? "deno.exe" : "deno"), deno);
+    renameSync(join(packages, name, file), deno);
     return deno;
   } catch (error) {
     console.error(

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import process from "node:process";
-import { runInDeno } from "../run_in_deno.ts";
+import { downloadDeno, runInDeno } from "../run_in_deno.ts";
+import { downloadDenoWith } from "../../workbench/cluster/nodes/deno_on_path.ts";
 import { workbenchCommands } from "../../workbench/cli/command_table.ts";
 import { closest } from "../../checkers/util/closest.ts";
 import { wantsHelp } from "../../workbench/run/arguments.ts";
@@ -9,6 +10,7 @@ import { guardOutput } from "../../workbench/cli/terminal/standard_streams.ts";
 
 guardOutput();
 callAs(process.env.npm_command === "exec" ? "npx glomers" : "glomers");
+downloadDenoWith(() => downloadDeno("The node's shebang line names Deno."));
 
 const [first = "--help", second] = process.argv.slice(2);
 if (process.argv.length === 2 || first === "help") {
@@ -36,7 +38,9 @@ if (
   await runInDeno(process.argv[1], process.argv.slice(2));
 } else if (first === "workbench" || names.includes(first)) {
   await import("../../glomers.ts");
-} else if (!asksForHelp && !process.argv.includes("--bin")) {
+} else if (
+  !asksForHelp && !process.argv.some((word) => /^--bin(=|$)/.test(word))
+) {
   const near = closest(first, names);
   console.error(
     `${calledAs("")}: ` +

@@ -1,20 +1,24 @@
 /**
- * Uses Node.js to run a Maelstrom node program that was written for Deno. This
- * script strips the TypeScript types. It also starts the program's default
- * export, because the program cannot start itself in older versions of Node.js,
- * which lack `import.meta.main`.
+ * Starts a node program in Node.js or Deno. This script provides the node
+ * library and strips the TypeScript types. It also calls the program's default
+ * export, because an imported program does not start itself.
  *
  * Usage: `node run_program.js FILE [ARGUMENTS]`
  *
  * @module
  */
-import { register } from "node:module";
+import module from "node:module";
 import { resolve } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { type Program, run } from "../../lib/maelstrom.ts";
+import { denoHooks } from "./typescript_hooks.ts";
 
-register("./typescript_hooks.js", import.meta.url);
+if (process.versions.deno === undefined) {
+  module.register("./typescript_hooks.js", import.meta.url);
+} else {
+  module.registerHooks(denoHooks);
+}
 
 const [file] = process.argv.splice(2, 1);
 const path = resolve(file);

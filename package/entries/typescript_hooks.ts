@@ -1,14 +1,24 @@
 /**
- * Module hooks that load TypeScript files in versions of Node.js without
- * built-in TypeScript support.
+ * Module hooks that provide the node library and load TypeScript files. Older
+ * versions of Node.js cannot load TypeScript at all, and Deno cannot load it
+ * from `node_modules`.
  *
  * @module
  */
 import { readFileSync } from "node:fs";
+import { type RegisterHooksOptions } from "node:module";
 import { fileURLToPath } from "node:url";
 import { transform } from "sucrase";
 
 type Next<C, R> = (specifier: string, context: C) => Promise<R>;
+
+interface LoadedModule {
+  readonly format: "module";
+  readonly source: string;
+  readonly shortCircuit: true;
+}
+
+const TYPESCRIPT_URL = /^file:.*\.[cm]?ts$/;
 
 /**
  * The URL of the bundled node library. Imports of "glomers" and of the
@@ -16,13 +26,13 @@ type Next<C, R> = (specifier: string, context: C) => Promise<R>;
  */
 const library = new URL("./maelstrom.js", import.meta.url).href;
 const source = new URL("../../lib/maelstrom.ts", import.meta.url).href;
+const own = { url: library, shortCircuit: true } as const;
 
 export async function resolve<C, R extends { readonly url: string }>(
   specifier: string,
   context: C,
   next: Next<C, R>,
 ): Promise<R | { readonly url: string; readonly shortCircuit: true }> {
-  const own = { url: library, shortCircuit: true } as const;
   if (specifier === "glomers") return own;
   const found = await next(specifier, context);
   return found.url === source ? own : found;
@@ -32,12 +42,24 @@ export function load<C, R>(
   url: string,
   context: C,
   next: Next<C, R>,
-): Promise<R> | {
-  readonly format: "module";
-  readonly source: string;
-  readonly shortCircuit: true;
-} {
-  if (!/^file:.*\.[cm]?ts$/.test(url)) return next(url, context);
+): Promise<R> | LoadedModule {
+  return TYPESCRIPT_URL.test(url) ? withoutTypes(url) : next(url, context);
+}
+
+/** The same hooks in synchronous form, which Deno requires. */
+export const denoHooks: RegisterHooksOptions = {
+  resolve(specifier, context, next) {
+    if (specifier === "glomers") return own;
+    const found = next(specifier, context);
+    return found.url === source ? own : found;
+  },
+  load: (url, context, next) =>
+    TYPESCRIPT_URL.test(url) && url.includes("/node_modules/")
+      ? withoutTypes(url)
+      : next(url, context),
+};
+
+function withoutTypes(url: string): LoadedModule {
   const { code } = transform(readFileSync(fileURLToPath(url), "utf8"), {
     transforms: ["typescript"],
     disableESTransforms: true,

@@ -5,7 +5,8 @@
  */
 import { statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { howToBuild } from "../cluster/nodes/executable.ts";
+import { requireDeno } from "../cluster/nodes/deno_on_path.ts";
+import { howToBuild, namesDeno } from "../cluster/nodes/executable.ts";
 import { UsageError } from "../../checkers/util/flags.ts";
 
 /** Checks whether a path is an accessible file. */
@@ -28,9 +29,11 @@ export function givenFile(path: string): string {
 }
 
 /**
- * Returns the absolute path of a program that can be started as a node.
+ * Returns the absolute path of a program that can be started as a node. If the
+ * program requires Deno, this function also makes Deno available.
  *
  * @throws {UsageError} if the program does not exist or must be compiled first
+ * @throws {RunError} if the program requires Deno and Deno is unavailable
  */
 export function givenProgram(path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
@@ -42,5 +45,6 @@ export function givenProgram(path: string): string {
   const file = givenFile(path);
   const build = howToBuild(path);
   if (build !== undefined) throw new UsageError(build);
+  if (namesDeno(file)) requireDeno(path);
   return file;
 }

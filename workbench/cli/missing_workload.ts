@@ -14,11 +14,11 @@ import { isFile } from "./given_file.ts";
 
 /**
  * An explanation of the likely mistake, and a corrected command line that
- * includes `-w`.
+ * includes `-w` if the workload could be guessed.
  */
 export interface WorkloadAdvice {
   readonly hint: string;
-  readonly next: string;
+  readonly next: string | undefined;
 }
 
 /**
@@ -50,9 +50,8 @@ export function adviseWorkload(
     hint:
       "-w is missing, so the default workload, lin-kv, was used. The node " +
       `completed none of that workload's writes.\n${advice}`,
-    next: `${calledAs(command)} ${
-      quoted(["-w", guess ?? "WORKLOAD", ...args])
-    }`,
+    next: guess &&
+      `${calledAs(command)} ${quoted(["-w", guess, ...args])}`,
   };
 }
 

@@ -15,6 +15,8 @@ import { formatRun, type RunTextOptions } from "./terminal/run_text.ts";
 export interface RunAdvice extends Pick<RunTextOptions, "hint" | "next"> {
   /** The command that replays the run. It is shown in the HTML report. */
   readonly replay?: string;
+  /** Whether a replay repeated the run. Set only if a replay was made. */
+  readonly reproduced?: boolean;
 }
 
 /**
@@ -24,7 +26,7 @@ export interface RunAdvice extends Pick<RunTextOptions, "hint" | "next"> {
 export function printRun(
   result: TestResult,
   options: ReportOptions,
-  { hint, next, replay }: RunAdvice,
+  { hint, next, replay, reproduced }: RunAdvice,
 ): ReportQueue {
   const { storePath, valid, findings } = result;
   const pages = new ReportQueue();
@@ -34,7 +36,7 @@ export function printRun(
   const name = storePath === "" ? "run" : basename(dirname(storePath));
   printResult(options, {
     title: `${name}: ${verdictName(valid)}`,
-    summary: { ...summarizeRun(result, report), hint, next },
+    summary: { ...summarizeRun(result, report), hint, next, reproduced },
     text: formatRun(result, { verbose: options.verbose, hint, report, next }),
     findings,
   });

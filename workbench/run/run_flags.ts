@@ -469,7 +469,7 @@ export const executable = {
 export const program = {
   "program": text({
     value: "FILE",
-    help: "the node program (required): a TypeScript module with a default " +
+    help: "the node as source code: a TypeScript module with a default " +
       "export, a Go or Rust project folder, a .go, .rs or .c file, or a " +
       ".wasm module",
   }),

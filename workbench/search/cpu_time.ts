@@ -1,10 +1,10 @@
 /**
- * Limits the CPU time of a process. A wall-clock limit would fail runs merely
- * because the machine is busy.
+ * Limits the CPU time of a process and its descendants. A wall-clock limit would
+ * fail runs merely because the machine is busy.
  *
  * @module
  */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 
 /**
  * The number of clock ticks per second. `/proc` reports CPU time in these
@@ -18,27 +18,60 @@ const TICKS_PER_SECOND = 100;
  */
 const WALL_CLOCK_FACTOR = 10;
 
+/** The range of utime, stime, cutime and cstime among the fields after the name. */
+const TIME_FIELDS = [11, 15] as const;
+
 /** Whether the CPU time of other processes is available, as it is on Linux. */
 const hasProcStat = existsSync("/proc/self/stat");
 
-/**
- * Returns a process's CPU time in seconds. Falls back to wall-clock time if
- * `/proc` is unavailable.
- */
-function cpuSecondsOf(pid: number): number {
-  if (!hasProcStat) return performance.now() / 1000;
+/** The fields of `/proc/PID/stat` that are used here. */
+interface ProcessStat {
+  readonly pid: number;
+  readonly parent: number;
+  readonly session: number;
+  /** The CPU time of the process and of the children that it has waited for. */
+  readonly seconds: number;
+}
+
+/** Reads the status of a process, or returns undefined if it has exited. */
+function statOf(pid: number): ProcessStat | undefined {
+  let stat: string;
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    // Skip the command name, which may contain spaces.
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-    return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
+    stat = readFileSync(`/proc/${pid}/stat`, "utf8");
   } catch {
-    return 0; // the process has exited
+    return undefined; // the process has exited
   }
+  // Skip the command name, which may contain spaces.
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ").map(Number);
+  const [_state, parent, _group, session] = fields;
+  const ticks = fields.slice(...TIME_FIELDS).reduce((sum, each) => sum + each);
+  return { pid, parent, session, seconds: ticks / TICKS_PER_SECOND };
 }
 
 /**
- * Calls `callback` when a process has used `limit` more seconds of CPU time.
+ * Returns the CPU time of a process and its descendants, in seconds. An orphan
+ * is recognized by its session, if the process is a session leader.
+ */
+function cpuSecondsOfTree(root: number): number {
+  const processes = readdirSync("/proc").filter((name) => /^\d+$/.test(name))
+    .flatMap((name) => statOf(Number(name)) ?? []);
+  const children = Map.groupBy(processes, ({ parent }) => parent);
+  const tree = new Set(
+    processes.filter(({ pid, session }) => pid === root || session === root),
+  );
+  // Iterating over a set also visits the members that are added meanwhile.
+  for (const { pid } of tree) {
+    for (const child of children.get(pid) ?? []) tree.add(child);
+  }
+  return [...tree].reduce((sum, { seconds }) => sum + seconds, 0);
+}
+
+/** Returns the wall-clock time in seconds, for systems without `/proc`. */
+const wallSeconds = (): number => performance.now() / 1000;
+
+/**
+ * Calls `callback` when a process and its descendants have used `limit` more
+ * seconds of CPU time. The process must have no descendants yet.
  *
  * @returns a function that cancels the limit
  */
@@ -47,12 +80,15 @@ export function afterCpuTime(
   limit: number,
   callback: () => void,
 ): () => void {
-  const cpuDeadline = cpuSecondsOf(pid) + limit;
+  // Avoid scanning all processes here, because most runs are very short.
+  const used = hasProcStat ? statOf(pid)?.seconds ?? 0 : wallSeconds();
+  const cpuDeadline = used + limit;
   const wallDeadline = performance.now() + WALL_CLOCK_FACTOR * limit * 1000;
   let timer: ReturnType<typeof setTimeout>;
   const wait = (seconds: number) => {
     timer = setTimeout(() => {
-      const left = cpuDeadline - cpuSecondsOf(pid);
+      const left = cpuDeadline -
+        (hasProcStat ? cpuSecondsOfTree(pid) : wallSeconds());
       if (left <= 0 || performance.now() >= wallDeadline) callback();
       else wait(Math.max(left, 0.05));
     }, seconds * 1000);

@@ -10,6 +10,7 @@ import {
   type FormatOptions,
 } from "../../checkers/findings/text.ts";
 import { commandFor } from "../run/run_flags.ts";
+import { REPLAY_DIFFERS, unknownAtLimit } from "./confirm_failure.ts";
 import { type SeedRunner } from "./seeds.ts";
 import { type SeedJob, shortHash, type Verdict } from "./verdict.ts";
 
@@ -48,12 +49,14 @@ export interface SeedDescription {
   readonly replay: string;
   /** The findings and the replay command, formatted for a terminal. */
   readonly text: string;
+  /** False if a second run of the seed differed from the first. */
+  readonly isReproduced: boolean;
 }
 
 /**
  * Describes a failed seed. This function reruns the seed in a fresh process, to
  * record the message journal and to detect whether the failure depended on
- * state left by earlier runs.
+ * state left by earlier runs or, for a traced program, on real inputs.
  */
 export async function describeSeed(
   { run }: SeedJob,
@@ -65,11 +68,16 @@ export async function describeSeed(
   // memory limit. Skip the rerun, which would exceed the limit again.
   const rerun = verdict.messages === 0
     ? undefined
-    : await pool.runAlone({ run, want: "hash" });
+    : await unknownAtLimit(pool.runAlone({ run, want: "hash" }));
   const isReproduced = rerun === undefined ||
-    fingerprint(rerun) === fingerprint(verdict);
+    fingerprint(rerun) === fingerprint(verdict) &&
+      (verdict.hash === undefined || verdict.hash === rerun.hash);
   const { findings, notes = [] } = isReproduced ? rerun ?? verdict : verdict;
-  const replay = commandFor({ ...run, journalHash: rerun && shortHash(rerun) });
+  // No replay would match the hash of a traced run that does not repeat.
+  const hasHash = rerun !== undefined && (isReproduced || !run.isExecutable);
+  const journalHash = hasHash ? shortHash(rerun) : undefined;
+  const replay = commandFor({ ...run, journalHash });
+  const warning = run.isExecutable ? REPLAY_DIFFERS : NOT_DETERMINISTIC;
   const { valid, kinds, asMaelstrom } = verdict;
   const lines = [
     `\n${verdictName(valid)}: ${kinds.join(", ")}`,
@@ -77,9 +85,9 @@ export async function describeSeed(
     ...notes.map((note) => indent(`Note: ${note}`)),
     ...asMaelstrom ? [formatMaelstromVerdict(asMaelstrom)] : [],
     `replay it:  ${replay}`,
-    ...isReproduced ? [] : [NOT_DETERMINISTIC],
+    ...isReproduced ? [] : [warning],
   ];
-  return { findings, replay, text: lines.join("\n") };
+  return { findings, replay, text: lines.join("\n"), isReproduced };
 }
 
 /** Returns the parts of a verdict that a deterministic program reproduces. */

@@ -5,9 +5,11 @@
  */
 import { textDraft } from "../../checkers/findings/build.ts";
 import { reported } from "../../checkers/findings/stories.ts";
-import { existsSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { messageOf } from "../../lib/errors.ts";
 import { parseJson } from "../../checkers/util/json.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
 import { LOG_LIMIT, logLimitAt } from "../cluster/nodes/log_limit.ts";
@@ -15,7 +17,11 @@ import { MAX_PAGES_PER_MODULE } from "../cluster/wasi/memory_limit.ts";
 import { RunError, UnsupportedError } from "../cluster/nodes/node_host.ts";
 import { signalGroup, Watchdog } from "../cluster/nodes/watchdog.ts";
 import { afterCpuTime } from "./cpu_time.ts";
-import { explainTimeout, type SeedProgress } from "./seed_progress.ts";
+import {
+  explainTimeout,
+  isMessageStorm,
+  type SeedProgress,
+} from "./seed_progress.ts";
 import { inOrder, type SeedRunner } from "./seeds.ts";
 import { type SeedJob, type Unusable, type Verdict } from "./verdict.ts";
 import { WorkerLog } from "./worker_log.ts";
@@ -35,7 +41,8 @@ export interface SeedPoolOptions {
   readonly built?: { readonly source: string; readonly module: string };
   /**
    * Whether the workers trace executables. They then have every permission,
-   * because they call libc and start the user's program.
+   * because they call libc and start the user's program. They also share a
+   * temporary folder, which the pool removes when it closes.
    */
   readonly tracesExecutables?: boolean;
   /** A folder that the processes may write to. @default none */
@@ -61,6 +68,9 @@ export class UnusableProgram extends RunError {
 /** The heap limit of a worker, in MB. */
 const MAX_HEAP = 2048;
 
+/** The number of times to retry the removal of the temporary folder. */
+const REMOVAL_RETRIES = 3;
+
 interface QueuedJob {
   readonly job: SeedJob;
   readonly resolve: (verdict: Verdict) => void;
@@ -73,11 +83,14 @@ export class SeedPool implements SeedRunner {
   readonly #queue: QueuedJob[] = [];
   readonly #idle: SeedProcess[] = [];
   readonly #processes = new Set<SeedProcess>();
-  readonly #watchdog = new Watchdog();
+  readonly #watchdog: Watchdog;
   readonly #worker: string;
   readonly #files: Promise<readonly string[]>;
+  /** The `TMPDIR` of workers that trace executables. */
+  readonly #temporaryFolder: string | undefined;
   #closed = false;
 
+  /** @throws {RunError} if the temporary folder cannot be created */
   constructor(private readonly options: SeedPoolOptions) {
     this.size = options.size ?? navigator.hardwareConcurrency;
     const { project } = options;
@@ -91,14 +104,19 @@ export class SeedPool implements SeedRunner {
     this.#files = Promise.all(
       options.programs.map((program) => filesOf(program, config)),
     ).then((files) => [...new Set(files.flat())]);
+    this.#temporaryFolder = options.tracesExecutables
+      ? makeTemporaryFolder()
+      : undefined;
+    this.#watchdog = new Watchdog();
     this.#closed = options.signal?.aborted ?? false;
     options.signal?.addEventListener("abort", () => this.close());
   }
 
   /**
    * Runs a seed as soon as a worker is free. A run that times out or crashes
-   * its worker is invalid.
+   * its worker is invalid, unless the simulator may be the cause.
    *
+   * @throws {UnsupportedError} if the run reaches a limit of the simulator
    * @throws {UnusableProgram}
    * @throws {Error} if the pool was closed
    */
@@ -175,6 +193,7 @@ export class SeedPool implements SeedRunner {
       this.options.tracesExecutables ? ["--allow-all"] : permissions,
       this.options,
       this.#watchdog,
+      this.#temporaryFolder,
     );
   }
 
@@ -210,10 +229,29 @@ export class SeedPool implements SeedRunner {
     await Promise.all(ends);
     await this.#files.catch(() => {}); // wait for `deno info` to exit too
     await this.#watchdog[Symbol.asyncDispose]();
+    if (this.#temporaryFolder === undefined) return;
+    // Retry, because a traced process may outlive its worker by a moment.
+    rmSync(this.#temporaryFolder, {
+      recursive: true,
+      force: true,
+      maxRetries: REMOVAL_RETRIES,
+    });
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+}
+
+/** @throws {RunError} if the folder cannot be created */
+function makeTemporaryFolder(): string {
+  try {
+    return mkdtempSync(join(tmpdir(), "glomers-"));
+  } catch (error) {
+    throw new RunError(
+      `Cannot create a temporary folder for the nodes: ${messageOf(error)}. ` +
+        "Set TMPDIR to a writable folder.",
+    );
   }
 }
 
@@ -272,6 +310,7 @@ class SeedProcess {
     permissions: readonly string[],
     private readonly options: SeedPoolOptions,
     watchdog: Watchdog,
+    temporaryFolder: string | undefined,
   ) {
     this.#process = new Deno.Command(Deno.execPath(), {
       args: [
@@ -284,7 +323,11 @@ class SeedProcess {
         module,
       ],
       // Results must not depend on the machine's time zone or locale.
-      env: { TZ: "UTC", LC_ALL: "en_US.UTF-8" },
+      env: {
+        TZ: "UTC",
+        LC_ALL: "en_US.UTF-8",
+        ...temporaryFolder && { TMPDIR: temporaryFolder },
+      },
       stdin: "piped",
       stdout: "piped",
       stderr: "piped",
@@ -383,6 +426,19 @@ class SeedProcess {
       cause = `The run did not end within ${timeout} s. ${
         explainTimeout(reach, silence)
       }`;
+    }
+    // The tracer and the WASI host are slower than a real machine, and a traced
+    // program runs outside the worker, so it cannot crash the worker.
+    const { isExecutable, program } = this.#withBuilt(job).run;
+    const isSlowHost = isExecutable || program.endsWith(".wasm");
+    const isLimit = hasTimedOut
+      ? isSlowHost && !isMessageStorm(reach, silence)
+      : isExecutable;
+    if (isLimit && !hasFlooded) {
+      return {
+        unusable: `Seed ${job.run.seed} could not be simulated. ${cause}`,
+        isUnsupported: true,
+      };
     }
     const type = hasTimedOut ? "timeout" : "crash";
     return {

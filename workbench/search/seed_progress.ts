@@ -75,6 +75,25 @@ export class SeedProgressReporter {
 }
 
 /**
+ * The fraction of a run's real time without a progress report, above which
+ * virtual time is considered to have stopped.
+ */
+const MAX_SILENCE = 0.5;
+
+/**
+ * Checks whether a run timed out because its nodes sent too many messages. The
+ * parameters are those of {@linkcode explainTimeout}.
+ */
+export function isMessageStorm(
+  reach: SeedProgress | undefined,
+  silence: number,
+): boolean {
+  if (reach === undefined || reach.stuckNode !== undefined) return false;
+  return !reach.isOver && silence <= MAX_SILENCE &&
+    reach.messages > STORM_RATIO * reach.ofClients;
+}
+
+/**
  * Explains why a run timed out, and what to do.
  *
  * @param reach the run's last progress report, if any
@@ -100,9 +119,9 @@ export function explainTimeout(
   const { time, messages, ofClients, isOver } = reach;
   const why = isOver
     ? "The nodes finished, but the checkers did not. Raise --seed-timeout."
-    : silence > 0.5
+    : silence > MAX_SILENCE
     ? `Then virtual time stopped advancing: ${loops}`
-    : messages > STORM_RATIO * ofClients
+    : isMessageStorm(reach, silence)
     ? "This is a message storm; check whether nodes reply to each other's replies. " +
       "Replay the run with --log-net-send."
     : "It was still making progress. Raise --seed-timeout or lower --time-limit.";

@@ -248,6 +248,8 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/workbench/cli/more_runs_test.ts": () => import("../../../tests/workbench/cli/more_runs_test.ts"),
   "tests/workbench/cli/options_test.ts": () => import("../../../tests/workbench/cli/options_test.ts"),
   "tests/workbench/cli/report_queue_test.ts": () => import("../../../tests/workbench/cli/report_queue_test.ts"),
+  "tests/workbench/cli/simulate/choose_host_test.ts": () => import("../../../tests/workbench/cli/simulate/choose_host_test.ts"),
+  "tests/workbench/cli/simulate/traced_verdicts_test.ts": () => import("../../../tests/workbench/cli/simulate/traced_verdicts_test.ts"),
   "tests/workbench/cli/simulate_test.ts": () => import("../../../tests/workbench/cli/simulate_test.ts"),
   "tests/workbench/cli/terminal/run_progress_test.ts": () => import("../../../tests/workbench/cli/terminal/run_progress_test.ts"),
   "tests/workbench/cli/terminal/standard_streams_test.ts": () => import("../../../tests/workbench/cli/terminal/standard_streams_test.ts"),

@@ -9,11 +9,13 @@ import {
   select,
 } from "../../../workbench/workloads/challenges.ts";
 
+/** Returns the suggestion on a machine that cannot trace executables. */
 const hint = (bin: string, passed = true) =>
   suggestMoreRuns(
     { bin, pace: "short", nodeArguments: ["-x"] },
     select(["3c"])[0],
     passed,
+    false,
   );
 
 Deno.test("more runs: the source of a binary is found", () => {

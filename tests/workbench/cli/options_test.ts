@@ -23,6 +23,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     workload: "lin-kv",
     testCount: 1,
     args: [],
+    env: undefined,
     nodeIds: ["n1", "n2", "n3", "n4", "n5"],
     concurrency: 5,
     timeLimit: 60,

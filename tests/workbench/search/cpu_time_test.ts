@@ -18,6 +18,25 @@ async function secondsUntilExit(code: string): Promise<number> {
   return (performance.now() - begin) / 1000;
 }
 
+Deno.test({
+  name: "seeds: the CPU limit counts the time of child processes",
+  ignore: Deno.build.os !== "linux",
+}, async () => {
+  // The child ends itself after 2 s of CPU time, and the parent uses none.
+  const process = new Deno.Command("sh", {
+    args: ["-c", "(ulimit -t 2; while :; do :; done) & wait"],
+    detached: true,
+  }).spawn();
+  const cancel = afterCpuTime(
+    process.pid,
+    1,
+    () => Deno.kill(-process.pid, "SIGKILL"),
+  );
+  const { signal } = await process.status;
+  cancel();
+  assert.equal(signal, "SIGKILL");
+});
+
 Deno.test("seeds: the CPU limit spares a briefly sleeping process but ends looping and idle ones", async () => {
   const [waiting, looping, idle] = await Promise.all([
     secondsUntilExit("exec sleep 1"),

@@ -16,6 +16,7 @@ import {
   nodeFlags,
   ownersOf,
   runOptions,
+  simulateCommandFor,
   testCommandFor,
   withWorkload,
   workbenchRunFlags,
@@ -40,6 +41,8 @@ import {
   type ReportOptions,
 } from "../terminal/output.ts";
 import { showProgress } from "../terminal/run_progress.ts";
+import { CAN_TRACE } from "./simulate/choose_host.ts";
+import { SUGGESTED_TRACED_SEEDS } from "./simulate/options.ts";
 
 /** The options of `test`. */
 export interface TestOptions extends RunOptions, ReportOptions {
@@ -49,7 +52,7 @@ export interface TestOptions extends RunOptions, ReportOptions {
   readonly testCount: number;
 }
 
-/** The `--test-count` value to suggest after a single valid run. */
+/** The `--test-count` value to suggest where executables cannot be simulated. */
 const SUGGESTED_RUNS = 10;
 
 const testFlags = {
@@ -135,7 +138,7 @@ async function run(
     const advice = adviseWorkload(syntax.name, args, options.bin, {
       ...result,
       succeeded: succeededIn(result),
-    }) ?? { next: nextCommand({ ...options, seed }, result) };
+    }) ?? { next: nextCommand({ ...options, seed }, result, number) };
     await printRun(result, options, signal.aborted ? {} : advice).writeAll();
     if (signal.aborted || result.valid !== true) return exitCode(result);
     if (number === options.testCount) return 0;
@@ -158,12 +161,24 @@ async function runWithProgress(
   }
 }
 
-/** Suggests more runs if the run was valid, and otherwise suggests logging. */
+/**
+ * Suggests more runs after the last valid run, in the simulator if possible.
+ * After any other verdict, it suggests logging.
+ *
+ * @param number the number of the run, from 1
+ */
 function nextCommand(
   options: TestOptions,
   { valid }: TestResult,
+  number: number,
 ): string | undefined {
   if (valid === true) {
+    if (CAN_TRACE && number === options.testCount) {
+      return simulateCommandFor(
+        { ...options, program: options.bin, isExecutable: true },
+        ["--seeds", `${SUGGESTED_TRACED_SEEDS}`],
+      );
+    }
     if (options.testCount > 1) return undefined;
     return testCommandFor(options, ["--test-count", `${SUGGESTED_RUNS}`]);
   }

@@ -5,29 +5,38 @@
  * @module
  */
 import { closeSync, openSync, readSync, statSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { quoted } from "../../../checkers/util/flags.ts";
+import { DOWNLOADED_DENO } from "./deno_on_path.ts";
+import { JAVASCRIPT_FILE, scriptKindOf } from "./script_kind.ts";
 
 /**
- * Returns the command that starts a program. A program written for Deno runs in
- * Node.js if Deno is not installed.
+ * Returns the command that starts a program. The npm package starts two kinds
+ * of JavaScript or TypeScript file through its own launcher, which provides the
+ * node library: a file without a shebang line, in Node.js, and a node program
+ * for Deno, in the Deno that the package has downloaded.
  */
 export function startCommand(path: string): readonly [string, ...string[]] {
-  const isForDeno = /\.[cm]?[jt]s$/.test(path) &&
-    /^(?!#!)|^#!.*\bdeno\b/.test(readHead(path));
-  if (process.versions.deno !== undefined || !isForDeno || hasDeno()) {
-    return [path];
+  if (!JAVASCRIPT_FILE.test(path)) return [path];
+  const launcher = fileURLToPath(new URL("./run_program.js", import.meta.url));
+  if (
+    process.versions.deno === undefined && !/^\uFEFF?#!/.test(readHead(path))
+  ) {
+    return [process.execPath, launcher, path];
   }
-  const runner = new URL("./run_program.js", import.meta.url);
-  return [process.execPath, fileURLToPath(runner), path];
+  const deno = process.env[DOWNLOADED_DENO];
+  if (deno === undefined || !namesDeno(path)) return [path];
+  const { exportsProgram, importsPackage } = scriptKindOf(path);
+  return exportsProgram || importsPackage
+    ? [deno, "run", "--quiet", "--allow-all", "--no-lock", launcher, path]
+    : [path];
 }
 
-const hasDeno = (): boolean =>
-  (process.env.PATH ?? "").split(delimiter).some((folder) =>
-    statSync(join(folder, "deno"), { throwIfNoEntry: false })?.isFile()
-  );
+/** Checks whether a script's shebang line names Deno. */
+export const namesDeno = (path: string): boolean =>
+  /^\uFEFF?#!.*\bdeno\b/.test(readHead(path));
 
 /**
  * The number of bytes to read from the start of a file. This matches the

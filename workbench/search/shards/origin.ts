@@ -14,6 +14,7 @@ import {
 } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import process from "node:process";
+import { isCompiled } from "../../cluster/nodes/executable.ts";
 import { type SimulatedRun } from "../../cluster/run_options.ts";
 
 /** A file or folder that was given as the value of a command-line flag. */
@@ -72,14 +73,15 @@ function stringsIn(value: unknown): string[] {
 
 /**
  * Hashes a file, or the sources of a Go or Rust program in a folder. Returns
- * undefined for any other path. It also returns undefined for a `.wasm` module,
- * because compilers embed the path of the build folder, so the hash would
- * differ between machines.
+ * undefined for any other path. It also returns undefined for a native
+ * executable or a `.wasm` module, because compilers embed the path of the build
+ * folder, so the hash would differ between machines.
  */
 export function digestOf(path: string): string | undefined {
   const stats = statSync(path);
   if (stats.isFile()) {
-    return path.endsWith(".wasm") ? undefined : sha256(readFileSync(path));
+    const isBuilt = path.endsWith(".wasm") || isCompiled(path);
+    return isBuilt ? undefined : sha256(readFileSync(path));
   }
   const isProgram = stats.isDirectory() &&
     entriesOf(path).some(({ name }) => SOURCE_FILE.test(name));

@@ -50,7 +50,8 @@ function relocate(
   origin: Origin | undefined,
 ): string {
   const folder = origin?.folder ?? process.cwd();
-  const programIndex = args.indexOf("--program") + 1;
+  const programIndex =
+    args.findIndex((word) => ["--program", "--bin"].includes(word)) + 1;
   const program = pathArgument(args[programIndex]);
   const inputs: readonly Input[] = origin?.inputs.length
     ? origin.inputs

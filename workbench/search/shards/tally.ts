@@ -77,6 +77,11 @@ export interface TallyFile {
   readonly examples: readonly Example[];
   readonly operations: number;
   readonly messages: number;
+  /**
+   * The number of failed seeds of a traced program whose replay differed. The
+   * field is omitted if there were none.
+   */
+  readonly unreproduced?: number;
   /** Where the shard ran. Files from earlier releases do not have this field. */
   readonly origin?: Origin;
 }
@@ -88,6 +93,7 @@ export class Tally {
   readonly #examples: Example[] = [];
   #operations = 0;
   #messages = 0;
+  #unreproduced = 0;
 
   constructor(readonly search: Search, readonly shard: Shard) {}
 
@@ -122,6 +128,11 @@ export class Tally {
     const text = await describe();
     this.#examples.push({ number, valid, kinds, text });
     return text;
+  }
+
+  /** Counts a failed seed whose replay differed from its first run. */
+  countUnreproduced(): void {
+    this.#unreproduced++;
   }
 
   /**
@@ -176,6 +187,7 @@ export class Tally {
       }
       merged.#operations += file.operations;
       merged.#messages += file.messages;
+      merged.#unreproduced += file.unreproduced ?? 0;
     }
     return merged;
   }
@@ -227,6 +239,12 @@ export class Tally {
     return [
       ...(this.search.keepGoing && failed > 0
         ? ["failed seeds, by anomaly:", ...counts]
+        : []),
+      ...(this.search.keepGoing && this.#unreproduced > 0
+        ? [
+          `The replay of ${counted(this.#unreproduced, "failed seed")} ` +
+          "differed from the first run, so the program is not deterministic.",
+        ]
         : []),
       ...(unknown > 0
         ? [`${counted(unknown, "seed")} had an unknown verdict.`]
@@ -287,6 +305,7 @@ export class Tally {
       examples: this.#examples,
       operations: this.#operations,
       messages: this.#messages,
+      ...this.#unreproduced > 0 && { unreproduced: this.#unreproduced },
     };
   }
 

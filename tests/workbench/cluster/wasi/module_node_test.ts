@@ -10,6 +10,7 @@ import { type Behavior, wasmNode } from "../../../nodes/wasm_node.ts";
 import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";
 import { simulate as simulateRun } from "../../../../workbench/run/run.ts";
+import { rejection } from "../../../support/command_output.ts";
 import { onPath } from "../../../support/on_path.ts";
 import { InProcessSeeds, printed } from "../../../support/seeds.ts";
 import { TRIES_ALL } from "../../../support/tries.ts";
@@ -87,14 +88,15 @@ Deno.test("module: a loop that only yields is a limit of the simulator", async (
   });
 });
 
-Deno.test("module: a node that never waits times out its seed without hanging the search", () =>
+Deno.test("module: a node that never waits reaches the time limit without hanging the search", () =>
   withModule("spin", async (_, file) => {
-    const { code, text } = await simulate(
-      "-w echo --nodes north --time-limit 1 --seeds 1 --seed-timeout 2",
-      file,
+    const message = await rejection(() =>
+      simulate(
+        "-w echo --nodes north --time-limit 1 --seeds 1 --seed-timeout 2",
+        file,
+      )
     );
-    assert.equal(code, 1, text);
-    assertMentions(text, "2 s", "Node north", "busy loop");
+    assertMentions(message, "2 s", "Node north", "busy loop", "--bin my_node");
   }));
 
 Deno.test("module: the seed determines how long the nodes run before the load begins", async () => {

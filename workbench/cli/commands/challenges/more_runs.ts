@@ -17,6 +17,8 @@ import {
   searchArguments,
 } from "../../../workloads/challenges.ts";
 import { isFile } from "../../given_file.ts";
+import { CAN_TRACE, chooseHost } from "../simulate/choose_host.ts";
+import { SUGGESTED_TRACED_SEEDS } from "../simulate/options.ts";
 
 const isInGoModule = (folder: string): boolean =>
   isFile(join(folder, "go.mod")) ||
@@ -27,7 +29,6 @@ const isInGoModule = (folder: string): boolean =>
  * --program`, or undefined if none is found.
  */
 function sourceOf(bin: string): string | undefined {
-  if (/\.[cm]?[jt]s$/.test(bin)) return bin;
   if (!isCompiled(bin)) return undefined;
   const folder = dirname(bin);
   const beside = [".go", ".rs", ".c"].map((extension) => bin + extension).find(
@@ -48,8 +49,26 @@ const mainsIn = (folder: string): string[] =>
   );
 
 /**
+ * Returns the flags that select a program for `simulate`, or undefined if it
+ * cannot be simulated on this machine.
+ */
+function programFlags(bin: string, canTrace: boolean): string[] | undefined {
+  const argument = (path: string) => pathArgument(relative("", path));
+  if (chooseHost({ program: bin }) === "typescript") {
+    return ["--program", argument(bin)];
+  }
+  if (canTrace) {
+    return ["--bin", argument(bin), "--seeds", `${SUGGESTED_TRACED_SEEDS}`];
+  }
+  const source = sourceOf(bin);
+  return source === undefined ? undefined : ["--program", argument(source)];
+}
+
+/**
  * Returns a sentence that suggests the next step, followed by a line with the
  * command to run.
+ *
+ * @param canTrace whether this machine can simulate executables
  */
 export function suggestMoreRuns(
   { bin, pace, nodeArguments }: {
@@ -59,10 +78,11 @@ export function suggestMoreRuns(
   },
   challenge: Challenge,
   passed: boolean,
+  canTrace: boolean = CAN_TRACE,
 ): string {
-  const source = sourceOf(bin);
+  const simulated = programFlags(bin, canTrace);
   const challengeArguments = runArguments(challenge, pace);
-  const words = source === undefined
+  const words = simulated === undefined
     ? [
       "--bin",
       pathArgument(relative("", bin)),
@@ -70,15 +90,14 @@ export function suggestMoreRuns(
       ...passed ? ["--test-count", "10"] : [],
     ]
     : [
-      "--program",
-      pathArgument(relative("", source)),
+      ...simulated,
       ...passed ? searchArguments(challenge) : challengeArguments,
     ];
   if (nodeArguments.length > 0) words.push("--", ...nodeArguments);
-  const command = source === undefined
+  const command = simulated === undefined
     ? "workbench test"
     : "workbench simulate";
-  const afterFailure = source === undefined
+  const afterFailure = simulated === undefined
     ? "After fixing the node, run the test again:"
     : "Run the program in the simulator to get a failure that can be replayed and shrunk:";
   const suggestion = passed ? "That was one run. Try many more:" : afterFailure;

@@ -46,6 +46,12 @@ export interface SimulateOptions extends SimulatedRun, ReportOptions {
 /** The number of seeds if neither `--seed` nor `--seeds` is given. */
 export const DEFAULT_SEEDS = 1000;
 
+/**
+ * The number of seeds to suggest for an executable, which runs more slowly than
+ * a program inside the simulator.
+ */
+export const SUGGESTED_TRACED_SEEDS = 100;
+
 const searchFlags = {
   "seeds": optional(number("count", {
     value: "N",
@@ -71,8 +77,8 @@ const searchFlags = {
 
 /** The flags that `simulate` accepts and `test` does not. */
 export const simulationFlags = {
-  ...program,
   ...executable,
+  ...program,
   ...searchFlags,
   ...virtualTimeFlags,
 };
@@ -84,9 +90,12 @@ const replacements: ReadonlyMap<string, string> = new Map([
 /** The syntax of `simulate`, excluding workload-specific flags. */
 export const simulateSyntax: Command = {
   name: "workbench simulate",
-  synopsis: "-w WORKLOAD --program FILE [FLAGS] [-- NODE ARGUMENTS]",
+  synopsis: "-w WORKLOAD (--bin FILE | --program FILE) [FLAGS] " +
+    "[-- NODE ARGUMENTS]",
   description: "Runs a node program under virtual time, once for each seed. " +
-    "A failing seed can be replayed exactly and shrunk.",
+    "A failing seed can be replayed and shrunk. Pass an executable or a " +
+    "script to `--bin`, or source code to `--program`. If the file suits the " +
+    "other flag, it is run as with that flag.",
   flags: {
     ...workload,
     ...simulationFlags,
@@ -104,6 +113,14 @@ export const simulateSyntax: Command = {
 export function parseSimulateOptions(args: readonly string[]): SimulateOptions {
   const given = new Arguments(args, withWorkload(simulateSyntax, args));
   const { bin } = given.values(executable);
+  if (given.has("bin") === given.has("program")) {
+    throw new UsageError(
+      given.has("bin")
+        ? "--bin and --program cannot be used together; pass only one of them"
+        : "--bin or --program is required: the path of the node's executable " +
+          "or source code",
+    );
+  }
   const run: SimulatedRun = bin === undefined
     ? simulatedRun(given)
     : { ...runOptions(given), program: resolve(bin), isExecutable: true };

@@ -9,6 +9,7 @@ import { findingToJson } from "../../../../checkers/findings/text.ts";
 import { counted } from "../../../../checkers/findings/words.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
 import { say } from "../../../cluster/terminal.ts";
+import { isRepeatable } from "../../../search/confirm_failure.ts";
 import { describeSeed } from "../../../search/describe.ts";
 import { type SeedRunner } from "../../../search/seeds.ts";
 import { originOf } from "../../../search/shards/origin.ts";
@@ -72,7 +73,9 @@ export async function search(
   for await (const [job, verdict] of pool.all(jobs(run, seeds, shard))) {
     if (job.number === shard.index) {
       advice = advise(verdict);
-      if (advice) progress.say(`${advice.hint}\n  ${advice.next}`);
+      if (advice) {
+        progress.say([advice.hint, advice.next].filter(Boolean).join("\n  "));
+      }
     }
     const { skippedFaultNotes = [] } = verdict;
     // Print the notes about skipped faults only once, because they are usually
@@ -83,13 +86,25 @@ export async function search(
     }
     progress.ended(verdict.valid === false);
     const example = await tally.add(job.number, verdict, async () => {
-      const { findings, text } = await describeSeed(job, verdict, pool, {
-        verbose,
-      });
+      const { findings, text, isReproduced } = await describeSeed(
+        job,
+        verdict,
+        pool,
+        {
+          verbose,
+        },
+      );
+      if (run.isExecutable && !isReproduced) tally.countUnreproduced();
       examples.push({ seed: job.run.seed, findings });
       return text;
     });
     if (example !== undefined) progress.say(example);
+    // A failure that is only counted must be confirmed as well.
+    const isUnconfirmed = run.isExecutable && verdict.valid === false &&
+      example === undefined;
+    if (isUnconfirmed && !await isRepeatable(job.run, verdict, pool)) {
+      tally.countUnreproduced();
+    }
     if (tally.hasFailed && !keepGoing) break;
   }
   progress.stop();

@@ -10,8 +10,13 @@ import {
   formatFaultScript,
 } from "../../../cluster/nemeses/fault_script.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import {
+  isRepeatable,
+  REPLAY_DIFFERS,
+  unknownAtLimit,
+} from "../../../search/confirm_failure.ts";
 import { describeSeed, exitCode } from "../../../search/describe.ts";
-import { type SeedRunner } from "../../../search/seeds.ts";
+import { inOrder, type SeedRunner, type Seeds } from "../../../search/seeds.ts";
 import { type Failure, Shrinker } from "../../../search/shrinker.ts";
 import { say } from "../../../cluster/terminal.ts";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";
@@ -33,13 +38,17 @@ export async function shrink(
   }
   say(`Shrinking seed ${run.seed} (${verdict.kinds.join(", ")})`);
   if (run.verbose) say((await describeSeed({ run }, verdict, pool, run)).text);
-  const shrinker = new Shrinker(pool, { run, verdict });
+  const isOriginalRepeatable = !run.isExecutable ||
+    await isRepeatable(run, verdict, pool);
+  const shrinker = new Shrinker(ignoringLimits(pool), { run, verdict });
   await shrinker.shrink();
   const original = run.scriptOfFaults;
   const smallest = withRenamedScript(shrinker.smallest, original);
   const script = smallest.run.scriptOfFaults;
-  const { trace } = await pool.run({ run: smallest.run, want: "trace" });
-  const { findings, replay, text } = await describeSeed(
+  const { trace = "" } = await unknownAtLimit(
+    pool.run({ run: smallest.run, want: "trace" }),
+  );
+  const { findings, replay, text, isReproduced } = await describeSeed(
     smallest,
     smallest.verdict,
     pool,
@@ -66,12 +75,16 @@ export async function shrink(
       findings: findings.flatMap(({ details }) => details),
       stories: findings.map(findingToJson),
       replay,
+      reproduced: run.isExecutable && isReproduced,
       faultScript: newScript,
       before: { operations: verdict.mainOperations, faults: verdict.faults },
       after: { operations: shrinker.kept.ops, faults: shrinker.kept.faults },
     },
     text: [
       text,
+      ...isReproduced && !isOriginalRepeatable
+        ? [`About the original seed, ${run.seed}: ${REPLAY_DIFFERS}`]
+        : [],
       ...newScript
         ? [
           `Before replaying, save this fault script as ${newScript.file}:\n\n${newScript.text.trimEnd()}`,
@@ -83,6 +96,17 @@ export async function shrink(
     findings,
   });
   return exitCode(verdict);
+}
+
+/**
+ * Returns a runner for the shrinker's candidates. A candidate that reaches a
+ * limit of the simulator has no anomalies, so the shrinker passes over it.
+ */
+function ignoringLimits(pool: SeedRunner): Seeds {
+  return {
+    all: (jobs) =>
+      inOrder(jobs, (job) => unknownAtLimit(pool.run(job)), pool.size),
+  };
 }
 
 /**

@@ -4,14 +4,21 @@
  *
  * @module
  */
+import process from "node:process";
 import {
   findingToJson,
   formatFindings,
 } from "../../../../checkers/findings/text.ts";
+import { UnsupportedError } from "../../../cluster/nodes/node_host.ts";
 import { isModulePath } from "../../../cluster/user_file.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { say } from "../../../cluster/terminal.ts";
+import { say, warn } from "../../../cluster/terminal.ts";
 import { commandFor, simulateCommandFor } from "../../../run/run_flags.ts";
+import {
+  explainTracedMismatch,
+  isRepeatable,
+  REPLAY_DIFFERS,
+} from "../../../search/confirm_failure.ts";
 import { exitCode, explainHashMismatch } from "../../../search/describe.ts";
 import { SeedPool, type SeedPoolOptions } from "../../../search/seed_pool.ts";
 import { type SeedRunner } from "../../../search/seeds.ts";
@@ -22,7 +29,6 @@ import { loadWorkload } from "../../../workloads/load.ts";
 import { buildProgram } from "../../build/build_program.ts";
 import { type CommandModule } from "../../command_module.ts";
 import { type ReportQueue } from "../../report_queue.ts";
-import { givenProgram } from "../../given_file.ts";
 import { adviseWorkload } from "../../missing_workload.ts";
 import { loadCustomWorkload } from "../../custom_workload.ts";
 import { printRun, type RunAdvice } from "../../print_run.ts";
@@ -32,10 +38,20 @@ import {
   printResult,
   type ReportOptions,
 } from "../../terminal/output.ts";
+import { suggestAlternatives } from "./alternatives.ts";
+import { checkExecutable } from "./check_executable.ts";
+import {
+  CAN_TRACE,
+  checkFlags,
+  chooseHost,
+  explainChoice,
+} from "./choose_host.ts";
 import {
   DEFAULT_SEEDS,
   parseSimulateOptions,
+  type SimulateOptions,
   simulateSyntax,
+  SUGGESTED_TRACED_SEEDS,
 } from "./options.ts";
 import { search } from "./search.ts";
 import { shrink } from "./shrink.ts";
@@ -53,6 +69,14 @@ export const command: CommandModule = {
   },
 };
 
+type ReplayPrinter = (
+  result: TestResult,
+  options: ReportOptions,
+  advice: RunAdvice,
+) => void;
+
+type PoolOpener = (options: SeedPoolOptions) => SeedRunner & AsyncDisposable;
+
 /**
  * Runs the command and returns its exit code.
  *
@@ -65,24 +89,62 @@ export const command: CommandModule = {
 export async function simulateCommand(
   args: readonly string[],
   signal: AbortSignal,
-  printReplay: (
-    result: TestResult,
-    options: ReportOptions,
-    advice: RunAdvice,
-  ) => void,
-  openPool: (options: SeedPoolOptions) => SeedRunner & AsyncDisposable = (
-    options,
-  ) => new SeedPool(options),
+  printReplay: ReplayPrinter,
+  openPool: PoolOpener = (options) => new SeedPool(options),
 ): Promise<number> {
   await loadCustomWorkload(args);
-  const options = parseSimulateOptions(args);
-  prepareOutput(options);
+  const given = parseSimulateOptions(args);
+  prepareOutput(given);
+  const host = chooseHost(given);
+  const options: SimulateOptions = {
+    ...given,
+    isExecutable: host === "traced" || undefined,
+  };
+  checkFlags(options, host);
+  try {
+    if (options.isExecutable) requireTracer(options.program);
+    const choice = explainChoice(given, host);
+    if (choice !== undefined) warn(choice);
+    return await runSeeds(options, args, signal, printReplay, openPool);
+  } catch (error) {
+    if (!(error instanceof UnsupportedError)) throw error;
+    throw new UnsupportedError(
+      `${error.message}\n\n${suggestAlternatives(options)}`,
+    );
+  }
+}
+
+/**
+ * Checks that an executable can run traced on this machine.
+ *
+ * @throws {UsageError} if the file cannot be started
+ * @throws {UnsupportedError} if the machine has no tracer
+ */
+function requireTracer(executable: string): void {
+  checkExecutable(executable);
+  if (CAN_TRACE) return;
+  throw new UnsupportedError(
+    "Executables and scripts can be simulated only on Linux on x86-64, and " +
+      `this machine runs ${process.platform} on ${process.arch}. Go, Rust ` +
+      "and C can be simulated on any machine if you pass the source code to " +
+      "--program.",
+  );
+}
+
+/** Searches, shrinks or replays, and returns the exit code. */
+async function runSeeds(
+  options: SimulateOptions,
+  args: readonly string[],
+  signal: AbortSignal,
+  printReplay: ReplayPrinter,
+  openPool: PoolOpener,
+): Promise<number> {
   const { name } = await loadWorkload(options.workload);
   const isReplay = options.seeds === undefined && !options.shrink;
   using built = options.isExecutable
     ? undefined
     : buildProgram(options.program);
-  const path = built?.path ?? givenProgram(options.program);
+  const path = built?.path ?? options.program;
   const store = isReplay ? Store.make(name) : undefined;
   await using pool = openPool({
     programs: built ? modulesOf({ ...options, program: path }) : [],
@@ -111,10 +173,22 @@ export async function simulateCommand(
       storePath: store?.path,
       want: journalHash === undefined ? undefined : "hash",
     });
+    const matchesHash = journalHash === undefined ||
+      shortHash(verdict) === journalHash;
+    const needsReplay = options.isExecutable &&
+      (verdict.valid !== true || !matchesHash);
+    const reproduced = needsReplay
+      ? await isRepeatable(options, verdict, pool)
+      : undefined;
     if (result) {
+      const advice = advise(verdict);
+      // A hash mismatch has its own explanation, which is printed below.
+      const warning = reproduced === false && matchesHash && REPLAY_DIFFERS;
       printReplay(result, options, {
         replay: commandFor(options),
-        ...advise(verdict) ?? { next: nextCommand(options, verdict) },
+        hint: [warning, advice?.hint].filter(Boolean).join("\n\n") || undefined,
+        next: advice ? advice.next : nextCommand(options, verdict),
+        reproduced,
       });
     } else {
       const { valid, explanation, findings } = verdict;
@@ -126,10 +200,11 @@ export async function simulateCommand(
         findings,
       });
     }
-    if (journalHash === undefined || shortHash(verdict) === journalHash) {
-      return exitCode(verdict);
-    }
-    say(`\n${explainHashMismatch(path)}`);
+    if (matchesHash) return exitCode(verdict);
+    const mismatch = reproduced === undefined
+      ? explainHashMismatch(path)
+      : explainTracedMismatch(reproduced);
+    say(`\n${mismatch}`);
     return exitCode(verdict) || 1;
   } catch (error) {
     if (!signal.aborted) store?.discard();
@@ -155,7 +230,8 @@ function nextCommand(
   const run = { ...replayed, journalHash: undefined };
   if (valid === true) {
     const whole = { ...run, keepOps: undefined, keepFaults: undefined };
-    return simulateCommandFor(whole, ["--seeds", `${DEFAULT_SEEDS}`]);
+    const seeds = run.isExecutable ? SUGGESTED_TRACED_SEEDS : DEFAULT_SEEDS;
+    return simulateCommandFor(whole, ["--seeds", `${seeds}`]);
   }
   if (valid === false && run.keepOps === undefined) {
     return simulateCommandFor(run, ["--shrink"]);

@@ -1,0 +1,107 @@
+/**
+ * Chooses how to simulate the file or folder that the user passed. The choice
+ * depends on what the path contains, and the flag only breaks ties.
+ *
+ * @module
+ */
+import { statSync } from "node:fs";
+import { basename, extname } from "node:path";
+import process from "node:process";
+import { UsageError } from "../../../../checkers/util/flags.ts";
+import { howToBuild, isCompiled } from "../../../cluster/nodes/executable.ts";
+import {
+  JAVASCRIPT_FILE,
+  scriptKindOf,
+} from "../../../cluster/nodes/script_kind.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { displayPath } from "../../../run/run_flags.ts";
+import { hasExecutePermission } from "./check_executable.ts";
+
+/**
+ * A way to run nodes under virtual time: as functions in the simulator's own
+ * process, as WebAssembly modules, or as traced processes.
+ */
+export type Host = "typescript" | "wasi" | "traced";
+
+/** Whether this machine can run executables under virtual time. */
+export const CAN_TRACE: boolean = process.platform === "linux" &&
+  process.arch === "x64";
+
+/** Matches the names of the files that can be built for WASI. */
+const WASI_SOURCE = /\.(go|rs|c)$|^(go\.mod|Cargo\.toml)$/;
+
+/**
+ * Returns the host that can run a program. A missing file gets the host that
+ * its flag implies, so that the error message names that flag.
+ */
+export function chooseHost(
+  { program, isExecutable }: Pick<SimulatedRun, "program" | "isExecutable">,
+): Host {
+  const stats = statSync(program, { throwIfNoEntry: false });
+  if (stats?.isDirectory()) return "wasi";
+  if (!stats?.isFile()) return isExecutable ? "traced" : "typescript";
+  if (program.endsWith(".wasm")) return "wasi";
+  if (WASI_SOURCE.test(basename(program))) {
+    // A first line such as `//usr/bin/env go run "$0"` makes source code run.
+    const isScript = WASI_SOURCE.test(extname(program)) &&
+      howToBuild(program) === undefined;
+    return isExecutable && isScript ? "traced" : "wasi";
+  }
+  const mayBeModule = JAVASCRIPT_FILE.test(program) || extname(program) === "";
+  if (!mayBeModule || isCompiled(program)) return "traced";
+  const { shebang, exportsProgram, readsStdin, startsItself } = scriptKindOf(
+    program,
+  );
+  if (exportsProgram) {
+    const canStart = shebang !== undefined && startsItself &&
+      hasExecutePermission(program);
+    return isExecutable && canStart ? "traced" : "typescript";
+  }
+  if (isExecutable || shebang !== undefined) return "traced";
+  // The file may be a module whose author forgot the export. Importing it
+  // produces the error that says so.
+  return JAVASCRIPT_FILE.test(program) && !readsStdin ? "typescript" : "traced";
+}
+
+/** Explains why a program runs on a host that its flag does not imply. */
+export function explainChoice(
+  { program, isExecutable }: SimulatedRun,
+  host: Host,
+): string | undefined {
+  if (Boolean(isExecutable) === (host === "traced")) return undefined;
+  const reasons: Readonly<Record<Host, string>> = {
+    traced: "is an executable or a script, so it runs as a traced process, " +
+      "as with --bin",
+    wasi: "is not an executable, so it runs as WebAssembly, as with --program",
+    typescript: "exports a node program but cannot be started as a process, " +
+      "so it runs inside the simulator, as with --program",
+  };
+  return `${displayPath(program)} ${reasons[host]}.`;
+}
+
+/**
+ * Rejects the flags that a host cannot honor.
+ *
+ * @throws {UsageError}
+ */
+export function checkFlags(run: SimulatedRun, host: Host): void {
+  if (host === "typescript" && run.env !== undefined) {
+    throw new UsageError(
+      "--env cannot be used with a TypeScript program, because it runs inside " +
+        "the simulator and has no environment. Pass arguments after a bare -- " +
+        "instead.",
+    );
+  }
+  if (host !== "traced") return;
+  const diskFlags = [
+    ...run.diskSize === "unbounded" ? [] : ["--disk-size"],
+    ...run.pCorrupt === 0 ? [] : ["--p-corrupt"],
+    ...run.pCrash === undefined ? [] : ["--p-process-crash"],
+  ];
+  if (diskFlags.length === 0) return;
+  throw new UsageError(
+    `${new Intl.ListFormat("en").format(diskFlags)} cannot be used with ` +
+      "--bin, because the disk of an executable consists of real files and " +
+      "power failures are not modeled. Every kill is a process crash.",
+  );
+}
