@@ -21,6 +21,8 @@ if (process.versions.deno === undefined) {
 }
 
 const [file] = process.argv.splice(2, 1);
+// Deno keeps a separate list of the arguments.
+globalThis.Deno?.args.shift();
 const path = resolve(file);
 const { default: program }: { readonly default?: Program } = await import(
   pathToFileURL(path).href

@@ -8,6 +8,7 @@ import { statSync } from "node:fs";
 import { basename, extname } from "node:path";
 import process from "node:process";
 import { UsageError } from "../../../../checkers/util/flags.ts";
+import { DOWNLOADED_DENO } from "../../../cluster/nodes/deno_on_path.ts";
 import { howToBuild, isCompiled } from "../../../cluster/nodes/executable.ts";
 import {
   JAVASCRIPT_FILE,
@@ -49,12 +50,13 @@ export function chooseHost(
   }
   const mayBeModule = JAVASCRIPT_FILE.test(program) || extname(program) === "";
   if (!mayBeModule || isCompiled(program)) return "traced";
-  const { shebang, exportsProgram, readsStdin, startsItself } = scriptKindOf(
-    program,
-  );
-  if (exportsProgram) {
-    const canStart = shebang !== undefined && startsItself &&
-      hasExecutePermission(program);
+  const kind = scriptKindOf(program);
+  const { shebang, readsStdin } = kind;
+  if (kind.exportsProgram) {
+    // Only the package's launcher provides the library to a downloaded Deno.
+    const needsLauncher = kind.importsPackage && DOWNLOADED_DENO in process.env;
+    const canStart = shebang !== undefined && kind.startsItself &&
+      !needsLauncher && hasExecutePermission(program);
     return isExecutable && canStart ? "traced" : "typescript";
   }
   if (isExecutable || shebang !== undefined) return "traced";
