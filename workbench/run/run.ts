@@ -6,7 +6,7 @@
  * @module
  */
 import { messageOf } from "../../lib/errors.ts";
-import { type Program } from "../../lib/maelstrom.ts";
+
 import { executeRun } from "./lifecycle.ts";
 import { judge } from "./verdict.ts";
 import { type History } from "../../checkers/history.ts";
@@ -25,6 +25,7 @@ import { LogBudget } from "../cluster/nodes/log_limit.ts";
 import { ProcessNode } from "../cluster/nodes/process_node.ts";
 import { RealScheduler } from "../cluster/clock/scheduler.ts";
 import {
+  type SimulatedProgram,
   simulateLoaded,
   type Simulation,
   type SimulationSettings,
@@ -123,7 +124,7 @@ function dataFolder(store: Store): string {
  */
 export async function simulate(
   options: RunOptions,
-  program: Program | WebAssembly.Module,
+  program: SimulatedProgram,
   settings?: SimulationSettings,
 ): Promise<Simulation> {
   const workload = await loadCustomModules(options);
@@ -138,7 +139,7 @@ export async function simulate(
  */
 export async function replay(
   options: RunOptions,
-  program: Program | WebAssembly.Module,
+  program: SimulatedProgram,
   storePath: string,
   log: (text: string) => void,
   onMessage?: JournalSink,

@@ -25,9 +25,13 @@ import { type TestResult } from "../store/test_result.ts";
 import { type Workload } from "../workloads/workload.ts";
 import { print } from "../cluster/terminal.ts";
 import { limitedLog, LogBudget } from "../cluster/nodes/log_limit.ts";
+import { type Launcher } from "../cluster/nodes/launcher.ts";
 import { LogScanner } from "../cluster/nodes/log_scanner.ts";
 import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
 import { wasiNotes } from "../cluster/wasi/wasi_notes.ts";
+
+/** A TypeScript program, a WebAssembly module, or a launcher of executables. */
+export type SimulatedProgram = Program | WebAssembly.Module | Launcher;
 
 /** The result of a simulated run, with its journal and history. */
 export interface Simulation
@@ -71,7 +75,7 @@ export interface SimulationSettings {
 }
 
 /**
- * The maximum random delay before clients start sending requests to WebAssembly
+ * The maximum random delay before clients start sending requests to compiled
  * nodes, in ms. Without this delay, the nodes' periodic timers would fire at
  * the exact moment when the faults end, regardless of the seed.
  */
@@ -88,7 +92,7 @@ const MAX_IDLE = 1000;
 export async function simulateLoaded(
   workload: Workload,
   options: RunOptions,
-  program: Program | WebAssembly.Module,
+  program: SimulatedProgram,
   settings: SimulationSettings = {},
 ): Promise<Simulation> {
   const { keepJournal = false, onMessage, log, onEvent, onEnd } = settings;
@@ -105,9 +109,9 @@ export async function simulateLoaded(
   const outcome = await scheduler.run(executeRun(workload, options, {
     scheduler,
     keepJournal,
-    idle: program instanceof WebAssembly.Module
-      ? MAX_IDLE * random.fork("idle").float()
-      : 0,
+    idle: typeof program === "function"
+      ? 0
+      : MAX_IDLE * random.fork("idle").float(),
     journalSinks: onMessage === undefined ? [] : [onMessage],
     host: (id, runEvents) => {
       const logged = (text: string) => runEvents.logged?.(mapPaths(text));
@@ -124,6 +128,14 @@ export async function simulateLoaded(
           if (options.logStderr) print("stderr", `${id}: ${text}`);
         },
       };
+      if ("host" in program) {
+        return program.host(
+          id,
+          scheduler,
+          { ...nodeOptions, logBudget },
+          events,
+        );
+      }
       const disk = { ...options, diskSize: boundOf(options.diskSize) };
       return program instanceof WebAssembly.Module
         ? new ModuleNode(id, scheduler, {

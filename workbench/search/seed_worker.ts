@@ -29,6 +29,7 @@ import {
   simulate,
   type Simulation,
 } from "../run/run.ts";
+import { type SimulatedProgram } from "../run/simulation.ts";
 import * as machineGuard from "./machine_guard.ts";
 import { LiveDocument } from "../store/live_document.ts";
 import { type TestResult } from "../store/test_result.ts";
@@ -122,12 +123,18 @@ async function performGuarded(
 ): Promise<Verdict | Unusable> {
   denied = undefined;
   rejections.length = 0;
-  let program: Program | WebAssembly.Module;
+  using resources = new DisposableStack();
+  let program: SimulatedProgram;
   try {
     await loadCustomModules(options);
-    program = options.program.endsWith(".wasm")
-      ? compiled(options.program)
-      : await loadUserModule(options.program, programExport);
+    if (options.isExecutable) {
+      const { Tracer } = await import("../cluster/tracer/tracer.ts");
+      program = resources.use(new Tracer(options, storePath));
+    } else if (options.program.endsWith(".wasm")) {
+      program = compiled(options.program);
+    } else {
+      program = await loadUserModule(options.program, programExport);
+    }
   } catch (error) {
     const text = messageOf(error);
     detectDenial(text);
@@ -135,13 +142,14 @@ async function performGuarded(
       unusable: denied ? whyDenied(options.program, denied) : text,
     };
   }
+  // Every traced run is hashed, so that a replay can confirm its failure.
+  const isHashed = want === "hash" || options.isExecutable === true;
   const sha = createHash("sha256");
   const document = new LiveDocument();
   const onMessage: JournalSink = (event) => {
     reporter.onMessage(event);
-    if (want !== "hash") return;
-    sha.update(journalLine(event));
-    if (storePath === undefined) document.onMessage(event);
+    if (isHashed) sha.update(journalLine(event));
+    if (want === "hash" && storePath === undefined) document.onMessage(event);
   };
   const settings = {
     onEvent: reporter.onEvent,
@@ -208,7 +216,7 @@ async function performGuarded(
     ...hasFailed && { notes: diagnosed.notes },
     result: storePath !== undefined ? result : undefined,
     trace: want === "trace" ? trace(history, journal) : undefined,
-    hash: want === "hash" ? sha.digest("hex") : undefined,
+    hash: isHashed ? sha.digest("hex") : undefined,
     figures: wantsFigures ? figuresOfRun(run) : undefined,
   };
 }

@@ -1,0 +1,53 @@
+/**
+ * Collects the stderr of one incarnation of a simulated node.
+ *
+ * @module
+ */
+import { truncate } from "../../../checkers/util/truncate.ts";
+import { LogLines } from "./log_lines.ts";
+import { MAX_QUOTED_LINE } from "./node_stdout.ts";
+
+/** The number of lines that are shown when the node fails. */
+const TAIL = 12;
+const GO_CRASH = /^(?:panic|fatal error):/;
+
+export class NodeStderr {
+  readonly #lines = new LogLines();
+  #tail: string[] = [];
+
+  /** @param log receives each complete line */
+  constructor(private readonly log: (line: string) => void) {}
+
+  /** The last lines, or the first lines of a Go panic, which name its cause. */
+  get tail(): readonly string[] {
+    return this.#tail;
+  }
+
+  /** The tail, formatted to follow an error message. */
+  get evidence(): string {
+    const lines = this.#tail
+      .map((line) => `\n    ${truncate(line, MAX_QUOTED_LINE)}`);
+    return lines.length === 0
+      ? ""
+      : `\n  The end of its stderr:${lines.join("")}`;
+  }
+
+  add(bytes: Uint8Array): void {
+    for (const line of this.#lines.add(bytes)) this.#addLine(line);
+  }
+
+  /** Logs the last line if it has no final newline. */
+  flush(): void {
+    for (const line of this.#lines.flush()) this.#addLine(line);
+  }
+
+  #addLine(line: string): void {
+    const isFullPanic = this.#tail.length === TAIL &&
+      GO_CRASH.test(this.#tail[0]);
+    if (GO_CRASH.test(line)) this.#tail = [line];
+    else if (line !== "" && !isFullPanic) {
+      this.#tail = [...this.#tail, line].slice(-TAIL);
+    }
+    this.log(line);
+  }
+}

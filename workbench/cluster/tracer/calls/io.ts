@@ -1,0 +1,224 @@
+/**
+ * Handles the system calls that read, write and close files.
+ *
+ * @module
+ */
+import { isNonblocking } from "../linux/file_status.ts";
+import { Block } from "../linux/libc.ts";
+import { SYS } from "../linux/syscalls.ts";
+import { type Handler, type Handlers, type System } from "../system.ts";
+import { type Thread } from "../thread.ts";
+import { block, isReady, POLL } from "./blocking.ts";
+import { timerfdName } from "./timers.ts";
+
+const MSG_DONTWAIT = 0x40;
+/** The number of bytes that a pipe accepts without blocking once it is ready. */
+const PIPE_BUF = 4096;
+/** The kernel's limit on the number of buffers in one call. */
+const IOV_MAX = 1024;
+/** The most bytes that one emulated call transfers. Callers retry the rest. */
+const MAX_TRANSFER = 1 << 24;
+
+/** A range of the program's memory. */
+interface Span {
+  address: number;
+  size: number;
+}
+
+/** Returns the buffers of a `read`, `write`, `readv` or `writev` call. */
+function buffersOf(thread: Thread): Span[] {
+  const address = thread.argument(1);
+  if (thread.call === SYS.read || thread.call === SYS.write) {
+    return [{ address, size: thread.argument(2) }];
+  }
+  const length = Math.max(0, Math.min(thread.intArgument(2), IOV_MAX));
+  const vector = new Block(16 * length);
+  vector.bytes.set(thread.memory.read(address, 16 * length));
+  return Array.from({ length }, (_, i) => ({
+    address: vector.word(2 * i),
+    size: vector.word(2 * i + 1),
+  }));
+}
+
+/** Emulates a call by transferring its buffers, up to `MAX_TRANSFER` bytes. */
+function transfer(
+  thread: Thread,
+  buffers: readonly Span[],
+  copy: (address: number, size: number) => void,
+): void {
+  let total = 0;
+  for (const { address, size } of buffers) {
+    const part = Math.min(size, MAX_TRANSFER - total);
+    if (part > 0) copy(address, part);
+    total += part;
+  }
+  thread.finish(total);
+}
+
+function fillWithRandomBytes(
+  thread: Thread,
+  system: System,
+  buffers: readonly Span[],
+): void {
+  transfer(
+    thread,
+    buffers,
+    (address, size) => thread.memory.write(address, system.randomBytes(size)),
+  );
+}
+
+/** Passes a call that may wake other threads, such as a write to a pipe. */
+const passAndNotify: Handler = (thread, system) => {
+  system.ioEvents++;
+  thread.pass();
+};
+
+/** Passes a call once its descriptor is ready, unless the call cannot block. */
+function passWhenReady(
+  thread: Thread,
+  system: System,
+  events: number,
+  flags = 0,
+): void {
+  const fd = thread.intArgument(0);
+  const mayBlock = (flags & MSG_DONTWAIT) === 0 &&
+    system.streams.kindOf(thread, fd) !== "plain" &&
+    !isNonblocking(thread.tid, fd);
+  if (!mayBlock) return passAndNotify(thread, system);
+  block(thread, system, {
+    retry() {
+      if (!isReady(thread, fd, events)) return false;
+      passAndNotify(thread, system);
+      return true;
+    },
+  });
+}
+
+/** Reads stdin, whose state the tracer knows without asking the thread. */
+function readStdin(thread: Thread, system: System): void {
+  const { stdin } = system.streams;
+  const fd = thread.intArgument(0);
+  block(thread, system, {
+    retry() {
+      const returns = stdin.available > 0 || thread.argument(2) === 0 ||
+        (fd === 0 ? stdin.isReadNonblocking : isNonblocking(thread.tid, fd));
+      if (returns) thread.pass();
+      return returns;
+    },
+  });
+}
+
+const read: Handler = (thread, system) => {
+  switch (system.streams.kindOf(thread, thread.intArgument(0))) {
+    case "stdin":
+      return readStdin(thread, system);
+    case "random":
+      return fillWithRandomBytes(thread, system, buffersOf(thread));
+    case "pipe":
+    case "socket":
+    case "event":
+      return passWhenReady(thread, system, POLL.IN);
+    default:
+      return thread.pass();
+  }
+};
+
+/** Performs a blocking write to a pipe in pieces that cannot block. */
+function writePipe(thread: Thread, system: System, fd: number): void {
+  const buffers = buffersOf(thread).filter(({ size }) => size > 0);
+  const total = buffers.reduce((sum, { size }) => sum + size, 0);
+  if (total <= PIPE_BUF || isNonblocking(thread.tid, fd)) {
+    return passWhenReady(thread, system, POLL.OUT);
+  }
+  let written = 0;
+  block(thread, system, {
+    retry() {
+      while (written < total) {
+        if (!isReady(thread, fd, POLL.OUT)) return false;
+        const [buffer] = buffers;
+        const size = Math.min(buffer.size, PIPE_BUF);
+        const result = thread.perform(SYS.write, fd, buffer.address, size);
+        if (result < 0) {
+          thread.finish(written > 0 ? written : result);
+          return true;
+        }
+        system.ioEvents++;
+        written += result;
+        buffer.address += result;
+        buffer.size -= result;
+        if (buffer.size === 0) buffers.shift();
+      }
+      thread.finish(written);
+      return true;
+    },
+    interrupt: () => written > 0 ? thread.finish(written) : thread.pass(),
+  });
+}
+
+const write: Handler = (thread, system) => {
+  const fd = thread.intArgument(0);
+  const kind = system.streams.kindOf(thread, fd);
+  switch (kind) {
+    case "stdout":
+    case "stderr":
+      return transfer(
+        thread,
+        buffersOf(thread),
+        (address, size) =>
+          system.output(kind, thread.memory.read(address, size)),
+      );
+    case "pipe":
+      return writePipe(thread, system, fd);
+    case "socket":
+      return passWhenReady(thread, system, POLL.OUT);
+    case "event":
+      return passAndNotify(thread, system);
+    default:
+      return thread.pass();
+  }
+};
+
+/** Returns a handler for a call that closes the descriptor in an argument. */
+const closing = (argument: number): Handler => (thread, system) => {
+  const fd = thread.intArgument(argument);
+  const { process } = thread;
+  const isPlain = process.files.get(fd) === "plain";
+  process.files.delete(fd);
+  system.timers.remove(process, timerfdName(fd));
+  if (isPlain) thread.pass();
+  else passAndNotify(thread, system);
+};
+
+/** Returns a handler for a socket call, whose flags may forbid blocking. */
+const socketCall =
+  (events: number, flagsArgument?: number): Handler => (thread, system) => {
+    const flags = flagsArgument && thread.intArgument(flagsArgument);
+    passWhenReady(thread, system, events, flags);
+  };
+
+export const ioCalls: Handlers = {
+  read,
+  readv: read,
+  write,
+  writev: write,
+  getrandom: (thread, system) =>
+    fillWithRandomBytes(thread, system, [
+      { address: thread.argument(0), size: thread.argument(1) },
+    ]),
+  close: closing(0),
+  dup2: closing(1),
+  dup3: closing(1),
+  close_range(thread, system) {
+    thread.process.files.clear();
+    passAndNotify(thread, system);
+  },
+  accept: socketCall(POLL.IN),
+  accept4: socketCall(POLL.IN),
+  recvfrom: socketCall(POLL.IN, 3),
+  recvmsg: socketCall(POLL.IN, 2),
+  sendto: socketCall(POLL.OUT, 3),
+  sendmsg: socketCall(POLL.OUT, 2),
+  connect: passAndNotify,
+  shutdown: passAndNotify,
+  epoll_ctl: passAndNotify,
+};

@@ -1,0 +1,117 @@
+/**
+ * Handles `poll`, `select` and `epoll_wait`. The tracer executes each call with
+ * a timeout of zero, and repeats it after events that may change the result.
+ *
+ * @module
+ */
+import { MICROSECOND } from "../clock.ts";
+import { SYS } from "../linux/syscalls.ts";
+import { type Handlers, type System } from "../system.ts";
+import { type Thread } from "../thread.ts";
+import {
+  block,
+  deadlineAfter,
+  deadlineAfterMs,
+  finishUnless,
+  park,
+  signalMaskAt,
+  ZERO_TIMEOUT,
+} from "./blocking.ts";
+
+/** A placeholder that keeps an argument of the original call. */
+const SAME = undefined;
+
+/** @param mask the address of the call's signal mask, or 0 */
+function epoll(thread: Thread, system: System, until: number, mask = 0): void {
+  if (until <= system.clock.now) return thread.pass();
+  const fd = thread.intArgument(0);
+  const wait = {
+    until,
+    expire: () => thread.finish(0),
+    retry() {
+      const count = thread.perform(SYS.epoll_wait, SAME, SAME, SAME, 0);
+      thread.idleEpoll = count === 0 ? fd : undefined;
+      return finishUnless(thread, count, 0);
+    },
+    signalMask: signalMaskAt(thread, mask),
+  };
+  // Skip the attempt if nothing has happened since the last one found no event.
+  const isIdle = thread.idleEpoll === fd &&
+    thread.seenIoEvents === system.ioEvents;
+  if (!isIdle && wait.retry()) return;
+  park(thread, system, wait);
+  thread.idleEpoll = fd;
+}
+
+function poll(thread: Thread, system: System, until: number, mask = 0): void {
+  if (until <= system.clock.now) return thread.pass();
+  block(thread, system, {
+    until,
+    expire: () => thread.finish(0),
+    retry: () =>
+      finishUnless(thread, thread.perform(SYS.poll, SAME, SAME, 0), 0),
+    signalMask: signalMaskAt(thread, mask),
+  });
+}
+
+/** @param unit the unit of the timeout's second field, in ns */
+function select(thread: Thread, system: System, unit: number, mask = 0): void {
+  const timeout = thread.argument(4);
+  const until = deadlineAfter(thread, system, timeout, unit);
+  if (until <= system.clock.now) return thread.pass();
+  const { memory } = thread;
+  // The kernel replaces each set of descriptors with the ready ones.
+  const size = Math.ceil(Math.max(0, thread.intArgument(0)) / 8);
+  const sets = [1, 2, 3].map((i) => thread.argument(i))
+    .filter((address) => address !== 0)
+    .map((address) => ({ address, bytes: memory.read(address, size) }));
+  const restoreSets = () => {
+    for (const { address, bytes } of sets) memory.write(address, bytes);
+  };
+  block(thread, system, {
+    until,
+    expire() {
+      memory.write(timeout, ZERO_TIMEOUT); // Linux reports the remaining time.
+      thread.finish(0);
+    },
+    retry() {
+      restoreSets();
+      const count = thread.withBytes(
+        ZERO_TIMEOUT,
+        (zero) => thread.perform(SYS.select, SAME, SAME, SAME, SAME, zero),
+      );
+      return finishUnless(thread, count, 0);
+    },
+    interrupt() {
+      restoreSets();
+      thread.pass();
+    },
+    signalMask: signalMaskAt(thread, mask),
+  });
+}
+
+export const pollCalls: Handlers = {
+  epoll_wait: (thread, system) =>
+    epoll(thread, system, deadlineAfterMs(system, thread.intArgument(3))),
+  epoll_pwait(thread, system) {
+    const until = deadlineAfterMs(system, thread.intArgument(3));
+    epoll(thread, system, until, thread.argument(4));
+  },
+  epoll_pwait2(thread, system) {
+    const until = deadlineAfter(thread, system, thread.argument(3));
+    epoll(thread, system, until, thread.argument(4));
+  },
+  poll: (thread, system) =>
+    poll(thread, system, deadlineAfterMs(system, thread.intArgument(2))),
+  ppoll(thread, system) {
+    const until = deadlineAfter(thread, system, thread.argument(2));
+    poll(thread, system, until, thread.argument(3));
+  },
+  select: (thread, system) => select(thread, system, MICROSECOND),
+  pselect6(thread, system) {
+    // The last argument points to a structure that begins with the mask's address.
+    const pair = thread.argument(5);
+    const mask = pair === 0 ? 0 : thread.memory.peek(pair, 8).word(0);
+    select(thread, system, 1, mask);
+  },
+};

@@ -1,0 +1,79 @@
+/**
+ * Handles the system calls that read clocks or sleep.
+ *
+ * @module
+ */
+import { CLOCK, MICROSECOND, split } from "../clock.ts";
+import { ERRNO } from "../linux/syscalls.ts";
+import { type Handlers, type System } from "../system.ts";
+import { type Thread } from "../thread.ts";
+import { deadlineAfter, deadlineAt } from "./blocking.ts";
+
+export const TIMER_ABSTIME = 1;
+
+/** @param remainder the address that receives the time left after a signal */
+function sleep(
+  thread: Thread,
+  { clock }: System,
+  until: number,
+  remainder = 0,
+): void {
+  thread.wait = {
+    until,
+    expire: () => thread.finish(0),
+    interrupt() {
+      const left = split(Math.max(0, until - clock.now));
+      if (remainder !== 0) thread.memory.writeWords(remainder, ...left);
+      thread.finish(-ERRNO.INTR);
+    },
+  };
+}
+
+/**
+ * Takes virtual time in place of a real sync. The data is already in the page
+ * cache, where it survives the only kind of kill that a traced node has.
+ */
+function sync(thread: Thread, system: System): void {
+  const until = system.clock.now + system.syncDuration();
+  thread.wait = { until, expire: () => thread.finish(0) };
+}
+
+export const timeCalls: Handlers = {
+  clock_gettime(thread, { clock }) {
+    const [seconds, nanoseconds] = clock.read(thread.intArgument(0));
+    thread.memory.writeWords(thread.argument(1), seconds, nanoseconds);
+    thread.finish(0);
+  },
+  gettimeofday(thread, { clock }) {
+    const [seconds, nanoseconds] = clock.read(CLOCK.REALTIME);
+    const microseconds = Math.floor(nanoseconds / MICROSECOND);
+    const address = thread.argument(0);
+    if (address !== 0) thread.memory.writeWords(address, seconds, microseconds);
+    thread.finish(0);
+  },
+  time(thread, { clock }) {
+    const [seconds] = clock.read(CLOCK.REALTIME);
+    const address = thread.argument(0);
+    if (address !== 0) thread.memory.writeWords(address, seconds);
+    thread.finish(seconds);
+  },
+  nanosleep(thread, system) {
+    const until = deadlineAfter(thread, system, thread.argument(0));
+    sleep(thread, system, until, thread.argument(1));
+  },
+  clock_nanosleep(thread, system) {
+    const time = thread.argument(2);
+    if (thread.intArgument(1) & TIMER_ABSTIME) {
+      const clockId = thread.intArgument(0);
+      return sleep(thread, system, deadlineAt(thread, system, time, clockId));
+    }
+    const until = deadlineAfter(thread, system, time);
+    sleep(thread, system, until, thread.argument(3));
+  },
+  sched_yield(thread, { clock }) {
+    const until = clock.now + MICROSECOND;
+    thread.wait = { until, expire: () => thread.finish(0) };
+  },
+  fsync: sync,
+  fdatasync: sync,
+};

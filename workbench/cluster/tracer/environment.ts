@@ -1,0 +1,41 @@
+/**
+ * The environment variables of traced nodes. The environment affects a run, so
+ * nodes inherit only the variables that locate their runtimes.
+ *
+ * @module
+ */
+
+const INHERITED = [
+  "PATH",
+  "HOME",
+  "DENO_DIR",
+  "DOTNET_ROOT",
+  "JAVA_HOME",
+];
+
+const FIXED: Readonly<Record<string, string>> = {
+  LANG: "C.UTF-8",
+  TZ: "UTC",
+  // Without these settings, one run would leave caches that change the next.
+  DENO_NO_UPDATE_CHECK: "1",
+  PYTHONDONTWRITEBYTECODE: "1",
+  // The JVM names its performance data file after its process ID, which
+  // parallel runs share. The optimizing compiler only slows short runs down.
+  JAVA_TOOL_OPTIONS: "-XX:-UsePerfData -XX:TieredStopAtLevel=1",
+};
+
+/**
+ * Returns the complete environment of a traced node.
+ *
+ * @param outer the environment of the workbench
+ * @param requested the variables of `--env`, which override all others
+ */
+export function tracedEnvironment(
+  outer: Readonly<Record<string, string | undefined>>,
+  requested: Readonly<Record<string, string>>,
+): Record<string, string> {
+  const inherited = INHERITED.flatMap((name) =>
+    outer[name] === undefined ? [] : [[name, outer[name]]]
+  );
+  return { ...Object.fromEntries(inherited), ...FIXED, ...requested };
+}

@@ -1,0 +1,36 @@
+/**
+ * Edits the auxiliary vector, which the kernel passes to a new program.
+ *
+ * @module
+ */
+import { type Memory } from "./memory.ts";
+
+const AUXV = { NULL: 0, IGNORE: 1, RANDOM: 25, SYSINFO_EHDR: 33 } as const;
+const RANDOM_BYTES = 16;
+
+/**
+ * Removes the two sources of nondeterminism that need no system call. Without
+ * the vDSO, a program reads clocks through calls that the tracer can answer.
+ * The random bytes, which seed Go's runtime, are replaced with seeded ones.
+ *
+ * @param stackPointer the stack pointer at the program's first instruction
+ */
+export function editAuxiliaryVector(
+  memory: Memory,
+  stackPointer: number,
+  randomBytes: (size: number) => Uint8Array<ArrayBuffer>,
+): void {
+  const wordAt = (address: number) => memory.peek(address, 8).word(0);
+  // The vector follows the argument count and two null-terminated lists, which
+  // are the arguments and the environment.
+  let address = stackPointer + 8;
+  for (let lists = 0; lists < 2; address += 8) {
+    if (wordAt(address) === 0) lists++;
+  }
+  for (let type; (type = wordAt(address)) !== AUXV.NULL; address += 16) {
+    if (type === AUXV.SYSINFO_EHDR) memory.writeWords(address, AUXV.IGNORE);
+    if (type === AUXV.RANDOM) {
+      memory.write(wordAt(address + 8), randomBytes(RANDOM_BYTES));
+    }
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * Binds the functions of the C library that the tracer calls. Importing this
+ * module opens the library, so import it only when a node is to be traced.
+ *
+ * @module
+ */
+import { constants } from "node:os";
+
+export const libc = Deno.dlopen("libc.so.6", {
+  __errno_location: { parameters: [], result: "pointer" },
+  close: { parameters: ["i32"], result: "i32" },
+  fcntl: { parameters: ["i32", "i32", "i32"], result: "i32" },
+  getpgid: { parameters: ["i32"], result: "i32" },
+  ioctl: { parameters: ["i32", "usize", "buffer"], result: "i32" },
+  kill: { parameters: ["i32", "i32"], result: "i32" },
+  open: { parameters: ["buffer", "i32"], result: "i32" },
+  personality: { parameters: ["usize"], result: "i32" },
+  pipe2: { parameters: ["buffer", "i32"], result: "i32" },
+  posix_spawn: {
+    parameters: ["buffer", "buffer", "buffer", "buffer", "buffer", "buffer"],
+    result: "i32",
+  },
+  posix_spawn_file_actions_init: { parameters: ["buffer"], result: "i32" },
+  posix_spawn_file_actions_destroy: { parameters: ["buffer"], result: "i32" },
+  posix_spawn_file_actions_adddup2: {
+    parameters: ["buffer", "i32", "i32"],
+    result: "i32",
+  },
+  posix_spawnattr_init: { parameters: ["buffer"], result: "i32" },
+  posix_spawnattr_setflags: { parameters: ["buffer", "i16"], result: "i32" },
+  posix_spawnattr_setsigdefault: {
+    parameters: ["buffer", "buffer"],
+    result: "i32",
+  },
+  pread: { parameters: ["i32", "buffer", "usize", "usize"], result: "i32" },
+  pwrite: { parameters: ["i32", "buffer", "usize", "usize"], result: "i32" },
+  ptrace: { parameters: ["i32", "i32", "usize", "usize"], result: "i32" },
+  read: { parameters: ["i32", "buffer", "usize"], result: "i32" },
+  sched_getaffinity: { parameters: ["i32", "usize", "buffer"], result: "i32" },
+  sched_getcpu: { parameters: [], result: "i32" },
+  sched_setaffinity: { parameters: ["i32", "usize", "buffer"], result: "i32" },
+  sigaction: { parameters: ["i32", "buffer", "pointer"], result: "i32" },
+  sigfillset: { parameters: ["buffer"], result: "i32" },
+  syscall: {
+    parameters: ["isize", "isize", "isize", "isize", "isize"],
+    result: "i32",
+  },
+  usleep: { parameters: ["u32"], result: "i32" },
+  waitid: { parameters: ["i32", "i32", "buffer", "i32"], result: "i32" },
+  waitpid: { parameters: ["i32", "buffer", "i32"], result: "i32" },
+  write: { parameters: ["i32", "buffer", "usize"], result: "i32" },
+  /** The address of a harmless function, which serves as a signal handler. */
+  emptyHandler: { name: "getpid", type: "pointer" },
+}).symbols;
+
+const errnoView = new Deno.UnsafePointerView(libc.__errno_location()!);
+
+/** Returns the error number of the last call that failed. */
+export const errno = (): number => errnoView.getInt32();
+
+/** Returns the symbolic name of an error number, such as `EPERM`. */
+export function errnoName(number: number): string {
+  const found = Object.entries(constants.errno).find(([, n]) => n === number);
+  return found?.[0] ?? `error ${number}`;
+}
+
+/**
+ * A reason why the tracer cannot run a node. The message is a clause that
+ * follows "because", such as "it runs a busy loop".
+ */
+export class TracerLimit extends Error {
+  override readonly name = "TracerLimit";
+}
+
+/** Returns the result of a call, or throws if the result reports a failure. */
+export function check(result: number, call: string): number {
+  if (result >= 0) return result;
+  throw new TracerLimit(
+    `the tracer's call to ${call} failed with ${errnoName(errno())}`,
+  );
+}
+
+/** Makes a system call that older versions of glibc do not wrap. */
+export function syscall(number: number, ...args: readonly number[]): number {
+  const [a = 0n, b = 0n, c = 0n, d = 0n] = args.map(BigInt);
+  return libc.syscall(BigInt(number), a, b, c, d);
+}
+
+export const OPEN = { RDWR: 2, NONBLOCK: 0o4000, CLOEXEC: 0o2000000 } as const;
+
+const encoder = new TextEncoder();
+
+/** Encodes a string with a terminating zero byte. */
+export const cString = (text: string): Uint8Array<ArrayBuffer> =>
+  encoder.encode(`${text}\0`);
+
+/**
+ * Memory at a fixed address, for passing structures to the kernel. It holds
+ * 64-bit words as numbers, which are exact for addresses, sizes and times.
+ */
+export class Block {
+  readonly bytes: Uint8Array<ArrayBuffer>;
+  readonly ints: Int32Array<ArrayBuffer>;
+  readonly pointer: bigint;
+  readonly address: number;
+
+  constructor(size: number) {
+    const buffer = new ArrayBuffer(Math.ceil(size / 8) * 8);
+    this.bytes = new Uint8Array(buffer);
+    this.ints = new Int32Array(buffer);
+    this.pointer = Deno.UnsafePointer.value(Deno.UnsafePointer.of(buffer));
+    this.address = Number(this.pointer);
+  }
+
+  word(index: number): number {
+    return this.ints[2 * index + 1] * 2 ** 32 + (this.ints[2 * index] >>> 0);
+  }
+
+  setWord(index: number, value: number): void {
+    this.ints[2 * index] = value;
+    this.ints[2 * index + 1] = Math.floor(value / 2 ** 32);
+  }
+}

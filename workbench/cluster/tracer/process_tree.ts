@@ -1,0 +1,201 @@
+/**
+ * Follows the processes and threads of a traced node as they are created,
+ * replaced and ended.
+ *
+ * @module
+ */
+import { libc } from "./linux/libc.ts";
+import { Memory } from "./linux/memory.ts";
+import { SIGNAL } from "./linux/signals.ts";
+import { SYS } from "./linux/syscalls.ts";
+import { PTRACE } from "./linux/tracee.ts";
+import {
+  EVENT,
+  eventOf,
+  hasStatus,
+  isStopped,
+  stopSignalOf,
+  waitFor,
+} from "./linux/wait.ts";
+import { Process, Thread } from "./thread.ts";
+
+/** The first virtual ID of a thread that is not the leader of its process. */
+const FIRST_VIRTUAL_TID = 1 << 30;
+/** The interval at which the outcome of an exec is polled, in microseconds. */
+const EXEC_POLL_INTERVAL = 200;
+
+export interface TreeObserver {
+  /** Returns a process ID that no other process of the run has. */
+  nextVirtualPid(): number;
+  /** A thread is about to execute the first instruction of a new program. */
+  execed(thread: Thread): void;
+  /** @param status the wait status of the process */
+  ended(process: Process, status: number): void;
+}
+
+export class ProcessTree {
+  /** The live processes, in order of creation. */
+  processes: Process[] = [];
+  /** The live threads of all processes, in order of creation. */
+  threads: Thread[] = [];
+  #nextVirtualTid = FIRST_VIRTUAL_TID;
+
+  constructor(private readonly observer: TreeObserver) {}
+
+  /** Adds a stopped process, and returns its only thread. */
+  addProcess(pid: number, parent?: Process): Thread {
+    const process = new Process(pid, this.observer.nextVirtualPid(), parent);
+    this.processes.push(process);
+    return this.#addThread(pid, process);
+  }
+
+  #addThread(tid: number, process: Process): Thread {
+    const isLeader = tid === process.pid;
+    const virtualTid = isLeader ? process.virtualPid : this.#nextVirtualTid++;
+    const thread = new Thread(tid, virtualTid, process);
+    if (isLeader) process.leader = thread;
+    process.threads.push(thread);
+    this.threads.push(thread);
+    return thread;
+  }
+
+  /** Runs a thread until it makes a trapped call, vforks or ends. */
+  run(thread: Thread): void {
+    thread.isInCall = false;
+    let signal = 0;
+    for (;;) {
+      const status = thread.resume(signal);
+      signal = 0;
+      if (!isStopped(status)) return this.endProcess(thread.process);
+      const event = eventOf(status);
+      switch (event) {
+        case EVENT.SECCOMP:
+          thread.loadRegisters();
+          thread.isInCall = true;
+          thread.isDispatched = false;
+          return;
+        case EVENT.EXEC:
+          this.#execed(thread);
+          break;
+        case EVENT.CLONE:
+        case EVENT.FORK:
+        case EVENT.VFORK:
+          this.#addChild(thread, event);
+          if (thread.wait !== undefined) return;
+          break;
+        case EVENT.EXIT:
+          return this.#exiting(thread);
+        case 0:
+          signal = stopSignalOf(status);
+      }
+    }
+  }
+
+  #addChild(parent: Thread, event: number): void {
+    const tid = parent.childId();
+    waitFor(tid); // A new thread starts in a stop.
+    if (event === EVENT.CLONE) return void this.#addThread(tid, parent.process);
+    const { process } = this.addProcess(tid, parent.process);
+    if (event === EVENT.VFORK) {
+      process.vforkParent = parent;
+      parent.wait = {};
+    }
+  }
+
+  #execed(thread: Thread): void {
+    const { process } = thread;
+    process.memory.close();
+    process.memory = new Memory(process.pid);
+    process.files.clear();
+    releaseVforkParent(process);
+    thread.loadRegisters();
+    this.observer.execed(thread);
+  }
+
+  /**
+   * Executes an exec in a process with several threads. If the exec succeeds,
+   * the kernel kills the other threads and waits until they have been reaped.
+   */
+  execAmongThreads(thread: Thread): void {
+    const { process } = thread;
+    const others = process.threads.filter((other) => other !== thread);
+    thread.pass();
+    thread.release(PTRACE.SYSCALL);
+    while (!hasStatus(others[0].tid)) {
+      if (hasStatus(thread.tid)) return void waitFor(thread.tid); // It failed.
+      libc.usleep(EXEC_POLL_INTERVAL);
+    }
+    for (const other of others) {
+      if (other.tid !== process.pid) other.reap();
+      this.#remove(other);
+    }
+    this.#remove(thread);
+    // The thread that made the call continues under the ID of the process.
+    const survivor = this.#addThread(process.pid, process);
+    while (eventOf(waitFor(process.pid)) !== EVENT.EXEC) survivor.release();
+    this.#execed(survivor);
+  }
+
+  #exiting(thread: Thread): void {
+    thread.loadRegisters();
+    const { process } = thread;
+    if (thread.call !== SYS.exit || process.threads.length === 1) {
+      return this.endProcess(process);
+    }
+    if (thread === process.leader) thread.release();
+    else thread.reap();
+    this.#remove(thread);
+    // The kernel has cleared the futex on which a joining thread waits.
+    for (const other of process.threads) {
+      const futex = other.wait?.futex;
+      if (futex === undefined) continue;
+      const value = process.memory.peek(futex.address, 4).ints[0];
+      if (value !== futex.value) other.wake(0);
+    }
+  }
+
+  #remove(thread: Thread): void {
+    thread.hasEnded = true;
+    const isOther = (other: Thread) => other !== thread;
+    thread.process.threads = thread.process.threads.filter(isOther);
+    this.threads = this.threads.filter(isOther);
+  }
+
+  /** Reaps a process that is exiting or has been killed. */
+  endProcess(process: Process): void {
+    const { threads, leader } = process;
+    for (const thread of threads) thread.release();
+    for (const thread of threads) {
+      if (thread !== leader) thread.reap();
+      this.#remove(thread);
+    }
+    const status = leader?.reap() ?? 0;
+    process.hasEnded = true;
+    process.memory.close();
+    this.processes = this.processes.filter((other) => other !== process);
+    releaseVforkParent(process);
+    this.observer.ended(process, status);
+  }
+
+  kill(process: Process): void {
+    if (process.hasEnded) return;
+    libc.kill(process.pid, SIGNAL.KILL);
+    this.endProcess(process);
+  }
+
+  /** Kills every process, children before their parents. */
+  killAll(): void {
+    for (const process of this.processes.toReversed()) this.kill(process);
+  }
+
+  /** Translates a virtual process or thread ID. Other IDs are unchanged. */
+  realId(id: number): number {
+    return this.processes.find(({ virtualPid }) => virtualPid === id)?.pid ??
+      this.threads.find(({ virtualTid }) => virtualTid === id)?.tid ?? id;
+  }
+}
+
+function releaseVforkParent(process: Process): void {
+  if (process.vforkParent !== undefined) process.vforkParent.wait = undefined;
+  process.vforkParent = undefined;
+}

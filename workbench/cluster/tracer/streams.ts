@@ -1,0 +1,97 @@
+/**
+ * The standard streams of a traced node, and the classification of its other
+ * open files.
+ *
+ * @module
+ */
+import { FILE_TYPE, type FileStatus, statusOf } from "./linux/file_status.ts";
+import { Pipe } from "./linux/pipe.ts";
+import { type StandardStreams } from "./linux/spawn.ts";
+import { type Thread } from "./thread.ts";
+
+/**
+ * How the tracer treats reads and writes of an open file. A `plain` file never
+ * blocks. An `event` file is an eventfd, a signalfd or a similar object.
+ */
+export type FileKind =
+  | "stdin"
+  | "stdout"
+  | "stderr"
+  | "random"
+  | "pipe"
+  | "socket"
+  | "event"
+  | "plain";
+
+/** The device numbers of `/dev/random` and `/dev/urandom`. */
+const RANDOM_DEVICES = [0x108, 0x109];
+
+/**
+ * Input goes through a real pipe, so that the program can poll it. Output never
+ * enters its pipes, because the tracer copies it from the program's memory.
+ */
+export class Streams implements StandardStreams {
+  readonly stdin = new Pipe();
+  readonly stdout = new Pipe();
+  readonly stderr = new Pipe();
+  /** The input that has not fit into the pipe yet. */
+  readonly #backlog: Uint8Array<ArrayBuffer>[] = [];
+
+  constructor() {
+    this.stdin.makeWriteNonblocking();
+  }
+
+  enqueue(bytes: Uint8Array<ArrayBuffer>): void {
+    this.#backlog.push(bytes);
+  }
+
+  /** Moves queued input into the pipe, and returns whether any has moved. */
+  feed(): boolean {
+    let hasMoved = false;
+    while (this.#backlog.length > 0) {
+      const [bytes] = this.#backlog;
+      const written = this.stdin.write(bytes);
+      hasMoved ||= written > 0;
+      if (written < bytes.length) {
+        this.#backlog[0] = bytes.subarray(written);
+        break;
+      }
+      this.#backlog.shift();
+    }
+    return hasMoved;
+  }
+
+  /** Classifies a descriptor of a thread. An invalid descriptor is `plain`. */
+  kindOf({ tid, process }: Thread, fd: number): FileKind {
+    let kind = process.files.get(fd);
+    if (kind === undefined) {
+      const status = statusOf(`/proc/${tid}/fd/${fd}`);
+      if (status === undefined) return "plain";
+      kind = this.#classify(status);
+      process.files.set(fd, kind);
+    }
+    return kind;
+  }
+
+  #classify({ type, inode, device }: FileStatus): FileKind {
+    switch (type) {
+      case FILE_TYPE.PIPE:
+        return (["stdin", "stdout", "stderr"] as const)
+          .find((name) => this[name].inode === inode) ?? "pipe";
+      case FILE_TYPE.SOCKET:
+        return "socket";
+      case FILE_TYPE.ANONYMOUS:
+        return "event";
+      case FILE_TYPE.CHARACTER_DEVICE:
+        return RANDOM_DEVICES.includes(device) ? "random" : "plain";
+      default:
+        return "plain";
+    }
+  }
+
+  close(): void {
+    this.stdin.close();
+    this.stdout.close();
+    this.stderr.close();
+  }
+}

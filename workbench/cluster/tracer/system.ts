@@ -1,0 +1,40 @@
+/**
+ * The simulated operating system of one node, as the handlers of system calls
+ * see it.
+ *
+ * @module
+ */
+import { type VirtualClock } from "./clock.ts";
+import { type KernelTimers } from "./kernel_timers.ts";
+import { type SyscallName } from "./linux/syscalls.ts";
+import { type ProcessTree } from "./process_tree.ts";
+import { type Streams } from "./streams.ts";
+import { type Thread } from "./thread.ts";
+
+export interface System {
+  readonly clock: VirtualClock;
+  readonly tree: ProcessTree;
+  readonly streams: Streams;
+  readonly timers: KernelTimers;
+  /**
+   * The number of events that may have made a descriptor ready or ended a child
+   * process. Waiting threads retry their calls when this number changes.
+   */
+  ioEvents: number;
+  /** Records that a signal was sent, so that waiting threads check for it. */
+  noteSignal(): void;
+  /** Returns random bytes that derive from the seed. */
+  randomBytes(size: number): Uint8Array<ArrayBuffer>;
+  /** Returns the duration of a disk sync, in ns. */
+  syncDuration(): number;
+  /** Accepts bytes that the node wrote to stdout or stderr. */
+  output(stream: "stdout" | "stderr", bytes: Uint8Array): void;
+}
+
+/**
+ * Handles a trapped system call. It either finishes the call, passes the call
+ * to the kernel, or sets `thread.wait`.
+ */
+export type Handler = (thread: Thread, system: System) => void;
+
+export type Handlers = Partial<Record<SyscallName, Handler>>;

@@ -1,0 +1,103 @@
+/**
+ * The threads and processes of a traced node, and the reasons why they wait.
+ *
+ * @module
+ */
+import { Memory } from "./linux/memory.ts";
+import { Tracee } from "./linux/tracee.ts";
+import { type FileKind } from "./streams.ts";
+
+/**
+ * The reason why a thread cannot run. Each callback that ends the wait must
+ * finish or pass the thread's system call.
+ */
+export interface Wait {
+  /** The virtual time at which the wait times out, in ns. @default never */
+  readonly until?: number;
+  /** Ends the wait when it times out. */
+  readonly expire?: () => void;
+  /** Ends the wait and returns true if the call no longer has to block. */
+  readonly retry?: () => boolean;
+  /** Ends the wait because of a signal. Without it, signals stay pending. */
+  readonly interrupt?: () => void;
+  /** The signals that the call blocks in place of the thread's usual mask. */
+  readonly signalMask?: bigint;
+  readonly futex?: FutexWait;
+}
+
+export interface FutexWait {
+  /** The address of the futex, which a requeue operation changes. */
+  address: number;
+  /** The value that the futex had when the wait began. */
+  readonly value: number;
+  readonly bitset: number;
+}
+
+export class Process {
+  memory: Memory;
+  /** The kinds of the open files that have been used, by descriptor. */
+  readonly files = new Map<number, FileKind>();
+  /** The live threads, in order of creation. */
+  threads: Thread[] = [];
+  /** The first thread, which the kernel reaps last. */
+  leader: Tracee | undefined;
+  /** The thread that is suspended until this process execs or exits. */
+  vforkParent: Thread | undefined;
+  hasEnded = false;
+
+  /** @param virtualPid the ID that `getpid` returns */
+  constructor(
+    readonly pid: number,
+    readonly virtualPid: number,
+    readonly parent: Process | undefined,
+  ) {
+    this.memory = new Memory(pid);
+  }
+}
+
+export class Thread extends Tracee {
+  wait: Wait | undefined;
+  /** Whether the thread is stopped in a trapped system call. */
+  isInCall = false;
+  /** Whether the current call has been dispatched to its handler. */
+  isDispatched = false;
+  hasEnded = false;
+  /** The machine's count of I/O events when the wait was last retried. */
+  seenIoEvents = 0;
+  /** The machine's count of signals when none was pending for this thread. */
+  seenSignals = 0;
+  /** The epoll instance that had no events at the time of `seenIoEvents`. */
+  idleEpoll: number | undefined;
+
+  /** @param virtualTid the ID that `gettid` returns */
+  constructor(
+    tid: number,
+    readonly virtualTid: number,
+    readonly process: Process,
+  ) {
+    super(tid);
+  }
+
+  get memory(): Memory {
+    return this.process.memory;
+  }
+
+  /** Ends a wait early. The call returns `result` when the thread next runs. */
+  wake(result: number): void {
+    this.wait = { until: 0, expire: () => this.finish(result) };
+  }
+
+  /**
+   * Places bytes in the thread's memory while `use` runs, so that they can be
+   * the argument of a call. No other thread runs meanwhile, so it is safe to
+   * borrow the top of the stack.
+   */
+  withBytes<T>(bytes: Uint8Array<ArrayBuffer>, use: (address: number) => T): T {
+    const address = this.stackPointer - bytes.length;
+    const original = this.memory.read(address, bytes.length);
+    this.memory.write(address, bytes);
+    const result = use(address);
+    this.memory.write(address, original);
+    return result;
+  }
+}

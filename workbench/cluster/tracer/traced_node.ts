@@ -1,0 +1,221 @@
+/**
+ * Runs an unchanged executable as a node on the virtual clock.
+ *
+ * @module
+ */
+import { rmSync } from "node:fs";
+import { constants } from "node:os";
+import { truncate } from "../../../checkers/util/truncate.ts";
+import { type Timer, type VirtualScheduler } from "../clock/scheduler.ts";
+import { type Clock, createFaultyClock } from "../clock/skewed_clock.ts";
+import { type Packet } from "../network/journal.ts";
+import { findShebangProblem } from "../nodes/executable.ts";
+import { type HostOptions } from "../nodes/launcher.ts";
+import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";
+import { NodeStderr } from "../nodes/node_stderr.ts";
+import { MAX_QUOTED_LINE, NodeStdout } from "../nodes/node_stdout.ts";
+import { MILLISECOND, VirtualClock } from "./clock.ts";
+import { TracerLimit } from "./linux/libc.ts";
+import { type Command, ExecError } from "./linux/spawn.ts";
+import { Machine } from "./machine.ts";
+
+export interface TracedOptions extends HostOptions {
+  /** The path of the executable, for messages. */
+  readonly bin: string;
+  readonly command: Command;
+  /** The mean duration of a disk sync, in ms. */
+  readonly diskLatency: number;
+  /** A folder to erase when the node is killed. @default none */
+  readonly wiped?: string;
+  nextVirtualPid(): number;
+}
+
+const encoder = new TextEncoder();
+
+export class TracedNode implements NodeHost {
+  #machine: Machine | undefined;
+  #stdout: NodeStdout | undefined;
+  #stderr: NodeStderr | undefined;
+  #starts = 0;
+  #isPaused = false;
+  /** The lines that have been delivered since the last step. */
+  #input: string[] = [];
+  /** The next step and its time in ms. */
+  #next: { readonly time: number; readonly timer: Timer } | undefined;
+  /** The clocks of the machine, which a restart does not reset. */
+  readonly #clock: VirtualClock;
+  readonly #skewedClock: Clock | undefined;
+
+  constructor(
+    private readonly id: string,
+    private readonly scheduler: VirtualScheduler,
+    private readonly options: TracedOptions,
+    private readonly events: NodeEvents,
+  ) {
+    const { random } = options;
+    this.#clock = new VirtualClock(random.fork("date").integer(MILLISECOND));
+    this.#skewedClock = createFaultyClock(random, options);
+  }
+
+  start(): void {
+    const { id, scheduler, options } = this;
+    const stderr = new NodeStderr(options.log);
+    const stdout = new NodeStdout(
+      id,
+      (...message) => this.events.sent(...message),
+      (problem, line) => {
+        const quotation = line === undefined
+          ? ""
+          : `\n  The line: ${truncate(line, MAX_QUOTED_LINE)}`;
+        this.#abort(`Node ${id} ${problem}.${quotation}`);
+      },
+      () => scheduler.now(),
+    );
+    this.#stdout = stdout;
+    this.#stderr = stderr;
+    const abort = (finding: string) => this.#abort(finding);
+    this.#starts++;
+    this.#guard(() => {
+      this.#machine = new Machine({
+        ...options,
+        clock: this.#clock,
+        random: options.random.fork(`${this.#starts}`),
+        output(stream, bytes) {
+          if (stream === "stdout") stdout.add(bytes);
+          else if (options.logBudget.admit(id, bytes.length, abort)) {
+            stderr.add(bytes);
+          }
+        },
+      });
+      this.#stepAt(scheduler.now());
+    });
+  }
+
+  deliver(packet: Packet): void {
+    if (this.#machine === undefined) return;
+    this.#input.push(`${packet.line}\n`);
+    // Messages that arrive at the same instant share one step.
+    this.#stepAt(this.scheduler.now());
+  }
+
+  /** Schedules a step, unless the node is paused or an earlier step is due. */
+  #stepAt(time: number): void {
+    if (this.#isPaused || time >= (this.#next?.time ?? Infinity)) return;
+    this.#cancelStep();
+    const timer = this.scheduler.at(
+      time,
+      () => this.#guard(() => this.#step()),
+    );
+    this.#next = { time, timer };
+  }
+
+  #cancelStep(): void {
+    this.#next?.timer.cancel();
+    this.#next = undefined;
+  }
+
+  #step(): void {
+    this.#next = undefined;
+    const machine = this.#machine;
+    if (machine === undefined) return;
+    const now = this.scheduler.now();
+    const skew = (this.#skewedClock?.at(now) ?? now) - now;
+    this.#clock.skew = Math.round(skew * MILLISECOND);
+    const text = this.#input.splice(0).join("");
+    const wakeAt = machine.step(
+      Math.round(now * MILLISECOND),
+      text === "" ? undefined : encoder.encode(text),
+    );
+    if (machine.exitStatus === undefined) this.#stepAt(wakeAt / MILLISECOND);
+    else this.#exited(machine.exitStatus);
+  }
+
+  #exited(status: number): void {
+    this.#terminate();
+    this.#stdout?.end();
+    const when = this.#stdout?.hasPrinted
+      ? "during the run"
+      : "before it had printed anything to stdout";
+    const { failed, exited = failed } = this.events;
+    exited(
+      `Node ${this.id} exited unexpectedly with ${describeExit(status)} ` +
+        `${when}.${this.evidence}`,
+    );
+  }
+
+  /** Runs an action, and ends the run if the node cannot be simulated. */
+  #guard(action: () => void): void {
+    const { failed, refused = failed, unsupported = refused } = this.events;
+    try {
+      action();
+    } catch (error) {
+      this.#terminate();
+      if (error instanceof ExecError) {
+        const { bin } = this.options;
+        refused(
+          `Cannot start ${bin}: ${findShebangProblem(bin) ?? error.message}`,
+        );
+      } else if (error instanceof TracerLimit) {
+        const seconds = (this.scheduler.now() / 1000).toFixed(3);
+        unsupported(
+          `The simulator stopped node ${this.id} at ${seconds} s, because ` +
+            `${error.message}.`,
+        );
+      } else throw error;
+    }
+  }
+
+  /** Fails the run from within a step. */
+  #abort(finding: string): void {
+    this.#machine?.halt();
+    this.events.failed(finding + this.evidence);
+  }
+
+  get outputAdvice(): string | undefined {
+    return this.#machine && this.#stdout?.outputAdvice;
+  }
+
+  get evidence(): string {
+    const advice = [findShebangProblem(this.options.bin), this.outputAdvice]
+      .flatMap((text) => text === undefined ? [] : `\n  ${text}.`);
+    return advice.join("") + (this.#stderr?.evidence ?? "");
+  }
+
+  #terminate(): void {
+    this.#cancelStep();
+    this.#machine?.kill();
+    this.#machine = undefined;
+    this.#stderr?.flush();
+    this.#input = [];
+    this.#isPaused = false;
+  }
+
+  kill(): void {
+    this.#terminate();
+    const { wiped } = this.options;
+    if (wiped !== undefined) rmSync(wiped, { recursive: true, force: true });
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+    this.#cancelStep();
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#stepAt(this.scheduler.now());
+  }
+
+  stop(): Promise<void> {
+    this.#terminate();
+    return Promise.resolve();
+  }
+}
+
+/** Describes a wait status, as in `status 1` or `signal SIGABRT`. */
+function describeExit(status: number): string {
+  const signal = status & 0x7f;
+  if (signal === 0) return `status ${status >> 8 & 0xff}`;
+  const found = Object.entries(constants.signals).find(([, n]) => n === signal);
+  return `signal ${found?.[0] ?? signal}`;
+}

@@ -1,0 +1,126 @@
+/**
+ * The entry point of the tracer, which simulates unchanged Linux executables.
+ * A seccomp filter stops a program at each system call that reads a clock,
+ * draws random bytes or may block. The tracer then answers the call, passes it
+ * to the kernel, or holds the thread until the call can return.
+ *
+ * `docs/architecture.md` describes the design.
+ *
+ * @module
+ */
+import {
+  accessSync,
+  constants,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import process from "node:process";
+import { quoted } from "../../../checkers/util/flags.ts";
+import { Random } from "../clock/random.ts";
+import { type VirtualScheduler } from "../clock/scheduler.ts";
+import { startCommand } from "../nodes/executable.ts";
+import { type HostOptions, type Launcher } from "../nodes/launcher.ts";
+import {
+  type NodeEvents,
+  type NodeHost,
+  UnusableError,
+} from "../nodes/node_host.ts";
+import {
+  DATA_FOLDER,
+  nodeArguments,
+  nodeEnvironment,
+  type SimulatedRun,
+} from "../run_options.ts";
+import { tracedEnvironment } from "./environment.ts";
+import { pinToCurrentCore } from "./linux/affinity.ts";
+import { type Command } from "./linux/spawn.ts";
+import { Ticker } from "./linux/wait.ts";
+import { TracedNode } from "./traced_node.ts";
+
+/**
+ * The kernel's limit on process IDs. Virtual IDs are above it, so a signal that
+ * is sent to one can never reach an unrelated process.
+ */
+const PID_MAX_LIMIT = 1 << 22;
+
+/**
+ * The resources for one run of an executable. ptrace ties a process to the
+ * thread that traces it, so a tracer must stay in the thread that created it.
+ */
+export class Tracer implements Launcher, Disposable {
+  readonly #resources = new DisposableStack();
+  readonly #command: Command;
+  #nextVirtualPid: number;
+
+  /**
+   * @param storePath a folder that receives a copy of the nodes' disks
+   * @throws {UnusableError} if the program is not executable
+   */
+  constructor(private readonly run: SimulatedRun, storePath?: string) {
+    requireExecutable(run.program);
+    // Resolve symlinks, as `test` does.
+    const argv = [
+      ...startCommand(realpathSync(run.program)),
+      ...nodeArguments(run),
+    ];
+    const cwd = this.#resources.adopt(
+      mkdtempSync(join(tmpdir(), "glomers-")),
+      (folder) => rmSync(folder, { recursive: true, force: true }),
+    );
+    if (run.disk) {
+      const data = join(cwd, DATA_FOLDER);
+      mkdirSync(data);
+      this.#resources.defer(() => {
+        if (!storePath) return;
+        cpSync(data, join(storePath, DATA_FOLDER), { recursive: true });
+      });
+    }
+    const env = tracedEnvironment(process.env, nodeEnvironment(run));
+    this.#command = { argv, env, cwd };
+    this.#nextVirtualPid = PID_MAX_LIMIT +
+      new Random(run.seed).fork("process IDs").integer(PID_MAX_LIMIT);
+    this.#resources.use(pinToCurrentCore());
+    this.#resources.use(new Ticker());
+  }
+
+  host(
+    id: string,
+    scheduler: VirtualScheduler,
+    options: HostOptions,
+    events: NodeEvents,
+  ): NodeHost {
+    const { program, diskLatency, wipe } = this.run;
+    const command = this.#command;
+    const node = new TracedNode(id, scheduler, {
+      ...options,
+      bin: program,
+      command,
+      diskLatency,
+      wiped: wipe
+        ? join(command.cwd, DATA_FOLDER, encodeURIComponent(id))
+        : undefined,
+      nextVirtualPid: () => this.#nextVirtualPid++,
+    }, events);
+    // A run that ends with an exception may not have stopped its nodes.
+    return this.#resources.adopt(node, () => void node.stop());
+  }
+
+  [Symbol.dispose](): void {
+    this.#resources.dispose();
+  }
+}
+
+function requireExecutable(path: string): void {
+  try {
+    accessSync(path, constants.X_OK);
+  } catch {
+    throw new UnusableError(
+      `${path} is not executable. Run ${quoted(["chmod", "+x", path])}`,
+    );
+  }
+}
