@@ -7,6 +7,8 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { buildGlomers } from "../../package/build_glomers.ts";
 import { readVersion } from "../../package/version.ts";
+import { CAN_TRACE } from "../../workbench/cli/commands/simulate/choose_host.ts";
+import { pythonNode } from "../nodes/python_node.ts";
 import { HAS_NPM } from "../support/npm.ts";
 import { TRIES_ALL } from "../support/tries.ts";
 
@@ -16,19 +18,6 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /** The page whose `sh` and `yaml` blocks the tests run. */
 const page = Deno.readTextFileSync(`${root}docs/your_repository.md`);
-
-/** Returns a Python echo node that replies with the given expression. */
-const pythonNode = (answer: string) =>
-  `#!/usr/bin/env python3
-import json, sys
-for line in sys.stdin:
-    message = json.loads(line)
-    body = message["body"]
-    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
-    if body["type"] == "echo":
-        reply["echo"] = ${answer}
-    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
-`;
 
 const goNode = `package main
 
@@ -56,6 +45,19 @@ func main() {
 		line, _ := json.Marshal(message{asked.Dest, asked.Src, body})
 		fmt.Println(string(line))
 	}
+}
+`;
+
+/** An echo node that uses Deno's APIs and has no default export. */
+const denoNode = `#!/usr/bin/env -S deno run
+let rest = "";
+for await (const text of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
+  const lines = (rest + text).split("\\n");
+  rest = lines.pop()!;
+  for (const { src, dest, body } of lines.map((line) => JSON.parse(line))) {
+    const reply = { ...body, type: body.type + "_ok", in_reply_to: body.msg_id };
+    console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+  }
 }
 `;
 
@@ -281,6 +283,36 @@ export default function forgetful(node: Node): void {
   assert.equal(code, 1, out + err);
   assert.match(err, /Fetching Deno/);
   assert.match(out, / npx glomers simulate /);
+});
+
+testPackage("scripts for Deno and other executables run", async (test) => {
+  await using there = await installed();
+  const [, program] = /^```ts\n(.*?)^```$/ms.exec(page) ?? assert.fail();
+  await there.write("plain.ts", denoNode);
+  await there.write("program.ts", `#!/usr/bin/env -S deno run\n${program}`);
+  await there.write("wrong.py", pythonNode("1"));
+  const flags = "-w echo --node-count 1 --time-limit 1";
+  for (
+    const bin of ["plain.ts", "program.ts", "node_modules/glomers/echo.ts"]
+  ) {
+    await test.step(`test runs ${bin} in the downloaded Deno`, async () => {
+      const line = `npx glomers test ${flags} --bin ${bin} --no-report`;
+      const { code, out, err } = await there.run(line);
+      assert.equal(code, 0, out + err);
+    });
+  }
+  for (const [bin, expected] of [["plain.ts", 0], ["wrong.py", 1]] as const) {
+    await test.step({
+      name: `simulate traces ${bin}`,
+      ignore: !CAN_TRACE,
+      async fn() {
+        const line = `npx glomers simulate ${flags} --bin ${bin} --seeds 2`;
+        const { code, out, err } = await there.run(line);
+        assert.equal(code, expected, out + err);
+        if (expected === 1) assert.match(out, / npx glomers simulate .*--bin /);
+      },
+    });
+  }
 });
 
 testPackage(

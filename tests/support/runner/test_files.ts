@@ -249,6 +249,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/workbench/cli/options_test.ts": () => import("../../../tests/workbench/cli/options_test.ts"),
   "tests/workbench/cli/report_queue_test.ts": () => import("../../../tests/workbench/cli/report_queue_test.ts"),
   "tests/workbench/cli/simulate/choose_host_test.ts": () => import("../../../tests/workbench/cli/simulate/choose_host_test.ts"),
+  "tests/workbench/cli/simulate/hints_test.ts": () => import("../../../tests/workbench/cli/simulate/hints_test.ts"),
   "tests/workbench/cli/simulate/traced_verdicts_test.ts": () => import("../../../tests/workbench/cli/simulate/traced_verdicts_test.ts"),
   "tests/workbench/cli/simulate_test.ts": () => import("../../../tests/workbench/cli/simulate_test.ts"),
   "tests/workbench/cli/terminal/run_progress_test.ts": () => import("../../../tests/workbench/cli/terminal/run_progress_test.ts"),
