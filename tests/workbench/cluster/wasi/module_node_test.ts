@@ -202,7 +202,7 @@ testGo(
   "the documented buggy Go node loses values that it never sent",
   async () => {
     const node = await inDocs("protocol.md");
-    const careful = (await inDocs("go_rust_c.md")).trim().split("\n")
+    const careful = (await inDocs("languages.md")).trim().split("\n")
       .map((line) => `\t\t${line}`).join("\n");
     assert.ok(node.includes(careful));
     const { code, text } = await simulateText(
