@@ -5,6 +5,9 @@
  * @module
  */
 
+import { SharedPage } from "./linux/shared_page.ts";
+import { CLOCK_PAGE, READ_COST } from "./linux/vdso.ts";
+
 export const MICROSECOND = 1e3;
 export const MILLISECOND = 1e6;
 export const SECOND = 1e9;
@@ -18,8 +21,6 @@ const WALL_CLOCKS: ReadonlySet<number> = new Set([0, 5, 8, 11]);
 const EPOCH_SECONDS = Date.UTC(2024, 0, 1) / 1000;
 /** The reading of all other clocks at the start of a run. */
 const UPTIME_SECONDS = 1000;
-/** Reading a clock takes this long, so that a loop that waits for it ends. */
-const READ_COST = 200;
 
 export const isWallClock = (clock: number): boolean => WALL_CLOCKS.has(clock);
 
@@ -30,8 +31,8 @@ export function split(time: number): [seconds: number, nanoseconds: number] {
 }
 
 export class VirtualClock {
-  /** The true time. Within a step, it may run slightly ahead of the cluster. */
-  now = 0;
+  /** The page that holds the time, which programs read and advance directly. */
+  readonly page: SharedPage = new SharedPage();
   /** The current error of the wall clock, from `--clock-skew`. */
   skew = 0;
 
@@ -39,11 +40,28 @@ export class VirtualClock {
    * @param offset a constant error of all clocks. Programs seed random number
    * generators with the time, so they rely on machines differing slightly.
    */
-  constructor(private readonly offset: number) {}
+  constructor(private readonly offset: number) {
+    this.page.block.setWord(
+      CLOCK_PAGE.OFFSET,
+      UPTIME_SECONDS * SECOND + offset,
+    );
+  }
+
+  /** The true time. Within a step, it may run slightly ahead of the cluster. */
+  get now(): number {
+    return this.page.block.word(CLOCK_PAGE.NOW);
+  }
+
+  /** Moves the clock forward to a time, unless it has passed that time. */
+  advanceTo(time: number): void {
+    const { block } = this.page;
+    block.setWord(CLOCK_PAGE.NOW, Math.max(this.now, time));
+    block.setWord(CLOCK_PAGE.READS, 0);
+  }
 
   /** Reads a clock, which advances the time slightly. */
   read(clock: number): [seconds: number, nanoseconds: number] {
-    this.now += READ_COST;
+    this.page.block.setWord(CLOCK_PAGE.NOW, this.now + READ_COST);
     const [seconds, nanoseconds] = split(this.now + this.#errorOf(clock));
     return [originOf(clock) + seconds, nanoseconds];
   }

@@ -6,7 +6,12 @@
  */
 import { type Random } from "../clock/random.ts";
 import { handlers } from "./calls/table.ts";
-import { MICROSECOND, MILLISECOND, type VirtualClock } from "./clock.ts";
+import {
+  MICROSECOND,
+  MILLISECOND,
+  SECOND,
+  type VirtualClock,
+} from "./clock.ts";
 import { KernelTimers } from "./kernel_timers.ts";
 import { editAuxiliaryVector } from "./linux/auxiliary_vector.ts";
 import { TracerLimit } from "./linux/libc.ts";
@@ -16,6 +21,7 @@ import { hasDeliverableSignal } from "./linux/signals.ts";
 import { type Command, spawnTraced } from "./linux/spawn.ts";
 import { ERRNO } from "./linux/syscalls.ts";
 import { TraceeKilled } from "./linux/tracee.ts";
+import { rewriteVdso } from "./linux/vdso.ts";
 import { ProcessTree } from "./process_tree.ts";
 import { Stalls } from "./stalls.ts";
 import { Streams } from "./streams.ts";
@@ -34,6 +40,8 @@ const NEAR_TIMERS_PER_INPUT = 4;
 const CALLS_PER_SLICE = 200;
 /** The number of calls in one step at which the node counts as spinning. */
 const MAX_CALLS_PER_STEP = 500_000;
+/** The time that clock reads may take in one step before it counts as spinning. */
+const MAX_STEP_DURATION = SECOND;
 
 export interface MachineOptions extends Pick<System, "output"> {
   readonly command: Command;
@@ -61,6 +69,7 @@ export class Machine implements System {
   #signals = 0;
   #inputs = 0;
   #calls = 0;
+  #stepStart = 0;
   #isHalted = false;
   #isKilled = false;
   /**
@@ -103,6 +112,10 @@ export class Machine implements System {
       thread.memory,
       thread.stackPointer,
       (size) => this.randomBytes(size),
+      (vdso) => {
+        const page = this.clock.page.mapInto(thread, thread.memory);
+        return page !== undefined && rewriteVdso(thread.memory, vdso, page);
+      },
     );
   }
 
@@ -144,7 +157,8 @@ export class Machine implements System {
    */
   step(time: number, input?: Uint8Array<ArrayBuffer>): number {
     const { clock, streams, timers } = this;
-    clock.now = Math.max(clock.now, time);
+    clock.advanceTo(time);
+    this.#stepStart = clock.now;
     if (input !== undefined) {
       this.#inputs++;
       streams.enqueue(input);
@@ -157,14 +171,15 @@ export class Machine implements System {
       if (streams.feed()) this.ioEvents++;
       if (this.#runOneThread()) continue;
       const next = this.tree.threads.reduce(
-        (next, { wait }) => Math.min(next, wait?.until ?? Infinity),
+        (next, { wait }) =>
+          Math.min(next, (wait?.until ?? Infinity) + (wait?.slack ?? 0)),
         timers.nextDue,
       );
       if (nearTimers === 0 || next - clock.now > NEAR_TIMER) {
         return Math.ceil(Math.max(next, time + 1) / TIMER_GRID) * TIMER_GRID;
       }
       nearTimers--;
-      clock.now = Math.max(clock.now, next);
+      clock.advanceTo(next);
     }
     return Infinity;
   }
@@ -202,15 +217,17 @@ export class Machine implements System {
       this.tree.run(thread);
       if (thread.hasEnded || thread.wait !== undefined) return;
       this.#calls++;
-      if (this.#calls > MAX_CALLS_PER_STEP) {
+      const { now } = this.clock;
+      if (
+        this.#calls > MAX_CALLS_PER_STEP ||
+        now - this.#stepStart > MAX_STEP_DURATION
+      ) {
         throw new TracerLimit(
-          `it made ${MAX_CALLS_PER_STEP.toLocaleString("en")} system calls ` +
-            "without waiting for input, a lock or a timer. Virtual time " +
-            "advances only while all threads wait, so a busy loop cannot be " +
-            "simulated",
+          "it keeps polling a clock or making system calls without waiting " +
+            "for input, a lock or a timer. Virtual time advances only while " +
+            "all threads wait, so a busy loop cannot be simulated",
         );
       }
-      const { now } = this.clock;
       const stall = this.#stalls.draw(thread, now, this.#stallRandom);
       if (stall > 0) return void (thread.wait = { until: now + stall });
     }

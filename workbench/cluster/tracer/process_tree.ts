@@ -108,7 +108,7 @@ export class ProcessTree {
     process.memory = new Memory(process.pid);
     process.files.clear();
     releaseVforkParent(process);
-    thread.loadRegisters();
+    thread.completeExec();
     this.observer.execed(thread);
   }
 

@@ -14,6 +14,8 @@ import { type FileKind } from "./streams.ts";
 export interface Wait {
   /** The virtual time at which the wait times out, in ns. @default never */
   readonly until?: number;
+  /** How much later than `until` the node may wake for this wait, in ns. */
+  readonly slack?: number;
   /** Ends the wait when it times out. */
   readonly expire?: () => void;
   /** Ends the wait and returns true if the call no longer has to block. */

@@ -32,7 +32,7 @@ export interface TracedOptions extends HostOptions {
 
 const encoder = new TextEncoder();
 
-export class TracedNode implements NodeHost {
+export class TracedNode implements NodeHost, Disposable {
   #machine: Machine | undefined;
   #stdout: NodeStdout | undefined;
   #stderr: NodeStderr | undefined;
@@ -209,6 +209,12 @@ export class TracedNode implements NodeHost {
   stop(): Promise<void> {
     this.#terminate();
     return Promise.resolve();
+  }
+
+  /** Releases the node, even if a run ended without stopping it. */
+  [Symbol.dispose](): void {
+    this.#terminate();
+    this.#clock.page.close();
   }
 }
 

@@ -106,8 +106,7 @@ export class Tracer implements Launcher, Disposable {
         : undefined,
       nextVirtualPid: () => this.#nextVirtualPid++,
     }, events);
-    // A run that ends with an exception may not have stopped its nodes.
-    return this.#resources.adopt(node, () => void node.stop());
+    return this.#resources.use(node);
   }
 
   [Symbol.dispose](): void {

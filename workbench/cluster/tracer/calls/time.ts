@@ -3,13 +3,21 @@
  *
  * @module
  */
-import { CLOCK, MICROSECOND, split } from "../clock.ts";
+import { CLOCK, MICROSECOND, MILLISECOND, split } from "../clock.ts";
 import { ERRNO } from "../linux/syscalls.ts";
 import { type Handlers, type System } from "../system.ts";
 import { type Thread } from "../thread.ts";
 import { deadlineAfter, deadlineAt } from "./blocking.ts";
 
 export const TIMER_ABSTIME = 1;
+
+/**
+ * Go's monitor thread polls the scheduler with sleeps of this length for 10 ms
+ * after each message. It still wakes with every other event of the node, but
+ * waking the node for it alone would double the cost of a run.
+ */
+const GO_MONITOR_SLEEP = 20 * MICROSECOND;
+const GO_MONITOR_SLACK = 5 * MILLISECOND;
 
 /** @param remainder the address that receives the time left after a signal */
 function sleep(
@@ -20,6 +28,7 @@ function sleep(
 ): void {
   thread.wait = {
     until,
+    slack: until - clock.now === GO_MONITOR_SLEEP ? GO_MONITOR_SLACK : 0,
     expire: () => thread.finish(0),
     interrupt() {
       const left = split(Math.max(0, until - clock.now));

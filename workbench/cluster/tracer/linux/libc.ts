@@ -13,6 +13,10 @@ export const libc = Deno.dlopen("libc.so.6", {
   getpgid: { parameters: ["i32"], result: "i32" },
   ioctl: { parameters: ["i32", "usize", "buffer"], result: "i32" },
   kill: { parameters: ["i32", "i32"], result: "i32" },
+  mmap: {
+    parameters: ["pointer", "usize", "i32", "i32", "i32", "usize"],
+    result: "isize",
+  },
   open: { parameters: ["buffer", "i32"], result: "i32" },
   personality: { parameters: ["usize"], result: "i32" },
   pipe2: { parameters: ["buffer", "i32"], result: "i32" },
@@ -104,8 +108,11 @@ export class Block {
   readonly pointer: bigint;
   readonly address: number;
 
-  constructor(size: number) {
-    const buffer = new ArrayBuffer(Math.ceil(size / 8) * 8);
+  /** @param source a size in bytes, or existing memory */
+  constructor(source: number | ArrayBuffer) {
+    const buffer = typeof source === "number"
+      ? new ArrayBuffer(Math.ceil(source / 8) * 8)
+      : source;
     this.bytes = new Uint8Array(buffer);
     this.ints = new Int32Array(buffer);
     this.pointer = Deno.UnsafePointer.value(Deno.UnsafePointer.of(buffer));

@@ -17,6 +17,8 @@ const ACTION = {
   TRACE: 0x7ff00000,
   ERRNO: 0x50000,
 } as const;
+/** Offsets in `struct seccomp_data`. */
+const DATA = { NUMBER: 0, FOURTH_ARGUMENT: 40 } as const;
 const SIZEOF_SOCK_FPROG = 16;
 
 /**
@@ -35,15 +37,24 @@ const REJECTED: readonly (readonly [call: number, errno: number])[] = [
 /** Returns the filter's instructions, each as two 32-bit words. */
 function assemble(trapped: Iterable<number>): Int32Array<ArrayBuffer> {
   const skipNextIfFalse = 1 << 24;
-  const rule = (call: number, action: number) => [
+  const rule = (value: number, action: number) => [
     BPF.JUMP_IF_EQUAL | skipNextIfFalse,
-    call,
+    value,
     BPF.RETURN,
     action,
   ];
+  // An epoll wait with a timeout of zero cannot block, so it need not stop.
+  const allowImmediateEpoll = (call: number) =>
+    [
+      [BPF.LOAD_WORD, DATA.NUMBER],
+      [BPF.JUMP_IF_EQUAL | 3 * skipNextIfFalse, call],
+      [BPF.LOAD_WORD, DATA.FOURTH_ARGUMENT],
+      rule(0, ACTION.ALLOW),
+    ].flat();
   return new Int32Array([
+    ...[SYS.epoll_wait, SYS.epoll_pwait].flatMap(allowImmediateEpoll),
     BPF.LOAD_WORD,
-    0, // The call's number is the first field of `struct seccomp_data`.
+    DATA.NUMBER,
     ...[...trapped].flatMap((call) => rule(call, ACTION.TRACE)),
     ...REJECTED.flatMap(([call, errno]) => rule(call, ACTION.ERRNO | errno)),
     BPF.RETURN,

@@ -155,7 +155,7 @@ export class Tracee {
 
   /**
    * Executes a system call after {@link completeExec}, before the first
-   * instruction of the new program. The call must not be trapped.
+   * instruction of the new program.
    */
   inject(memory: Memory, call: number, ...args: readonly number[]): number {
     const address = this.#registers.word(REG.RIP);
@@ -165,8 +165,12 @@ export class Tracee {
     modified.setWord(REG.RAX, call);
     setArguments(ARGUMENT_REGS.map((_, i) => args[i] ?? 0));
     this.#request(PTRACE.SETREGS, modified.pointer);
+    this.#blockSignals();
     this.#advance(PTRACE.SYSCALL); // The thread enters the call.
-    this.#advance(PTRACE.SYSCALL); // The call returns.
+    while (eventOf(this.#advance(PTRACE.SYSCALL)) === EVENT.SECCOMP) {
+      // The filter has trapped the call, which continues to its end.
+    }
+    this.#restoreSignals();
     const result = this.#result();
     memory.write(address, code);
     this.#request(PTRACE.SETREGS, this.#registers.pointer);
