@@ -15,6 +15,7 @@ import { type Program } from "../../lib/maelstrom.ts";
 import { withoutGoSignals } from "../cluster/wasi/go_signals.ts";
 import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
 import { RunError, UnsupportedError } from "../cluster/nodes/node_host.ts";
+import { openTracer } from "../cluster/tracer/open_tracer.ts";
 import { canSuspend } from "../cluster/wasi/wasi.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
@@ -128,8 +129,7 @@ async function performGuarded(
   try {
     await loadCustomModules(options);
     if (options.isExecutable) {
-      const { Tracer } = await import("../cluster/tracer/tracer.ts");
-      program = resources.use(new Tracer(options, storePath));
+      program = resources.use(await openTracer(options, storePath));
     } else if (options.program.endsWith(".wasm")) {
       program = compiled(options.program);
     } else {
@@ -137,6 +137,9 @@ async function performGuarded(
     }
   } catch (error) {
     const text = messageOf(error);
+    if (error instanceof UnsupportedError) {
+      return { unusable: text, isUnsupported: true };
+    }
     detectDenial(text);
     return {
       unusable: denied ? whyDenied(options.program, denied) : text,
@@ -191,7 +194,9 @@ async function performGuarded(
   }
   const { journal, history, ...result } = run;
   const hasFailed = result.valid !== true;
-  if (hasFailed || machineGuard.refusals().length > 0) {
+  // A traced node has its own permissions, so its denials are its own bugs.
+  const mayBeDenied = hasFailed && !options.isExecutable;
+  if (mayBeDenied || machineGuard.refusals().length > 0) {
     result.explanation.forEach(detectDenial);
     // The simulation did not wait for real I/O, so a permission error may still
     // be pending.

@@ -14,13 +14,11 @@ import {
   statSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, extname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import process from "node:process";
 import { quoted } from "../../../checkers/util/flags.ts";
-import { isCompiled } from "../../cluster/nodes/executable.ts";
 import { RunError, UnsupportedError } from "../../cluster/nodes/node_host.ts";
 import { warn } from "../../cluster/terminal.ts";
-import { calledAs } from "../../run/called_as.ts";
 import { pathArgument } from "../../run/path_argument.ts";
 import { cargoBinaryArguments, isInCargoProject } from "./cargo_binaries.ts";
 import { goSourceArguments } from "./go_overlay.ts";
@@ -212,24 +210,6 @@ const ACCEPTED_PROGRAMS =
   "a .go, .rs or .c file, or a .wasm module";
 
 /**
- * @throws {RunError} if the program cannot be simulated and must run as a real
- * process
- */
-function refuseProcess(path: string): void {
-  if (/\.(wasm|[cm]?[jt]sx?)$/.test(path)) return;
-  const reason = isCompiled(path)
-    ? "is a native executable"
-    : extname(path) === ""
-    ? undefined
-    : "is in an unsupported language";
-  if (reason === undefined) return;
-  throw new RunError(
-    `${path} ${reason} and cannot be simulated: ${ACCEPTED_PROGRAMS}. ` +
-      `To run it as a process, use ${calledAs("workbench test")} --bin.`,
-  );
-}
-
-/**
  * A program that is ready to simulate. Disposing it deletes temporary files.
  */
 export interface BuiltProgram extends Disposable {
@@ -274,7 +254,6 @@ export function buildProgram(
         `${path} is a folder without Go files or a Cargo.toml: ${ACCEPTED_PROGRAMS}`,
       );
     }
-    refuseProcess(path);
     return { path, [Symbol.dispose]() {} };
   }
   const folder = mkdtempSync(join(tmpdir(), "glomers-"));

@@ -57,7 +57,11 @@ export function merge(paths: readonly string[]): number {
   for (const text of tally.examples) say(text);
   printResult({ json: false }, {
     title: "merge",
-    summary: { valid: tally.valid, findings: tally.examples },
+    summary: {
+      valid: tally.valid,
+      findings: tally.examples,
+      unreproduced: tally.toJSON().unreproduced,
+    },
     text: tally.summary(),
   });
   return tally.exitCode;

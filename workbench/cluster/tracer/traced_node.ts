@@ -161,7 +161,13 @@ export class TracedNode implements NodeHost, Disposable {
           `The simulator stopped node ${this.id} at ${seconds} s, because ` +
             `${error.message}.`,
         );
-      } else throw error;
+      } else {
+        // A bug in the tracer must not be reported as the node's failure.
+        const details = error instanceof Error ? error.stack : error;
+        unsupported(
+          `The simulator failed while it ran node ${this.id}: ${details}`,
+        );
+      }
     }
   }
 

@@ -22,7 +22,7 @@ import { SimulatedFolders } from "../disk/simulated_folders.ts";
 import { Wasi } from "./wasi.ts";
 import { limitInLog, WasiLimit } from "./wasi_limits.ts";
 import { type LogBudget } from "../nodes/log_limit.ts";
-import { LogLines } from "../nodes/log_lines.ts";
+import { NodeStderr } from "../nodes/node_stderr.ts";
 import {
   MEMORY_LIMIT,
   type MemoryBudget,
@@ -48,9 +48,6 @@ export interface ModuleOptions extends ClockOptions {
 /** The folders that exist when a node first starts. */
 const FOLDERS = [DATA_FOLDER, "tmp"];
 
-/** The number of lines from the end of stderr to show when the node fails. */
-const TAIL = 12;
-
 /**
  * Matches the messages with which Go, Rust, C and the WebAssembly engine report
  * a failed allocation.
@@ -65,7 +62,7 @@ export class ModuleNode implements NodeHost {
    * The actions deferred by a pause, or undefined if the node is not paused.
    */
   #frozen: (() => void)[] | undefined;
-  #tail: string[] = [];
+  #stderr: NodeStderr | undefined;
   /**
    * The clock of the node's simulated machine. A restart does not reset this
    * clock.
@@ -108,12 +105,9 @@ export class ModuleNode implements NodeHost {
       },
       () => scheduler.now(),
     );
-    const stderr = new LogLines();
-    const log = (lines: readonly string[]): void => {
-      for (const line of lines) this.#logged(line);
-    };
+    const stderr = new NodeStderr(this.options.log);
     const abort = (finding: string): void => {
-      log(stderr.flush());
+      stderr.flush();
       this.#abort(finding);
     };
     const wasi = new Wasi({
@@ -133,22 +127,22 @@ export class ModuleNode implements NodeHost {
       print: (fd, bytes) => {
         if (fd === 1) output.add(bytes);
         else if (logBudget.admit(id, bytes.length, abort)) {
-          log(stderr.add(bytes));
+          stderr.add(bytes);
         } else wasi.kill(); // Stop it now, in case it is logging in a loop.
       },
       checkMemory: (bytes) => memoryBudget.update(id, bytes),
     });
     this.#wasi = wasi;
     this.#output = output;
-    this.#tail = [];
+    this.#stderr = stderr;
     wasi.run(module).then((code) => {
       if (!isAlive()) return;
-      log(stderr.flush());
+      stderr.flush();
       output.end();
       this.#ended(wasi, `exited unexpectedly with status ${code}`);
     }, (error) => {
       if (!isAlive()) return;
-      log(stderr.flush());
+      stderr.flush();
       const { failed, refused = failed } = this.events;
       // An invalid module cannot run with any seed.
       if (error instanceof TypeError) {
@@ -203,14 +197,8 @@ export class ModuleNode implements NodeHost {
     );
   }
 
-  #logged(line: string): void {
-    // Keep the first lines of a Go panic, because they name the cause.
-    const isCrash = /^(?:panic|fatal error):/.test(this.#tail[0] ?? "");
-    if (/^(?:panic|fatal error):/.test(line)) this.#tail = [line];
-    else if (line !== "" && !(isCrash && this.#tail.length === TAIL)) {
-      this.#tail = [...this.#tail, line].slice(-TAIL);
-    }
-    this.options.log(line);
+  get #tail(): readonly string[] {
+    return this.#stderr?.tail ?? [];
   }
 
   #fail(problem: string, line?: string): void {
@@ -233,10 +221,7 @@ export class ModuleNode implements NodeHost {
   }
 
   get evidence(): string {
-    const tail = this.#tail.map((text) =>
-      `    ${truncate(text, MAX_QUOTED_LINE)}`
-    ).join("\n");
-    return tail === "" ? "" : `\n  The end of its stderr:\n${tail}`;
+    return this.#stderr?.evidence ?? "";
   }
 
   deliver(packet: Packet): void {

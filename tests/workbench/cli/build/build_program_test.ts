@@ -171,13 +171,6 @@ Deno.test("build: naming go.mod or Cargo.toml builds its folder", () =>
     assert.throws(() => buildIn(folder, "b/Cargo.toml"), /cargo build .*\/b$/);
   }));
 
-Deno.test("build: the error for a binary, Python or Ruby suggests --bin", () =>
-  withFiles({ node: "\x7fELF\0", "a.py": "", "a.rb": "" }, (folder) => {
-    for (const file of ["node", "a.py", "a.rb"]) {
-      assert.throws(() => buildIn(folder, file), /cannot be simulated.*--bin/);
-    }
-  }));
-
 Deno.test("build: a missing file is reported without running a compiler", () => {
   for (const file of ["node.go", "node.rs", "node.c", "node.wasm", "node/"]) {
     assert.throws(

@@ -49,7 +49,7 @@ export class SharedPage {
    * @returns the page's address in that thread, or undefined if it was refused
    */
   mapInto(tracee: Tracee, memory: Memory): number | undefined {
-    const path = cString(`/proc/${Deno.pid}/fd/${this.#fd}`);
+    const path = cString(`/proc/${syscall(SYS.getpid)}/fd/${this.#fd}`);
     const pathAddress = tracee.stackPointer - path.length;
     memory.write(pathAddress, path);
     const fd = tracee.inject(
