@@ -57,6 +57,7 @@ const areas: Record<
   network: () => import("./network.ts"),
   simulation: () => import("./simulation.ts"),
   modules: () => import("./modules.ts"),
+  tracer: () => import("./tracer.ts"),
   memory: () => import("./memory.ts"),
   txn_checker: () => import("./checkers/txn_checker.ts"),
   txn_oracle: () => import("./checkers/txn_oracle.ts"),

@@ -286,6 +286,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/workbench/cluster/nodes/resource_limits_test.ts": () => import("../../../tests/workbench/cluster/nodes/resource_limits_test.ts"),
   "tests/workbench/cluster/nodes/watchdog_test.ts": () => import("../../../tests/workbench/cluster/nodes/watchdog_test.ts"),
   "tests/workbench/cluster/terminal_test.ts": () => import("../../../tests/workbench/cluster/terminal_test.ts"),
+  "tests/workbench/cluster/tracer/runtimes_test.ts": () => import("../../../tests/workbench/cluster/tracer/runtimes_test.ts"),
   "tests/workbench/cluster/user_faults_test.ts": () => import("../../../tests/workbench/cluster/user_faults_test.ts"),
   "tests/workbench/cluster/user_module_test.ts": () => import("../../../tests/workbench/cluster/user_module_test.ts"),
   "tests/workbench/cluster/wasi/go_signals_test.ts": () => import("../../../tests/workbench/cluster/wasi/go_signals_test.ts"),
