@@ -7,6 +7,9 @@ import { Memory } from "./linux/memory.ts";
 import { Tracee } from "./linux/tracee.ts";
 import { type FileKind } from "./streams.ts";
 
+/** The bytes below the stack pointer, which may hold a call's arguments. */
+const RED_ZONE = 128;
+
 /**
  * The reason why a thread cannot run. Each callback that ends the wait must
  * finish or pass the thread's system call.
@@ -95,7 +98,7 @@ export class Thread extends Tracee {
    * borrow the top of the stack.
    */
   withBytes<T>(bytes: Uint8Array<ArrayBuffer>, use: (address: number) => T): T {
-    const address = this.stackPointer - bytes.length;
+    const address = this.stackPointer - RED_ZONE - bytes.length;
     const original = this.memory.read(address, bytes.length);
     this.memory.write(address, bytes);
     const result = use(address);

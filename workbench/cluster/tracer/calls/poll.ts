@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { MICROSECOND } from "../clock.ts";
+import { MICROSECOND, split } from "../clock.ts";
 import { SYS } from "../linux/syscalls.ts";
 import { type Handlers, type System } from "../system.ts";
 import { type Thread } from "../thread.ts";
@@ -20,6 +20,23 @@ import {
 
 /** A placeholder that keeps an argument of the original call. */
 const SAME = undefined;
+
+/**
+ * Replaces the timeout of `select` with the remaining time, as Linux does.
+ *
+ * @param unit the unit of the timeout's second field, in ns
+ */
+function reportRemainder(
+  thread: Thread,
+  { clock }: System,
+  until: number,
+  unit: number,
+): void {
+  if (until === Infinity) return;
+  const [seconds, nanoseconds] = split(Math.max(0, until - clock.now));
+  const fraction = Math.floor(nanoseconds / unit);
+  thread.memory.writeWords(thread.argument(4), seconds, fraction);
+}
 
 /** @param mask the address of the call's signal mask, or 0 */
 function epoll(thread: Thread, system: System, until: number, mask = 0): void {
@@ -71,7 +88,7 @@ function select(thread: Thread, system: System, unit: number, mask = 0): void {
   block(thread, system, {
     until,
     expire() {
-      memory.write(timeout, ZERO_TIMEOUT); // Linux reports the remaining time.
+      reportRemainder(thread, system, until, unit);
       thread.finish(0);
     },
     retry() {
@@ -80,10 +97,12 @@ function select(thread: Thread, system: System, unit: number, mask = 0): void {
         ZERO_TIMEOUT,
         (zero) => thread.perform(SYS.select, SAME, SAME, SAME, SAME, zero),
       );
+      if (count > 0) reportRemainder(thread, system, until, unit);
       return finishUnless(thread, count, 0);
     },
     interrupt() {
       restoreSets();
+      reportRemainder(thread, system, until, unit);
       thread.pass();
     },
     signalMask: signalMaskAt(thread, mask),
