@@ -18,6 +18,8 @@ export interface KernelTimer {
   interval: number;
   /** Notifies the process. Returns false if that must be tried again later. */
   notify(expirations: number): boolean;
+  /** Returns whether the timer still exists after its process has execed. */
+  survivesExec(): boolean;
 }
 
 export class KernelTimers {
@@ -48,6 +50,13 @@ export class KernelTimers {
   remove(process: Process, name?: string): void {
     this.#timers = this.#timers.filter((timer) =>
       timer.process !== process || name !== undefined && timer.name !== name
+    );
+  }
+
+  /** Removes the timers of a process that an exec has deleted. */
+  removeAfterExec(process: Process): void {
+    this.#timers = this.#timers.filter((timer) =>
+      timer.process !== process || timer.survivesExec()
     );
   }
 

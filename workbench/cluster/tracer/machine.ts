@@ -108,6 +108,7 @@ export class Machine implements System {
   #execed(thread: Thread): void {
     if (!thread.is64Bit) throw new TracerLimit("it is a 32-bit program");
     this.ioEvents++; // An exec closes descriptors.
+    this.timers.removeAfterExec(thread.process);
     editAuxiliaryVector(
       thread.memory,
       thread.stackPointer,

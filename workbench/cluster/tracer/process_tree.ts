@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { statusOf } from "./linux/file_status.ts";
 import { libc } from "./linux/libc.ts";
 import { Memory } from "./linux/memory.ts";
 import { SIGNAL } from "./linux/signals.ts";
@@ -106,7 +107,10 @@ export class ProcessTree {
     const { process } = thread;
     process.memory.close();
     process.memory = new Memory(process.pid);
-    process.files.clear();
+    for (const fd of process.files.keys()) {
+      const isOpen = statusOf(`/proc/${process.pid}/fd/${fd}`) !== undefined;
+      if (!isOpen) process.files.delete(fd);
+    }
     releaseVforkParent(process);
     thread.completeExec();
     this.observer.execed(thread);

@@ -12,6 +12,7 @@ import { block, isReady, POLL } from "./blocking.ts";
 import { timerfdName } from "./timers.ts";
 
 const MSG_DONTWAIT = 0x40;
+const CLOSE_RANGE_CLOEXEC = 4;
 /** The number of bytes that a pipe accepts without blocking once it is ready. */
 const PIPE_BUF = 4096;
 /** The kernel's limit on the number of buffers in one call. */
@@ -178,13 +179,28 @@ const write: Handler = (thread, system) => {
   }
 };
 
+/** Discards the tracer's state for a descriptor that is being closed. */
+function forget({ process }: Thread, { timers }: System, fd: number): void {
+  process.files.delete(fd);
+  timers.remove(process, timerfdName(fd));
+}
+
+const closeRange: Handler = (thread, system) => {
+  const first = thread.intArgument(0) >>> 0;
+  const last = thread.intArgument(1) >>> 0;
+  if ((thread.intArgument(2) & CLOSE_RANGE_CLOEXEC) === 0) {
+    for (const fd of thread.process.files.keys()) {
+      if (fd >= first && fd <= last) forget(thread, system, fd);
+    }
+  }
+  passAndNotify(thread, system);
+};
+
 /** Returns a handler for a call that closes the descriptor in an argument. */
 const closing = (argument: number): Handler => (thread, system) => {
   const fd = thread.intArgument(argument);
-  const { process } = thread;
-  const isPlain = process.files.get(fd) === "plain";
-  process.files.delete(fd);
-  system.timers.remove(process, timerfdName(fd));
+  const isPlain = thread.process.files.get(fd) === "plain";
+  forget(thread, system, fd);
   if (isPlain) thread.pass();
   else passAndNotify(thread, system);
 };
@@ -208,10 +224,7 @@ export const ioCalls: Handlers = {
   close: closing(0),
   dup2: closing(1),
   dup3: closing(1),
-  close_range(thread, system) {
-    thread.process.files.clear();
-    passAndNotify(thread, system);
-  },
+  close_range: closeRange,
   accept: socketCall(POLL.IN),
   accept4: socketCall(POLL.IN),
   recvfrom: socketCall(POLL.IN, 3),

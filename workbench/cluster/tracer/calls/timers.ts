@@ -6,6 +6,7 @@
  */
 import { CLOCK, MICROSECOND, SECOND, split } from "../clock.ts";
 import { type KernelTimer } from "../kernel_timers.ts";
+import { statusOf } from "../linux/file_status.ts";
 import { Block, libc, syscall, TracerLimit } from "../linux/libc.ts";
 import { SIGNAL } from "../linux/signals.ts";
 import { ERRNO, SYS } from "../linux/syscalls.ts";
@@ -82,6 +83,7 @@ function alarmOf(process: Process, system: System): KernelTimer {
     process,
     name,
     clock: CLOCK.MONOTONIC,
+    survivesExec: () => true,
     notify() {
       libc.kill(process.pid, SIGNAL.ALRM);
       system.noteSignal();
@@ -110,6 +112,7 @@ function createPosixTimer(thread: Thread, system: System): void {
     process,
     name: posixTimerName(id),
     clock,
+    survivesExec: () => false,
     notify() {
       if (isSilent) return true;
       const { pid } = process;
@@ -135,10 +138,12 @@ function createTimerfd(thread: Thread, system: System): void {
   const fd = thread.perform(SYS.eventfd2, 0, thread.intArgument(1));
   thread.finish(fd);
   if (fd < 0) return;
+  process.files.set(fd, "event");
   system.timers.add({
     process,
     name: timerfdName(fd),
     clock: thread.intArgument(0),
+    survivesExec: () => statusOf(`/proc/${process.pid}/fd/${fd}`) !== undefined,
     notify(expirations) {
       const writer = process.threads.find(({ isInCall }) => isInCall);
       if (writer === undefined) return false;
