@@ -5,7 +5,7 @@
  */
 import { isNonblocking } from "../linux/file_status.ts";
 import { Block } from "../linux/libc.ts";
-import { SYS } from "../linux/syscalls.ts";
+import { ERRNO, SYS } from "../linux/syscalls.ts";
 import { type Handler, type Handlers, type System } from "../system.ts";
 import { type Thread } from "../thread.ts";
 import { block, isReady, POLL } from "./blocking.ts";
@@ -26,10 +26,10 @@ interface Span {
   size: number;
 }
 
-/** Returns the buffers of a `read`, `write`, `readv` or `writev` call. */
+/** Returns the buffers of `read`, `write`, their vector forms or `sendto`. */
 function buffersOf(thread: Thread): Span[] {
   const address = thread.argument(1);
-  if (thread.call === SYS.read || thread.call === SYS.write) {
+  if (thread.call !== SYS.readv && thread.call !== SYS.writev) {
     return [{ address, size: thread.argument(2) }];
   }
   const length = Math.max(0, Math.min(thread.intArgument(2), IOV_MAX));
@@ -124,8 +124,30 @@ const read: Handler = (thread, system) => {
   }
 };
 
-/** Performs a blocking write to a pipe in pieces that cannot block. */
-function writePipe(thread: Thread, system: System, fd: number): void {
+/** Writes part of a buffer without blocking. Returns a size or an error. */
+type PartWriter = (thread: Thread, fd: number, buffer: Span) => number;
+
+const writeToPipe: PartWriter = (thread, fd, { address, size }) =>
+  isReady(thread, fd, POLL.OUT)
+    ? thread.perform(SYS.write, fd, address, Math.min(size, PIPE_BUF))
+    : -ERRNO.AGAIN;
+
+const writeToSocket: PartWriter = (thread, fd, { address, size }) =>
+  thread.perform(SYS.sendto, fd, address, size, MSG_DONTWAIT, 0, 0);
+
+/** Keeps the flags and the destination of the thread's own `sendto` call. */
+const sendToSocket: PartWriter = (thread, fd, { address, size }) => {
+  const flags = thread.intArgument(3) | MSG_DONTWAIT;
+  return thread.perform(SYS.sendto, fd, address, size, flags);
+};
+
+/** Performs a blocking write in parts that cannot block. */
+function writeInParts(
+  thread: Thread,
+  system: System,
+  writePart: PartWriter,
+): void {
+  const fd = thread.intArgument(0);
   const buffers = buffersOf(thread).filter(({ size }) => size > 0);
   const total = buffers.reduce((sum, { size }) => sum + size, 0);
   if (total <= PIPE_BUF || isNonblocking(thread.tid, fd)) {
@@ -135,10 +157,9 @@ function writePipe(thread: Thread, system: System, fd: number): void {
   block(thread, system, {
     retry() {
       while (written < total) {
-        if (!isReady(thread, fd, POLL.OUT)) return false;
         const [buffer] = buffers;
-        const size = Math.min(buffer.size, PIPE_BUF);
-        const result = thread.perform(SYS.write, fd, buffer.address, size);
+        const result = writePart(thread, fd, buffer);
+        if (result === -ERRNO.AGAIN) return false;
         if (result < 0) {
           thread.finish(written > 0 ? written : result);
           return true;
@@ -169,9 +190,9 @@ const write: Handler = (thread, system) => {
           system.output(kind, thread.memory.read(address, size)),
       );
     case "pipe":
-      return writePipe(thread, system, fd);
+      return writeInParts(thread, system, writeToPipe);
     case "socket":
-      return passWhenReady(thread, system, POLL.OUT);
+      return writeInParts(thread, system, writeToSocket);
     case "event":
       return passAndNotify(thread, system);
     default:
@@ -229,7 +250,13 @@ export const ioCalls: Handlers = {
   accept4: socketCall(POLL.IN),
   recvfrom: socketCall(POLL.IN, 3),
   recvmsg: socketCall(POLL.IN, 2),
-  sendto: socketCall(POLL.OUT, 3),
+  sendto(thread, system) {
+    const isSocket =
+      system.streams.kindOf(thread, thread.intArgument(0)) === "socket";
+    const mayBlock = isSocket && (thread.intArgument(3) & MSG_DONTWAIT) === 0;
+    if (mayBlock) writeInParts(thread, system, sendToSocket);
+    else passAndNotify(thread, system);
+  },
   sendmsg: socketCall(POLL.OUT, 2),
   connect: passAndNotify,
   shutdown: passAndNotify,
