@@ -5,7 +5,7 @@
  * @module
  */
 import { statusOf } from "./linux/file_status.ts";
-import { libc } from "./linux/libc.ts";
+import { Block, libc, TracerLimit } from "./linux/libc.ts";
 import { Memory } from "./linux/memory.ts";
 import { SIGNAL } from "./linux/signals.ts";
 import { SYS } from "./linux/syscalls.ts";
@@ -24,6 +24,13 @@ import { Process, Thread } from "./thread.ts";
 const FIRST_VIRTUAL_TID = 1 << 30;
 /** The interval at which the outcome of an exec is polled, in microseconds. */
 const EXEC_POLL_INTERVAL = 200;
+/** The number of signals between two calls at which a thread counts as stuck. */
+const MAX_SIGNALS_IN_A_ROW = 100_000;
+
+/** Indices into `siginfo_t`, as an array of 32-bit integers. */
+const SIGINFO = { CODE: 2, PID: 4 } as const;
+const SI_TKILL = -6;
+const signalInfo = new Block(128);
 
 export interface TreeObserver {
   /** Returns a process ID that no other process of the run has. */
@@ -64,6 +71,7 @@ export class ProcessTree {
   run(thread: Thread): void {
     thread.isInCall = false;
     let signal = 0;
+    let signals = 0;
     for (;;) {
       const status = thread.resume(signal);
       signal = 0;
@@ -88,8 +96,32 @@ export class ProcessTree {
           return this.#exiting(thread);
         case 0:
           signal = stopSignalOf(status);
+          this.#translateSender(thread);
+          signals++;
+          if (signals > MAX_SIGNALS_IN_A_ROW) {
+            throw new TracerLimit(
+              `it handled ${MAX_SIGNALS_IN_A_ROW.toLocaleString("en")} ` +
+                "signals without waiting for input, a lock or a timer. Its " +
+                "handler may be returning to an instruction that faults",
+            );
+          }
       }
     }
+  }
+
+  /**
+   * Makes the signal that a thread is about to receive from `tgkill` name its
+   * sender by the virtual ID. glibc ignores a thread's cancellation unless the
+   * sender equals the result of `getpid`.
+   */
+  #translateSender({ tid }: Thread): void {
+    libc.ptrace(PTRACE.GETSIGINFO, tid, 0n, signalInfo.pointer);
+    const { ints } = signalInfo;
+    if (ints[SIGINFO.CODE] !== SI_TKILL) return;
+    const sender = this.processes.find(({ pid }) => pid === ints[SIGINFO.PID]);
+    if (sender === undefined) return;
+    ints[SIGINFO.PID] = sender.virtualPid;
+    libc.ptrace(PTRACE.SETSIGINFO, tid, 0n, signalInfo.pointer);
   }
 
   #addChild(parent: Thread, event: number): void {
@@ -192,8 +224,12 @@ export class ProcessTree {
     for (const process of this.processes.toReversed()) this.kill(process);
   }
 
-  /** Translates a virtual process or thread ID. Other IDs are unchanged. */
+  /**
+   * Translates a virtual process or thread ID, or the negated ID of a process
+   * group. Other IDs are unchanged.
+   */
   realId(id: number): number {
+    if (id < 0) return -this.realId(-id);
     return this.processes.find(({ virtualPid }) => virtualPid === id)?.pid ??
       this.threads.find(({ virtualTid }) => virtualTid === id)?.tid ?? id;
   }

@@ -32,7 +32,9 @@ function wait(thread: Thread, until: number, bitset: number): void {
   thread.wait = {
     until,
     expire: () => thread.finish(-ERRNO.TIMEDOUT),
-    interrupt: () => thread.finish(-ERRNO.INTR),
+    // The kernel restarts a wait without a timeout if the handler asks for it.
+    interrupt: () =>
+      until === Infinity ? thread.pass() : thread.finish(-ERRNO.INTR),
     futex: { address: thread.argument(0), value, bitset },
   };
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { pidOfDescriptor } from "../linux/file_status.ts";
 import { libc } from "../linux/libc.ts";
 import { SIGNAL } from "../linux/signals.ts";
 import { ERRNO, SYS } from "../linux/syscalls.ts";
@@ -19,8 +20,12 @@ import {
 } from "./blocking.ts";
 import { withRealIds } from "./processes.ts";
 
-/** Returns the node's processes that the first argument of `kill` selects. */
+/** Returns the node's processes that the first argument of a call selects. */
 function targetsOf(thread: Thread, { tree }: System): Process[] {
+  if (thread.call === SYS.pidfd_send_signal) {
+    const target = pidOfDescriptor(thread.tid, thread.intArgument(0));
+    return tree.processes.filter(({ pid }) => pid === target);
+  }
   const id = tree.realId(thread.intArgument(0));
   if (id > 0) return tree.processes.filter(({ pid }) => pid === id);
   const group = id === 0 ? libc.getpgid(thread.process.pid) : -id;
@@ -50,6 +55,8 @@ export const signalCalls: Handlers = {
   kill: send(1),
   tkill: send(1),
   tgkill: send(2),
+  // A descriptor is too small to be mistaken for a virtual ID.
+  pidfd_send_signal: send(1),
   rt_sigqueueinfo: send(1),
   rt_tgsigqueueinfo: send(2),
   pause: (thread, system) => park(thread, system, {}),

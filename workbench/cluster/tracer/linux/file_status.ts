@@ -39,6 +39,13 @@ export function statusOf(procPath: string): FileStatus | undefined {
   };
 }
 
+/** Returns the process that a pidfd refers to, or NaN for any other file. */
+export function pidOfDescriptor(tid: number, fd: number): number {
+  if (statusOf(`/proc/${tid}/fd/${fd}`) === undefined) return NaN;
+  const info = readFileSync(`/proc/${tid}/fdinfo/${fd}`, "latin1");
+  return Number(/^Pid:\s*(\d+)/m.exec(info)?.[1]);
+}
+
 /** Returns whether a descriptor of a thread is in non-blocking mode. */
 export function isNonblocking(tid: number, fd: number): boolean {
   const info = readFileSync(`/proc/${tid}/fdinfo/${fd}`, "latin1");

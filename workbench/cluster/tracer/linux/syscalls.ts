@@ -91,6 +91,7 @@ export const SYS = {
   getrandom: 318,
   memfd_create: 319,
   execveat: 322,
+  pidfd_send_signal: 424,
   io_uring_setup: 425,
   pidfd_open: 434,
   close_range: 436,
