@@ -21,12 +21,19 @@ const QUICK_TO_START: readonly RuntimeName[] = ["Rust", "Go"];
 /** The number of seeds within which a planted bug must be found. */
 const SEARCHED_SEEDS = 10;
 const REPLAYED_SEEDS = 20;
+/** The number of faults that a correct node must be shown to tolerate. */
+const MIN_FAULTS = 2;
 
 const BROADCAST = "-w broadcast --node-count 2 --rate 20 --time-limit 1 " +
   "--nemesis-interval 0.2";
 /** A load under which the requests of several clients overlap in one node. */
 const CONTENDED_IDS = "-w unique-ids --node-count 1 --concurrency 8 " +
   "--rate 500 --time-limit 0.2";
+/**
+ * At most two early kills. Without the limit, kills would continue while a
+ * client waits for its timeout, and each kill starts the runtime again.
+ */
+const KILLS = "--nemesis kill --nemesis-interval 0.05 --keep-faults 0,1";
 
 const seeds = new InProcessSeeds();
 
@@ -40,10 +47,10 @@ async function findFailure(base: SimulatedRun): Promise<Failure> {
   assert.fail(`all ${SEARCHED_SEEDS} seeds passed`);
 }
 
-async function assertValid(run: SimulatedRun, minFaults = 0): Promise<void> {
+async function assertValid(run: SimulatedRun): Promise<void> {
   const { valid, explanation, faults } = await seeds.run({ run });
   assert.equal(valid, true, explanation.join("\n"));
-  assert.ok(faults >= minFaults, `only ${faults} faults were injected`);
+  assert.ok(faults >= MIN_FAULTS, `only ${faults} faults were injected`);
 }
 
 async function assertReplays({ run, verdict }: Failure): Promise<void> {
@@ -89,7 +96,6 @@ for (const runtime of RUNTIMES) {
     () =>
       assertValid(
         tracedRun(runtime, `${BROADCAST} --nemesis partition,pause --seed 0`),
-        2,
       ),
   );
 
@@ -100,9 +106,8 @@ for (const runtime of RUNTIMES) {
       assertValid(
         tracedRun(
           runtime,
-          `${CONTENDED_IDS} --nemesis kill --nemesis-interval 0.1 --seed 0`,
+          `${CONTENDED_IDS} ${KILLS} --seed 0`,
         ),
-        1,
       ),
   );
 
@@ -152,7 +157,7 @@ for (const runtime of RUNTIMES) {
       const bases = [
         `${BROADCAST} --nemesis partition,pause --clock-skew 50`,
         // The race makes the journal depend on how the threads interleave.
-        `${CONTENDED_IDS} --nemesis kill --nemesis-interval 0.1 -- race`,
+        `${CONTENDED_IDS} ${KILLS} -- race`,
       ].map((flags) => tracedRun(runtime, flags));
       const jobs = Array.from({ length: REPLAYED_SEEDS }, (_, seed) => ({
         run: { ...bases[seed % bases.length], seed: `${seed}` },
