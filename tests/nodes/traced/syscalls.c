@@ -288,6 +288,12 @@ static void observe_machine(const char *scenario) {
 static void exceed_limits(const char *scenario) {
   SCENARIO("spin") for (;;) {}
   SCENARIO("poll-clock") for (;;) read_ms(CLOCK_MONOTONIC);
+  SCENARIO("spin-with-calls") {
+    for (;;) {
+      for (volatile int i = 0; i < 10000000; i++) {}
+      getpid();
+    }
+  }
   SCENARIO("fault-loop") {
     catch_signal(SIGSEGV, 0);
     *(volatile int *)NULL = 1;

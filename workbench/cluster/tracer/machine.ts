@@ -12,6 +12,7 @@ import {
   SECOND,
   type VirtualClock,
 } from "./clock.ts";
+import { CpuBudget } from "./cpu_budget.ts";
 import { KernelTimers } from "./kernel_timers.ts";
 import { editAuxiliaryVector } from "./linux/auxiliary_vector.ts";
 import { TracerLimit } from "./linux/libc.ts";
@@ -66,6 +67,7 @@ export class Machine implements System {
   exitStatus: number | undefined;
 
   readonly #stalls: Stalls;
+  readonly #cpuBudget = new CpuBudget();
   #signals = 0;
   #inputs = 0;
   #calls = 0;
@@ -167,6 +169,7 @@ export class Machine implements System {
     this.#stepName = `${this.#inputs}/${time}`;
     this.#stepStreams = {};
     this.#calls = 0;
+    this.#cpuBudget.reset();
     let nearTimers = input === undefined ? 0 : NEAR_TIMERS_PER_INPUT;
     while (this.exitStatus === undefined && !this.#isHalted) {
       if (streams.feed()) this.ioEvents++;
@@ -218,6 +221,7 @@ export class Machine implements System {
       this.tree.run(thread);
       if (thread.hasEnded || thread.wait !== undefined) return;
       this.#calls++;
+      this.#cpuBudget.charge(thread.process);
       const { now } = this.clock;
       if (
         this.#calls > MAX_CALLS_PER_STEP ||

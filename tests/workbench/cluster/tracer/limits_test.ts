@@ -51,6 +51,7 @@ for (
   const [limit, scenario, cause, isSlow] of [
     ["a busy loop", "spin", "busy loop", true],
     ["a loop that polls the clock", "poll-clock", "busy loop", true],
+    ["a loop with rare calls", "spin-with-calls", "busy loop", true],
     ["a loop of faults", "fault-loop", "signals", true],
     ["an unsupported blocking call", "flock", "system call flock", false],
   ] as const

@@ -72,6 +72,19 @@ export function hasStatus(tid: number): boolean {
   return signalInfo.ints[0] !== 0;
 }
 
+/** Returns the fields of a `stat` file in `/proc` that follow the name. */
+function readStat(folder: string): string[] {
+  const stat = readFileSync(`${folder}/stat`, "utf8");
+  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+}
+
+const cpuSecondsIn = (fields: readonly string[]): number =>
+  (Number(fields[11]) + Number(fields[12])) / PROC_TICKS_PER_SECOND;
+
+/** Returns the CPU time that all threads of a process have used. */
+export const cpuSecondsOf = (pid: number): number =>
+  cpuSecondsIn(readStat(`/proc/${pid}`));
+
 /** Detects a running thread that will not reach its next stop. */
 class ProgressMonitor {
   #cpuAtFirstTick: number | undefined;
@@ -81,11 +94,9 @@ class ProgressMonitor {
 
   inspect(): void {
     const folder = `/proc/${this.tid}/task/${this.tid}`;
-    const stat = readFileSync(`${folder}/stat`, "utf8");
-    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    const fields = readStat(folder);
     // Measure CPU time, so that a busy machine does not cause a false alarm.
-    const cpu = (Number(fields[11]) + Number(fields[12])) /
-      PROC_TICKS_PER_SECOND;
+    const cpu = cpuSecondsIn(fields);
     this.#cpuAtFirstTick ??= cpu;
     if (cpu - this.#cpuAtFirstTick >= BUSY_SECONDS) {
       throw new TracerLimit(

@@ -1,0 +1,48 @@
+/**
+ * Detects a busy loop that makes system calls now and then. Such a loop stops
+ * too often for the limit on one stretch of computation, and too rarely to reach
+ * the limit on calls in a reasonable time.
+ *
+ * @module
+ */
+import { TracerLimit } from "./linux/libc.ts";
+import { cpuSecondsOf } from "./linux/wait.ts";
+import { type Process } from "./thread.ts";
+
+/** The CPU time that one step may use, which suffices to start any runtime. */
+const STEP_SECONDS = 20;
+/** The number of calls between measurements. Most steps make fewer calls. */
+const CALLS_PER_MEASUREMENT = 64;
+
+export class CpuBudget {
+  /** The CPU time of each process at its last measurement in this step. */
+  readonly #readings = new Map<Process, number>();
+  #calls = 0;
+  #seconds = 0;
+
+  /** Starts the budget of a new step. */
+  reset(): void {
+    this.#readings.clear();
+    this.#calls = 0;
+    this.#seconds = 0;
+  }
+
+  /**
+   * Records that a process has made a system call.
+   *
+   * @throws {TracerLimit} if the step has used up its CPU time
+   */
+  charge(process: Process): void {
+    this.#calls++;
+    if (this.#calls % CALLS_PER_MEASUREMENT !== 0) return;
+    const reading = cpuSecondsOf(process.pid);
+    this.#seconds += reading - (this.#readings.get(process) ?? reading);
+    this.#readings.set(process, reading);
+    if (this.#seconds < STEP_SECONDS) return;
+    throw new TracerLimit(
+      `it computed for ${STEP_SECONDS} s without waiting for input, a lock ` +
+        "or a timer. Virtual time advances only while all threads wait, so a " +
+        "busy loop cannot be simulated",
+    );
+  }
+}
