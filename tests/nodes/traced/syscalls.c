@@ -272,6 +272,13 @@ static void use_processes(const char *scenario) {
 
 static void observe_machine(const char *scenario) {
   SCENARIO("pid") report("pid", getpid());
+  SCENARIO("own-id") {
+    struct rlimit limit;
+    report("limit", prlimit(getpid(), RLIMIT_CORE, NULL, &limit));
+    int priority = getpriority(PRIO_PROCESS, getpid());
+    report("priority", setpriority(PRIO_PROCESS, getpid(), priority));
+    report("has_policy", sched_getscheduler(getpid()) >= 0);
+  }
   SCENARIO("random") {
     uint32_t value;
     read(open("/dev/urandom", O_RDONLY), &value, sizeof value);

@@ -84,6 +84,11 @@ const BEHAVIORS = [
   ["pthread_cancel ends a blocked thread", "cancel", "tenths=10"],
   ["a process can signal its group", "kill-group", "signal=15 tenths=10"],
   ["a pidfd can kill a child", "kill-pidfd", "signal=9 tenths=10"],
+  [
+    "calls accept the result of getpid",
+    "own-id",
+    "limit=0 priority=0 has_policy=1 tenths=0",
+  ],
   ["a parent waits for its child", "fork", "status=7 tenths=10"],
   ["a shell command runs in virtual time", "system", "status=7 tenths=10"],
   ["the main thread can exec", "exec-in-main", "failed=1 tenths=10"],

@@ -26,6 +26,15 @@ export const withRealIds = (count: 1 | 2): Handler => (thread, { tree }) => {
   thread.finish(thread.perform(thread.call, ...ids));
 };
 
+/** Returns a handler for a call with one argument that may be a virtual ID. */
+const withRealIdAt = (index: number): Handler => (thread, { tree }) => {
+  const id = thread.intArgument(index);
+  const realId = tree.realId(id);
+  if (realId === id) return thread.pass();
+  const args = [...Array<undefined>(index), realId];
+  thread.finish(thread.perform(thread.call, ...args));
+};
+
 const exec: Handler = (thread, system) => {
   if (thread.process.threads.length === 1) thread.pass();
   else system.tree.execAmongThreads(thread);
@@ -42,6 +51,13 @@ export const processCalls: Handlers = {
   getsid: withRealIds(1),
   setpgid: withRealIds(2),
   pidfd_open: withRealIds(1),
+  getpriority: withRealIdAt(1),
+  setpriority: withRealIdAt(1),
+  prlimit64: withRealIdAt(0),
+  sched_getparam: withRealIdAt(0),
+  sched_setparam: withRealIdAt(0),
+  sched_getscheduler: withRealIdAt(0),
+  sched_setscheduler: withRealIdAt(0),
   sched_getaffinity(thread) {
     thread.memory.writeWords(thread.argument(2), 2 ** VIRTUAL_CORES - 1);
     thread.finish(8);
