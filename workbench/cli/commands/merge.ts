@@ -62,7 +62,10 @@ export function merge(paths: readonly string[]): number {
       findings: tally.examples,
       unreproduced: tally.toJSON().unreproduced,
     },
-    text: tally.summary(),
+    // The summary of a search is empty if every seed was valid.
+    text: tally.valid === true
+      ? tally.summary() || "No seed failed."
+      : tally.summary(),
   });
   return tally.exitCode;
 }
