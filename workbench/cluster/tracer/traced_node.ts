@@ -30,6 +30,9 @@ export interface TracedOptions extends HostOptions {
   nextVirtualPid(): number;
 }
 
+const ENVIRONMENT_ADVICE = "If it works with `test`, it may need an " +
+  "environment variable, which you can pass with --env NAME=VALUE";
+
 const encoder = new TextEncoder();
 
 export class TracedNode implements NodeHost, Disposable {
@@ -135,7 +138,7 @@ export class TracedNode implements NodeHost, Disposable {
     this.#stdout?.end();
     const when = this.#stdout?.hasPrinted
       ? "during the run"
-      : "before it had printed anything to stdout";
+      : `before it had printed anything to stdout. ${ENVIRONMENT_ADVICE}`;
     const { failed, exited = failed } = this.events;
     exited(
       `Node ${this.id} exited unexpectedly with ${describeExit(status)} ` +
