@@ -93,7 +93,7 @@ Deno.test("modules: no module imports from a higher layer", () => {
   const lower = [...imports].filter(([path]) =>
     !/^(package|bench)\//.test(path)
   );
-  assert.ok(imports.get("workbench/run/run.ts")?.includes("lib/maelstrom.ts"));
+  assert.ok(imports.get("workbench/run/run.ts")?.includes("lib/errors.ts"));
   assert.deepEqual(upwards(new Map(lower)), []);
 });
 

@@ -243,7 +243,8 @@ export const broadcast: Lesson = {
         },
         {
           trial: "Optimize for fewer messages",
-          title: "A longer wait needs less than one message per operation",
+          title:
+            "With a longer wait, the cluster sends less than one message per operation",
           flags: `${largeCluster} -- --max-wait 1300`,
           seed: "lesson",
           valid: 2,

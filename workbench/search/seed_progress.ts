@@ -9,7 +9,14 @@ import {
   involvesClient,
   type JournalSink,
 } from "../cluster/network/journal.ts";
-import { type StuckNodeWatcher } from "./stuck_node.ts";
+
+/** An observer that is notified whenever a WebAssembly node runs. */
+export interface NodeWatcher {
+  /** Records that a node is about to run. */
+  enter(id: string, progress: SeedProgress): void;
+  /** Records that no node is running. */
+  leave(): void;
+}
 
 /** A progress report. */
 export interface SeedProgress {
@@ -45,7 +52,7 @@ export class SeedProgressReporter {
 
   constructor(
     private readonly report: (reach: SeedProgress) => void,
-    private readonly watcher?: StuckNodeWatcher,
+    private readonly watcher?: NodeWatcher,
   ) {}
 
   readonly onModuleRun = (id: string): void =>

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { type SeedProgress } from "./seed_progress.ts";
+import { type NodeWatcher, type SeedProgress } from "./seed_progress.ts";
 
 // Save the constructor now, because access to it is blocked during a simulation.
 const { Worker } = globalThis;
@@ -57,7 +57,7 @@ const PROGRESS_FIELDS = 4;
 const MAX_NAME = 256;
 
 /** Watches the nodes of one worker process. The thread starts on first use. */
-export class StuckNodeWatcher {
+export class StuckNodeWatcher implements NodeWatcher {
   readonly #state = new Int32Array(
     new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
   );
