@@ -7,21 +7,7 @@
 import { FILE_TYPE, type FileStatus, statusOf } from "./linux/file_status.ts";
 import { Pipe } from "./linux/pipe.ts";
 import { type StandardStreams } from "./linux/spawn.ts";
-import { type Thread } from "./thread.ts";
-
-/**
- * How the tracer treats reads and writes of an open file. A `plain` file never
- * blocks. An `event` file is an eventfd, a signalfd or a similar object.
- */
-export type FileKind =
-  | "stdin"
-  | "stdout"
-  | "stderr"
-  | "random"
-  | "pipe"
-  | "socket"
-  | "event"
-  | "plain";
+import { type FileKind, type Thread } from "./thread.ts";
 
 /** The device numbers of `/dev/random` and `/dev/urandom`. */
 const RANDOM_DEVICES = [0x108, 0x109];

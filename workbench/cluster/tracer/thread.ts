@@ -5,7 +5,6 @@
  */
 import { Memory } from "./linux/memory.ts";
 import { Tracee } from "./linux/tracee.ts";
-import { type FileKind } from "./streams.ts";
 
 /** The bytes below the stack pointer, which may hold a call's arguments. */
 const RED_ZONE = 128;
@@ -37,6 +36,20 @@ export interface FutexWait {
   readonly value: number;
   readonly bitset: number;
 }
+
+/**
+ * How the tracer treats reads and writes of an open file. A `plain` file never
+ * blocks. An `event` file is an eventfd, a signalfd or a similar object.
+ */
+export type FileKind =
+  | "stdin"
+  | "stdout"
+  | "stderr"
+  | "random"
+  | "pipe"
+  | "socket"
+  | "event"
+  | "plain";
 
 export class Process {
   memory: Memory;
