@@ -4,7 +4,14 @@
  *
  * @module
  */
-import { closeSync, openSync, readSync, statSync } from "node:fs";
+import {
+  accessSync,
+  closeSync,
+  constants,
+  openSync,
+  readSync,
+  statSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
@@ -127,5 +134,15 @@ function readHead(path: string): string {
     }
   } catch {
     return ""; // An unreadable file is reported elsewhere.
+  }
+}
+
+/** Checks whether the current user may execute a file. */
+export function hasExecutePermission(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false; // accessSync reports a missing permission by throwing
   }
 }

@@ -8,22 +8,14 @@
  *
  * @module
  */
-import {
-  accessSync,
-  constants,
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  realpathSync,
-  rmSync,
-} from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { quoted } from "../../../checkers/util/flags.ts";
 import { Random } from "../clock/random.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
-import { startCommand } from "../nodes/executable.ts";
+import { hasExecutePermission, startCommand } from "../nodes/executable.ts";
 import { type HostOptions, type Launcher } from "../nodes/launcher.ts";
 import {
   type NodeEvents,
@@ -115,9 +107,7 @@ export class Tracer implements Launcher, Disposable {
 }
 
 function requireExecutable(path: string): void {
-  try {
-    accessSync(path, constants.X_OK);
-  } catch {
+  if (!hasExecutePermission(path)) {
     throw new UnusableError(
       `${path} is not executable. Run ${quoted(["chmod", "+x", path])}`,
     );

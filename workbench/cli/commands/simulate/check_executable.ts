@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { accessSync, constants } from "node:fs";
 import { quoted, UsageError } from "../../../../checkers/util/flags.ts";
+import { hasExecutePermission } from "../../../cluster/nodes/executable.ts";
 import { JAVASCRIPT_FILE } from "../../../cluster/nodes/script_kind.ts";
 import { displayPath } from "../../../run/run_flags.ts";
 import { givenProgram } from "../../given_file.ts";
@@ -62,14 +62,4 @@ function interpreterToAdd(program: string): string | undefined {
   if (/^\uFEFF?#!/.test(text)) return undefined;
   const isForDeno = JAVASCRIPT_FILE.test(program) && /\bDeno\./.test(text);
   return isForDeno ? "-S deno run" : command;
-}
-
-/** Checks whether the current user may execute a file. */
-export function hasExecutePermission(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false; // accessSync reports a missing permission by throwing
-  }
 }

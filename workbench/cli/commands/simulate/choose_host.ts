@@ -9,14 +9,17 @@ import { basename, extname } from "node:path";
 import process from "node:process";
 import { UsageError } from "../../../../checkers/util/flags.ts";
 import { DOWNLOADED_DENO } from "../../../cluster/nodes/deno_on_path.ts";
-import { howToBuild, isCompiled } from "../../../cluster/nodes/executable.ts";
+import {
+  hasExecutePermission,
+  howToBuild,
+  isCompiled,
+} from "../../../cluster/nodes/executable.ts";
 import {
   JAVASCRIPT_FILE,
   scriptKindOf,
 } from "../../../cluster/nodes/script_kind.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
 import { displayPath } from "../../../run/run_flags.ts";
-import { hasExecutePermission } from "./check_executable.ts";
 
 /**
  * A way to run nodes under virtual time: as functions in the simulator's own
