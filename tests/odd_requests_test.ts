@@ -156,7 +156,7 @@ type Step =
   | { readonly do: "ask"; readonly body: string }
   /** A copy of the nth message between nodes, with one field corrupted. */
   | {
-    readonly do: "tell";
+    readonly do: "corrupt";
     readonly n: number;
     readonly field: number;
     readonly value: string | null;
@@ -180,7 +180,7 @@ function steps(workload: Workload) {
     {
       weight: 3,
       arbitrary: fc.record({
-        do: fc.constant("tell"),
+        do: fc.constant("corrupt"),
         n: fc.nat(),
         field: fc.nat(),
         value: fc.option(never),

@@ -110,7 +110,7 @@ Deno.test("lab: rejects paths outside the store, however they are encoded", asyn
         `${store}.secret`,
         `${store}/${WORKBENCH_RUN}/link.txt`,
       );
-      await Deno.symlink("/", `${store}/echo/root`);
+      await Deno.symlink("/", `${store}/echo/outside`);
       for (
         const path of [
           "/runs/..%2f..%2fetc/passwd",
@@ -121,8 +121,8 @@ Deno.test("lab: rejects paths outside the store, however they are encoded", asyn
           `/runs/${WORKBENCH_RUN}//test.json`,
           `/runs/${WORKBENCH_RUN}/%zz`,
           `/runs/${WORKBENCH_RUN}/link.txt`,
-          "/runs/echo/root/etc/passwd",
-          "/runs/echo/root/report.html",
+          "/runs/echo/outside/etc/passwd",
+          "/runs/echo/outside/report.html",
         ]
       ) {
         const answer = await send(path);

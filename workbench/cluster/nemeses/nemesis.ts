@@ -84,7 +84,7 @@ export interface FaultOperation {
    * this field only for a crash.
    */
   readonly kind?: KillKind;
-  apply(tell: Tell): void;
+  apply(record: Tell): void;
 }
 
 /**

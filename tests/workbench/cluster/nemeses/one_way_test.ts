@@ -63,7 +63,7 @@ Deno.test("one-way: no link is blocked in both directions, and the end heals all
 
 // ---------------------------------------------------------------- broken twin
 
-const update = message("news", { elements: array(json) });
+const update = message("update", { elements: array(json) });
 const ask = message("ask", {});
 
 /**
