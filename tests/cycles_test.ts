@@ -11,7 +11,7 @@ import { importsOf, modulesBelow } from "./support/modules.ts";
  */
 const levels = {
   "node library": ["lib/", "lib/blocks/", "lib/maelstrom.ts"],
-  "programs": ["", "beyond/", "lessons/"],
+  "programs": ["", "beyond/", "lessons/", "exercises/"],
   "checkers": [
     "checkers/",
     "checkers/formats/",
