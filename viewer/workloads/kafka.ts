@@ -261,8 +261,8 @@ class LogBuilder {
         if (others > 0) {
           wrong.add(
             others === 1
-              ? "another message has this offset"
-              : `${others} other messages have this offset`,
+              ? "offset used twice"
+              : `offset used ${rows.length} times`,
           );
         }
         const elsewhere = [...known.offsets.values()]

@@ -8,9 +8,10 @@ import { clientName } from "./requests.ts";
 import { useMemo, useState } from "preact/hooks";
 import { counted } from "../../checkers/findings/words.ts";
 import { ticks } from "../ui/ticks.ts";
+import { brokenAxis, positionOn, type Segment } from "./parts/broken_axis.ts";
 import { type KeyLog, type LogRow, logsOf } from "./kafka.ts";
-import { duration, moment } from "../ui/scale.ts";
-import { type RunDocument } from "../run/document.ts";
+import { moment } from "../ui/scale.ts";
+import { type Operation, type RunDocument } from "../run/document.ts";
 import { type Actions, type TabProps } from "../report/actions.ts";
 import { Chooser, Pager } from "./parts/chooser.tsx";
 
@@ -26,8 +27,8 @@ export function KafkaPicture({ run, actions }: TabProps) {
       <Chooser
         label="Keys"
         choices={logs.map(({ key, wrong }) => ({
-          name: key,
-          wrong: wrong > 0 ? `${wrong} with problems` : undefined,
+          name: `Key ${key}`,
+          wrong: wrong > 0 ? counted(wrong, "problem") : undefined,
         }))}
         at={at}
         choose={choose}
@@ -64,7 +65,7 @@ function Log({ log, run, actions }: {
   const lastStart = Math.max(0, rows.length - ROWS);
   const [from, go] = useState(Math.min(lastStart, Math.max(0, first - 5)));
   const shown = rows.slice(from, from + ROWS);
-  const span = spanOf(shown, run);
+  const axis = axisOf(shown, run);
   return (
     <section class="log" aria-label={`The log of key ${key}`}>
       <div class="caption">
@@ -88,11 +89,11 @@ function Log({ log, run, actions }: {
             <th>offset</th>
             <th>message</th>
             {wrong > 0 && <th>problems</th>}
-            <th>sent</th>
-            <th>first polled</th>
+            <th>sent to</th>
+            <th>first polled on</th>
             <th>committed</th>
             <th class="moments">
-              <Axis span={span} />
+              <Axis axis={axis} />
             </th>
           </tr>
         </thead>
@@ -102,7 +103,7 @@ function Log({ log, run, actions }: {
               key={i}
               hasWrong={wrong > 0}
               row={row}
-              span={span}
+              axis={axis}
               run={run}
               actions={actions}
             />
@@ -116,7 +117,7 @@ function Log({ log, run, actions }: {
 function Legend() {
   const mark = (kind: string, text: string) => (
     <span>
-      <svg width="16" height="12" aria-hidden="true">
+      <svg width="16" height="16" aria-hidden="true">
         <Mark kind={kind} x="8" end="16" />
       </svg>{" "}
       {text}
@@ -128,44 +129,40 @@ function Legend() {
       {mark("poll", "polled")}
       {mark("commit", "committed by a poll")}
       {mark("reported", "reported as committed")}
+      {mark("break", "idle time omitted")}
     </span>
   );
 }
 
-/** A time range, in ms. */
-interface Span {
-  readonly start: number;
-  readonly end: number;
-}
-
-/**
- * Returns a time range that covers each row's send and first poll, with a
- * margin at the end.
- */
-function spanOf(
+/** Returns a time axis that covers each row's send, first poll and commits. */
+function axisOf(
   rows: readonly LogRow[],
-  { operations, duration }: RunDocument,
-) {
-  const times = rows.flatMap(({ sent, polls }) => {
-    const first = polls[0] === undefined ? undefined : operations[polls[0]];
+  { operations }: RunDocument,
+): Segment[] {
+  const times = rows.flatMap(({ sent, polls, commits }) => {
     const send = sent === undefined ? undefined : operations[sent];
-    return [send?.start, send?.end, first?.end].filter((time) =>
-      time !== undefined
-    );
+    const reads = [...polls.slice(0, 1), ...commits];
+    return [send?.start, send?.end, ...reads.map((at) => operations[at].end)];
   });
-  if (times.length === 0) return { start: 0, end: duration };
-  const start = Math.min(...times);
-  const end = Math.max(...times, start + 1);
-  return { start, end: Math.min(duration, end + (end - start) * 0.1) };
+  return brokenAxis(times.filter((time) => time !== undefined));
 }
 
-function Axis({ span: { start, end } }: { readonly span: Span }) {
+const percent = (fraction: number): string => `${100 * fraction}%`;
+
+/** The number of labels that fit on the whole axis. */
+const LABELS = 4;
+
+function Axis({ axis }: { readonly axis: readonly Segment[] }) {
+  const labeled = axis.flatMap(({ start, end, left, right }) => {
+    const round = ticks(start, end, LABELS * (right - left));
+    return round.length > 0 ? round : [(start + end) / 2];
+  });
   return (
     <svg height="14" role="img" aria-label="time">
-      {ticks(start, end, 4).map((time) => (
+      {labeled.map((time) => (
         <text
           key={time}
-          x={`${100 * (time - start) / (end - start)}%`}
+          x={percent(positionOn(axis, time) ?? 0)}
           y="11"
           text-anchor="middle"
         >
@@ -176,11 +173,30 @@ function Axis({ span: { start, end } }: { readonly span: Span }) {
   );
 }
 
-function Row({ row, span, run, actions, hasWrong }: {
+/** Marks the places where the axis skips an idle period. */
+function Breaks({ axis }: { readonly axis: readonly Segment[] }) {
+  return (
+    <>
+      {axis.slice(1).map(({ left }, i) => (
+        <Mark key={left} kind="break" x={percent((axis[i].right + left) / 2)} />
+      ))}
+    </>
+  );
+}
+
+/** The note that follows a send with each outcome. */
+const sendNotes: Readonly<Record<Operation["type"], string>> = {
+  ok: "",
+  fail: ", failed",
+  info: ", never acknowledged",
+  open: ", never acknowledged",
+};
+
+function Row({ row, axis, run, actions, hasWrong }: {
   readonly row: LogRow;
   /** Whether the log has any problems, and therefore a column for them. */
   readonly hasWrong: boolean;
-  readonly span: Span;
+  readonly axis: readonly Segment[];
   readonly run: RunDocument;
   readonly actions: Actions;
 }) {
@@ -190,12 +206,15 @@ function Row({ row, span, run, actions, hasWrong }: {
     <button
       type="button"
       class="link"
+      title={clientName(operations[at])}
       onClick={() => actions.show({ kind: "operation", at })}
     >
       {text}
     </button>
   );
-  const clientAt = (at: number) => clientName(operations[at]);
+  // A recorded history may not name nodes.
+  const nodeAt = (at: number) =>
+    operations[at].node ?? clientName(operations[at]);
   const ended = (at: number) => operations[at].end ?? operations[at].start;
   const isWrong = wrong.length > 0;
   const send = sent === undefined ? undefined : operations[sent];
@@ -221,24 +240,16 @@ function Row({ row, span, run, actions, hasWrong }: {
         <td>
           {sent === undefined || send === undefined ? "never" : (
             <>
-              {link(sent, moment(send.start))} {clientAt(sent)}
-              {send.type === "ok"
-                ? ""
-                : send.type === "fail"
-                ? ", failed"
-                : ", never acknowledged"}
+              <b>{nodeAt(sent)}</b> at {link(sent, moment(send.start))}
+              {sendNotes[send.type]}
             </>
           )}
         </td>
         <td>
           {polls.length === 0 ? "never" : (
             <>
-              {link(
-                polls[0],
-                send === undefined
-                  ? moment(ended(polls[0]))
-                  : `after ${duration(ended(polls[0]) - send.start)}`,
-              )} {clientAt(polls[0])}
+              <b>{nodeAt(polls[0])}</b> at{" "}
+              {link(polls[0], moment(ended(polls[0])))}
               {polls.length > 1 && `, ${polls.length} polls`}
             </>
           )}
@@ -249,23 +260,21 @@ function Row({ row, span, run, actions, hasWrong }: {
           )}
         </td>
         <td class="moments">
-          <Strip row={row} span={span} run={run} actions={actions} />
+          <Strip row={row} axis={axis} run={run} actions={actions} />
         </td>
       </tr>
     </>
   );
 }
 
-function Strip({ row, span, run, actions }: {
+function Strip({ row, axis, run, actions }: {
   readonly row: LogRow;
-  readonly span: Span;
+  readonly axis: readonly Segment[];
   readonly run: RunDocument;
   readonly actions: Actions;
 }) {
   const { operations } = run;
   const { sent, polls, commits, reportedCommits } = row;
-  const { start, end } = span;
-  const x = (time: number) => `${100 * (time - start) / (end - start)}%`;
   const commit = new Set(commits);
   const marks = [
     ...sent === undefined ? [] : [{ kind: "send", at: sent }],
@@ -274,11 +283,13 @@ function Strip({ row, span, run, actions }: {
   ];
   return (
     <svg height="18" aria-hidden="true">
+      <Breaks axis={axis} />
       {marks.map(({ kind, at }) => {
         const operation = operations[at];
         const ended = operation.end ?? run.duration;
         const time = kind === "send" ? operation.start : ended;
-        if (time > end || time < start) return null;
+        const position = positionOn(axis, time);
+        if (position === undefined) return null;
         return (
           <g
             key={`${kind} ${at}`}
@@ -290,7 +301,11 @@ function Strip({ row, span, run, actions }: {
                 clientName(operation)
               }, ${moment(time)}`}
             </title>
-            <Mark kind={kind} x={x(time)} end={x(Math.min(ended, end))} />
+            <Mark
+              kind={kind}
+              x={percent(position)}
+              end={percent(positionOn(axis, ended) ?? 1)}
+            />
           </g>
         );
       })}
@@ -298,11 +313,11 @@ function Strip({ row, span, run, actions }: {
   );
 }
 
-/** Draws the symbol for a send, poll or commit. Only sends use `end`. */
+/** Draws the symbol for a send, poll, commit or break. Only sends use `end`. */
 function Mark({ kind, x, end }: {
   readonly kind: string;
   readonly x: string;
-  readonly end: string;
+  readonly end?: string;
 }) {
   if (kind === "send") {
     return (
@@ -314,6 +329,7 @@ function Mark({ kind, x, end }: {
   }
   return (
     <svg class="sign" x={x} y="0" width="1" height="18">
+      {kind === "break" && <path class="break" d="M-4 15l4-12M0 15l4-12" />}
       {kind === "poll" && <path class="poll" d="M0 5v8" />}
       {kind === "commit" && <path class="commit" d="M0 4v10M-3 14h6" />}
       {kind === "reported" && <path class="reported" d="M0 4v10M-3 4h6" />}

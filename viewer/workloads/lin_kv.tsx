@@ -31,8 +31,8 @@ export function LinKvPicture({ run, actions }: TabProps) {
     <div class="with-chooser">
       <Chooser
         label="Keys"
-        choices={registers.map(({ key, failure, operations }) => ({
-          name: `${key ?? "all"} (${operations.length} operations)`,
+        choices={registers.map(({ key, failure }) => ({
+          name: key === undefined ? "All operations" : `Key ${key}`,
           wrong: failure && "not linearizable",
         }))}
         at={at}
@@ -55,7 +55,7 @@ const SHOWN = 48;
  * The horizontal distance between events and the height of a row, in pixels.
  */
 const STEP = 44;
-const ROW = 52;
+const ROW = 62;
 /** The maximum width of a character, in pixels. */
 const LETTER = 9;
 const TOP = 22;
@@ -108,7 +108,7 @@ function RegisterView({ register, run, actions }: {
         />
         <p class="small grey">
           {failure &&
-            `The numbers show the longest valid order (${placed} operations)` +
+            `The labels #1, #2 and so on show the longest valid order (${placed} operations)` +
               (finalValue === ""
                 ? ""
                 : `, after which the value is ${finalValue}`) +
@@ -229,8 +229,8 @@ function Bars({ picture, run, actions }: {
         ))}
         {points.map(({ number, x, y }) => (
           <g key={number} class="point">
-            <circle cx={x} cy={y} r={number > 99 ? 14 : 11} />
-            <text x={x} y={y + 4.5} text-anchor="middle">{number}</text>
+            <circle cx={x} cy={y} r="4" />
+            <text x={x} y={y - 14} text-anchor="middle">#{number}</text>
           </g>
         ))}
       </svg>
@@ -299,7 +299,7 @@ function Rows({ picture: { bars }, run, actions }: {
     <table>
       <thead>
         <tr>
-          <th>number</th>
+          <th>position</th>
           <th>operation</th>
           <th>client</th>
           <th>start</th>
@@ -315,7 +315,7 @@ function Rows({ picture: { bars }, run, actions }: {
               key={bar.operation}
               class={bar.kind === "stuck" ? "is-wrong" : ""}
             >
-              <td>{bar.place?.number}</td>
+              <td>{bar.place && `#${bar.place.number}`}</td>
               <td>
                 <button
                   type="button"

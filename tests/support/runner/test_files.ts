@@ -221,6 +221,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/viewer/run/references_test.ts": () => import("../../../tests/viewer/run/references_test.ts"),
   "tests/viewer/tables/rows_test.ts": () => import("../../../tests/viewer/tables/rows_test.ts"),
   "tests/viewer/ui/scale_test.ts": () => import("../../../tests/viewer/ui/scale_test.ts"),
+  "tests/viewer/workloads/broken_axis_test.ts": () => import("../../../tests/viewer/workloads/broken_axis_test.ts"),
   "tests/viewer/workloads/counters_test.ts": () => import("../../../tests/viewer/workloads/counters_test.ts"),
   "tests/viewer/workloads/echo_test.ts": () => import("../../../tests/viewer/workloads/echo_test.ts"),
   "tests/viewer/workloads/ids_test.ts": () => import("../../../tests/viewer/workloads/ids_test.ts"),

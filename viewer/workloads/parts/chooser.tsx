@@ -28,7 +28,8 @@ export function Chooser({ label, choices, at, choose }: {
               aria-pressed={i === at}
               onClick={() => choose(i)}
             >
-              {name} {wrong && <span class="wrong">{wrong}</span>}
+              <span>{name}</span>{" "}
+              {wrong && <span class="wrong">✗ {wrong}</span>}
             </button>
           </li>
         ))}
