@@ -67,21 +67,15 @@ const withoutDocLinks = (html: string): string =>
   );
 
 /**
- * Highlights code blocks and wraps each line in an element, so that long lines
- * can wrap with a hanging indent.
+ * Highlights code blocks. A program's lines scroll instead of wrapping, so its
+ * block can take the keyboard focus.
  */
 export const formatCodeBlocks = (html: string): string =>
   html.replaceAll(
-    /<pre><code(?: class="language-(\w+)")?>(.*?)\n?<\/code><\/pre>/gs,
-    (_, language: string | undefined, code: string) => {
-      const lines = code.split("\n").map((line) => {
-        const text = line.trimStart();
-        const indent = line.length - text.length;
-        const content = language === "console" ? text : highlight(text);
-        return `<span class="line" style="--in:${indent}">${content}</span>`;
-      });
-      const kind = language === "ts" ? ' class="program"' : "";
-      return `<pre${kind}><code>${lines.join("")}</code></pre>`;
+    /<pre><code class="language-ts">(.*?)\n?<\/code><\/pre>/gs,
+    (_, code: string) => {
+      const lines = code.split("\n").map(highlight).join("\n");
+      return `<pre class="program" tabindex="0"><code>${lines}</code></pre>`;
     },
   );
 

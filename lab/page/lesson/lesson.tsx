@@ -96,7 +96,7 @@ export function LessonStep(props: Props) {
       <p class="on rest">
         <Next {...props} address={address} key={at} />
         <button type="button" class="do second" onClick={read}>
-          Read and change the program
+          <span class="long">Read and change the program</span>
         </button>
       </p>
     </article>
@@ -154,9 +154,13 @@ function Trials({ found: { step }, shown, progress, show, address }: Props & {
               <button
                 type="button"
                 aria-pressed={i === shown}
+                title={claim.trial}
                 onClick={() => show(claim)}
               >
-                <span>Run {i + 1}: {claim.trial}</span>
+                <span>
+                  Run {i + 1}
+                  <span class="trial">: {claim.trial}</span>
+                </span>
                 {isTried && (
                   <em class={fails ? "bad" : "good"}>
                     {fails ? "fails" : "passes"}
@@ -168,6 +172,7 @@ function Trials({ found: { step }, shown, progress, show, address }: Props & {
           );
         })}
       </ul>
+      <p class="selected" aria-hidden="true">{step.claims[shown]?.trial}</p>
     </section>
   );
 }

@@ -62,6 +62,15 @@ testRun(
       }
     });
 
+    await t.step("the text has most of a short screen", async () => {
+      await page.setViewportSize({ width: 1280, height: 720 });
+      const article = await page.locator("article.lesson").boundingBox();
+      const trials = await page.getByRole("region", { name: "Try it" })
+        .boundingBox();
+      assert.ok(article !== null && trials !== null);
+      assert.ok(trials.y - article.y > 500, `${trials.y - article.y} px`);
+    });
+
     await t.step("clicking a time in the text jumps to that time", async () => {
       const moment = page.locator(".text a[href^='#at=']").first();
       const seconds = Number(await moment.innerText());

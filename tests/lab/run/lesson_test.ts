@@ -36,14 +36,13 @@ Deno.test("lesson: the lab's catalog has the program and the page of every step"
   }
 });
 
-Deno.test("lesson: each line of code records its indentation", () => {
+Deno.test("lesson: code is highlighted and keeps its indentation", () => {
   assert.equal(
     formatCodeBlocks(
       '<pre><code class="language-ts">a {\n  return b;\n}\n</code></pre>',
     ),
-    '<pre class="program"><code><span class="line" style="--in:0">a {</span>' +
-      '<span class="line" style="--in:2"><span class="word-is">return</span> b;</span>' +
-      '<span class="line" style="--in:0">}</span></code></pre>',
+    '<pre class="program" tabindex="0"><code>a {\n' +
+      '  <span class="word-is">return</span> b;\n}</code></pre>',
   );
 });
 
@@ -121,4 +120,19 @@ Deno.test("lesson: no page refers to a picture or timeline that the reader may n
       text,
     );
   }
+});
+
+/** The number of characters of code that fit beside the picture at 1280×720. */
+const MAX_CODE_WIDTH = 44;
+
+Deno.test("lesson: every code excerpt fits the text column", () => {
+  const root = new URL("../../../", import.meta.url);
+  const tooWide = lessons.flatMap(({ steps }) => steps).flatMap(({ text }) => {
+    const page = Deno.readTextFileSync(new URL(text, root));
+    return [...page.matchAll(/```ts\n(.*?)```/gs)]
+      .flatMap(([, code]) => code.split("\n"))
+      .filter((line) => line.length > MAX_CODE_WIDTH)
+      .map((line) => `${text}: ${line}`);
+  });
+  assert.deepEqual(tooWide, []);
 });
