@@ -106,6 +106,7 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
     simulation = await simulateLoaded(workload, run, program, {
       keepJournal: want === "trace",
       onMessage,
+      onLogRecord: document?.onLogRecord,
       onEnd: () => listener.judging(time),
       log: note,
       mapPaths: withProgramPaths,

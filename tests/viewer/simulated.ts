@@ -21,7 +21,7 @@ export async function simulated(
     ...more,
   };
   const document = new LiveDocument();
-  const { onMessage } = document;
-  const result = await simulate(options, program, { onMessage });
+  const { onMessage, onLogRecord } = document;
+  const result = await simulate(options, program, { onMessage, onLogRecord });
   return { run: document.finish(options, result), result };
 }

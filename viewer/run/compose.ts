@@ -28,6 +28,7 @@ import { type LoggedProblem } from "../../checkers/run/logged.ts";
 import { type History } from "../../checkers/history.ts";
 import { describeEarlyRetries } from "../causes/early_retries.ts";
 import { diagnose } from "../causes/diagnose.ts";
+import { describeLogStop, type LogRecord } from "./log_records.ts";
 import { isClient, shortened } from "./recording.ts";
 import {
   type BlockedSenders,
@@ -60,6 +61,7 @@ export interface RunResults {
   readonly concurrency?: number;
   readonly history: History;
   readonly messages?: Messages;
+  readonly logs?: readonly LogRecord[];
   readonly files?: readonly string[];
   /** The time of the last message event, in ms. */
   readonly end: number;
@@ -77,7 +79,7 @@ export function compose(results: RunResults): RunDocument {
  * without likely causes.
  */
 export function composeUndiagnosed(results: RunResults): RunDocument {
-  const { history, messages, findings } = results;
+  const { history, messages, findings, logs = [] } = results;
   const operations = operationsOf(history);
   const omitted = omitResults(operations);
   const nodes = results.nodes.length > 0
@@ -106,6 +108,7 @@ export function composeUndiagnosed(results: RunResults): RunDocument {
     findings: findings.map((finding) => forDocument(finding, operations)),
     notes: [
       ...results.notes,
+      ...logs.filter((record) => "stopped" in record).map(describeLogStop),
       ...messages === undefined
         ? []
         : [describeEarlyRetries(messages, operations.length)]
@@ -129,6 +132,7 @@ export function composeUndiagnosed(results: RunResults): RunDocument {
     })),
     faults: faultsOf(history),
     messages,
+    ...logs.length > 0 && { logs },
     files: results.files,
     evidence: (results.evidence ?? []).map((item) =>
       positioned(item, operations)

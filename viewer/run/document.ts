@@ -10,6 +10,7 @@
 
 import { type Finding } from "../../checkers/findings/finding.ts";
 import { type Evidence, type Validity } from "../../checkers/result.ts";
+import { type LogRecord } from "./log_records.ts";
 
 /** All the data that a report shows about a run. */
 export interface RunDocument {
@@ -48,6 +49,11 @@ export interface RunDocument {
   readonly faults: readonly Fault[];
   /** The messages. Absent if the run has no journal. */
   readonly messages?: Messages;
+  /**
+   * The changes of the logs that nodes revealed, in chronological order. Absent
+   * if no node revealed a log.
+   */
+  readonly logs?: readonly LogRecord[];
   /** The other files in the run's folder, as relative paths. */
   readonly files?: readonly string[];
   /**

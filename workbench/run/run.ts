@@ -145,7 +145,7 @@ export async function replay(
   onMessage?: JournalSink,
   settings?: Pick<
     SimulationSettings,
-    "onEvent" | "onModuleRun" | "onEnd" | "uncaught"
+    "onEvent" | "onModuleRun" | "onEnd" | "onLogRecord" | "uncaught"
   >,
 ): Promise<Simulation> {
   const store = new Store(storePath);
@@ -158,6 +158,10 @@ export async function replay(
       store.journal(event);
       document.onMessage(event);
       onMessage?.(event);
+    },
+    onLogRecord: (record) => {
+      store.logRecord(record);
+      settings?.onLogRecord?.(record);
     },
     log: (id, text) => {
       logs.get(id)?.write(`${text}\n`);

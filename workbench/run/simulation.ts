@@ -26,6 +26,8 @@ import { type Workload } from "../workloads/workload.ts";
 import { print } from "../cluster/terminal.ts";
 import { limitedLog, LogBudget } from "../cluster/nodes/log_limit.ts";
 import { type Launcher } from "../cluster/nodes/launcher.ts";
+import { LogRecorder } from "../cluster/revealed_logs/recorder.ts";
+import { type LogRecord } from "../../viewer/run/log_records.ts";
 import { LogScanner } from "../cluster/nodes/log_scanner.ts";
 import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
 import { wasiNotes } from "../cluster/wasi/wasi_notes.ts";
@@ -50,6 +52,11 @@ export interface SimulationSettings {
   readonly keepJournal?: boolean;
   /** Called for each journal event. */
   readonly onMessage?: JournalSink;
+  /**
+   * Called for each change of a log that a node has revealed. Logs are compared
+   * after every event, so set this only for a run that will be displayed.
+   */
+  readonly onLogRecord?: (record: LogRecord) => void;
   /**
    * Called with the node's ID and the text whenever a node writes to its log.
    */
@@ -100,10 +107,17 @@ export async function simulateLoaded(
   const scheduler = new VirtualScheduler();
   const random = new Random(options.seed);
   const invariants = new Invariants(() => scheduler.now());
+  const recorder = settings.onLogRecord &&
+    new LogRecorder(() => scheduler.now(), settings.onLogRecord);
+  const observerOf = (id: string) => {
+    const observer = invariants.observe(id);
+    return recorder?.observe(id, observer) ?? observer;
+  };
   const logBudget = new LogBudget(() => scheduler.now());
   const memoryBudget = new MemoryBudget();
   scheduler.afterEach = () => {
     invariants.check();
+    recorder?.check();
     onEvent?.(scheduler.now());
   };
   const outcome = await scheduler.run(executeRun(workload, options, {
@@ -155,7 +169,7 @@ export async function simulateLoaded(
           log: limitedLog(id, logBudget, nodeOptions.log, events.failed),
           warn: nodeOptions.log,
           disk,
-          observer: invariants.observe(id),
+          observer: observerOf(id),
         }, events);
     },
   }));

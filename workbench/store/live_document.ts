@@ -14,6 +14,7 @@ import {
 } from "../../viewer/run/compose.ts";
 import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
 import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
+import { type LogRecord } from "../../viewer/run/log_records.ts";
 import { describeEarlyRetries } from "../../viewer/causes/early_retries.ts";
 import { slowestStory } from "../../viewer/causes/slowest.ts";
 import { plain as plainText } from "../../checkers/findings/sentence.ts";
@@ -32,6 +33,7 @@ import { figuresOf, forgivenIn, type Measured } from "./figures.ts";
  */
 export class LiveDocument {
   readonly #recording = new Recording();
+  readonly #logs: LogRecord[] = [];
 
   /**
    * Records a network event. Pass this function as the `onMessage` option of
@@ -39,6 +41,14 @@ export class LiveDocument {
    */
   readonly onMessage = (event: JournalEvent): void =>
     this.#recording.add(networkEvent(event));
+
+  /**
+   * Records a change of a revealed log. Pass this function as the `onLogRecord`
+   * option of {@linkcode simulate}.
+   */
+  readonly onLogRecord = (record: LogRecord): void => {
+    this.#logs.push(record);
+  };
 
   /**
    * Returns a result's findings and notes, adding the causes and observations
@@ -107,6 +117,7 @@ export class LiveDocument {
       concurrency: options.concurrency,
       history: history.map((op) => parseOp(stringifyJson(op))),
       messages: recording.isEmpty ? undefined : recording.messages(),
+      logs: this.#logs,
       end: recording.end,
     };
   }

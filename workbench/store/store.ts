@@ -25,7 +25,8 @@ import { toEdn } from "./edn.ts";
 import { type History } from "../../checkers/history.ts";
 import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
-import { FORMAT } from "./stored_formats.ts";
+import { type LogRecord } from "../../viewer/run/log_records.ts";
+import { FORMAT, REVEALED_LOGS } from "./stored_formats.ts";
 import { lockRun } from "./run_folder.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 import { type TestResult } from "./test_result.ts";
@@ -60,6 +61,8 @@ export class Store {
     );
   };
   readonly #journal: StoredFile;
+  /** The file of revealed logs. It exists only if a node revealed a log. */
+  #revealedLogs: StoredFile | undefined;
 
   /**
    * @param path the run's folder, or "" to store nothing
@@ -129,9 +132,16 @@ export class Store {
   readonly journal: JournalSink = (event) =>
     this.#journal.write(journalLine(event));
 
+  /** Appends a record to the file of revealed logs. */
+  logRecord(record: LogRecord): void {
+    this.#revealedLogs ??= this.file(REVEALED_LOGS);
+    this.#revealedLogs.write(`${JSON.stringify(record)}\n`);
+  }
+
   /** Closes the journal and writes the remaining files. */
   finish(options: RunOptions, result: TestResult, history: History): void {
     this.#journal.close();
+    this.#revealedLogs?.close();
     this.keep(options, result, history);
   }
 

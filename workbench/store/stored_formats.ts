@@ -8,7 +8,8 @@
  * | 3 | current | `test.json` and `results.json` have a `format` field |
  *
  * One format number covers all files of a run, including its journal and
- * history.
+ * history. A run of any format may lack the file of revealed logs, and releases
+ * that do not know that file ignore it.
  *
  * @module
  */
@@ -17,6 +18,9 @@ import { type RunOptions } from "../cluster/run_options.ts";
 
 /** The format that this version writes. */
 export const FORMAT = 3;
+
+/** The name of the file that records the logs that nodes revealed. */
+export const REVEALED_LOGS = "revealed-logs.jsonl";
 
 /** The parsed contents of a stored JSON file. */
 export type Stored = Readonly<Record<string, unknown>>;

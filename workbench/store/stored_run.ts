@@ -17,10 +17,15 @@ import { eachLineIn } from "./file_lines.ts";
 import { type Op } from "../../checkers/history.ts";
 import {
   describeTruncation,
+  REVEALED_LOGS,
   type Stored,
   storedOptions,
   storedResults,
 } from "./stored_formats.ts";
+import {
+  type LogRecord,
+  parseLogRecord,
+} from "../../viewer/run/log_records.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 import { type TestResult } from "./test_result.ts";
 import { type Author, authorOf, dateOf, filesOf } from "./run_folder.ts";
@@ -118,6 +123,7 @@ async function readRun(
   } else {
     notes.push("There is no journal, so no messages are shown.");
   }
+  const logs = await readRevealedLogs(`${folder}/${REVEALED_LOGS}`);
   return compose({
     workload: options.workload,
     valid: result.valid,
@@ -135,8 +141,27 @@ async function readRun(
     concurrency: options.concurrency,
     history,
     messages: recording.isEmpty ? undefined : recording.messages(),
+    logs,
     end: recording.end,
   });
+}
+
+/**
+ * Reads the recording of revealed logs, if the run has one. Each record depends
+ * on the earlier ones, so the recording ends at the first damaged line.
+ */
+async function readRevealedLogs(path: string): Promise<LogRecord[]> {
+  const records: LogRecord[] = [];
+  if (!existsSync(path)) return records;
+  await eachLineIn(path, (line) => {
+    const last = records.at(-1);
+    if (line === "" || (last !== undefined && "stopped" in last)) return;
+    records.push(
+      parseLogRecord(line) ??
+        { time: last?.time ?? 0, stopped: `${REVEALED_LOGS} is damaged` },
+    );
+  });
+  return records;
 }
 
 function authorIn(folder: string): Author | undefined {

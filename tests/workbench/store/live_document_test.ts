@@ -39,13 +39,14 @@ for (const [program, flags] of runs) {
         scriptOfFaults: { file: "faults.jsonl", steps },
       };
       const document = new LiveDocument();
-      const { onMessage } = document;
+      const { onMessage, onLogRecord } = document;
       const simulation = await replay(
         options,
         program,
         folder,
         () => {},
         onMessage,
+        { onLogRecord },
       );
       const live = document.finish(options, simulation, "again");
       const { date: _, files: __, ...stored } = await readStoredRun(folder, {
@@ -53,6 +54,7 @@ for (const [program, flags] of runs) {
       });
       const asJson = (value: object) => JSON.parse(JSON.stringify(value));
       assert.deepEqual(asJson(live), asJson(stored));
+      assert.equal(live.logs !== undefined, program === kafka);
       assert.ok(live.faults.some(({ byHand, f }) => byHand && f === "drop"));
       assert.ok(live.messages?.fate.includes(DROPPED_BY_HAND));
       assert.deepEqual(
