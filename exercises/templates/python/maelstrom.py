@@ -210,6 +210,9 @@ class Node:
         try:
             if message_type == "init":
                 await self._initialize(request)
+            elif not self.id:
+                # A node cannot reply before it knows its name.
+                log(f"Dropped {message_type}, which arrived before init")
             elif message_type in self._handlers:
                 await _call(self._handlers[message_type], request)
             else:
