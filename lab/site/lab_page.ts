@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { VIEWER_STYLE_SHEETS } from "../../viewer/report/style_sheets.ts";
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Catalog } from "../run/catalog.ts";
@@ -92,8 +93,7 @@ export function playgroundPage(host: PlaygroundHost): string {
 }
 
 const styles = [
-  "viewer/report/style.css",
-  "viewer/report/stage.css",
+  ...VIEWER_STYLE_SHEETS,
   "lab/page/lab.css",
 ];
 

@@ -12,7 +12,7 @@ import {
   subjectOf,
 } from "../run/references.ts";
 import { type ComponentChildren } from "preact";
-import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { type Step } from "../../checkers/findings/finding.ts";
 import { type RunDocument } from "../run/document.ts";
 import { type Selection } from "../diagram/scene.ts";
@@ -39,7 +39,7 @@ import { CauseText } from "./cause.tsx";
 import { pictures, type WorkloadPicture } from "../workloads/mod.tsx";
 import { PlaybackControls } from "../playback/controls.tsx";
 import { type Player } from "../playback/player.ts";
-import { Ring } from "../ring/ring.tsx";
+import { Picture } from "../pictures/picture.tsx";
 import { headlineClass, SentenceText, TokenButton } from "./sentence.tsx";
 import { type ShownStep, Steps } from "./story.tsx";
 import { RouteDiagram } from "../workloads/values/route.tsx";
@@ -89,15 +89,6 @@ export function RunScreen(props: RunScreenProps) {
   const shape = useMemo(() => shapeOf(run), [run]);
   const value = subject ?? story?.subject?.value;
   const route = useMemo(() => routeOf(run, value), [run, value]);
-  const recorded = useMemo(() => Recorded.of(run), [run]);
-  const now = useCallback(
-    () => recorded.at(player.time, subject),
-    [recorded, player, subject],
-  );
-  const watch = useCallback(
-    (changed: () => void) => player.watch(changed),
-    [player],
-  );
   const moments = useMemo(() => momentsOf(run), [run]);
   const show = (selection: Selection) => {
     actions.show(selection);
@@ -164,9 +155,11 @@ export function RunScreen(props: RunScreenProps) {
       >
         <Verdict run={run} />
         {run.nodes.length > 0 && (
-          <Ring
-            now={now}
-            watch={watch}
+          <Picture
+            run={run}
+            player={player}
+            finding={finding}
+            subject={subject}
             act={act}
             describeClick={describeClick}
             label={`${run.nodes.length} nodes and the messages between them. The timeline beside this diagram describes the same events.`}

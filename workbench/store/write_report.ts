@@ -12,6 +12,7 @@ import { RunError } from "../cluster/nodes/node_host.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { verdictLabel, verdictOf } from "../../viewer/report/summary.ts";
 import { pack } from "../../viewer/run/pack.ts";
+import { VIEWER_STYLE_SHEETS } from "../../viewer/report/style_sheets.ts";
 import { bundle, escapeInlineScript } from "./bundle.ts";
 import { REPORT } from "./run_folder.ts";
 import { readStoredRun, type ReportContext } from "./stored_run.ts";
@@ -66,11 +67,8 @@ export function saveReport(folder: string, page: string): string {
  * @throws {RunError} if bundling fails
  */
 export async function render(run: RunDocument): Promise<string> {
-  const style = ["style.css", "stage.css"].map((name) =>
-    readFileSync(
-      new URL(`../../viewer/report/${name}`, import.meta.url),
-      "utf8",
-    )
+  const style = VIEWER_STYLE_SHEETS.map((path) =>
+    readFileSync(new URL(`../../${path}`, import.meta.url), "utf8")
   ).join("");
   const data = await pack(run);
   const script = escapeInlineScript(bundle("report"));

@@ -8,12 +8,11 @@
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
 import { PlaybackControls } from "../../../viewer/playback/controls.tsx";
 import { type Player } from "../../../viewer/playback/player.ts";
-import { Ring } from "../../../viewer/ring/ring.tsx";
+import { Picture } from "../../../viewer/pictures/picture.tsx";
 import { unbroken } from "../../../viewer/ui/number_format.ts";
 import { type RunDocument } from "../../../viewer/run/document.ts";
 import { type Target } from "../../../viewer/ring/moment.ts";
 import { momentsOf, step } from "../../../viewer/playback/moments.ts";
-import { Recorded } from "../../../viewer/ring/recorded.ts";
 import { shapeOf } from "../../../viewer/playback/shape.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import {
@@ -88,18 +87,12 @@ export function Cluster(props: Props) {
       readonly y: number;
     }
   >();
-  const recorded = Recorded.of(run);
   const tokens = useMemo(() => tokensOf(run), [run]);
   const shape = useMemo(() => shapeOf(run), [run]);
   // If the program cannot run, do not color the panel according to the previous
   // run's verdict.
   const mood = failure === undefined ? shape.mood : undefined;
   const moments = useMemo(() => momentsOf(run), [run]);
-  const now = useCallback(() => recorded.at(player.time), [recorded, player]);
-  const watch = useCallback(
-    (changed: () => void) => player.watch(changed),
-    [player],
-  );
   const describeAction = useCallback(
     (target: Target) =>
       act && availableActions(run, player.time, target)[0]?.label,
@@ -148,9 +141,9 @@ export function Cluster(props: Props) {
           </ul>
         )}
       </div>
-      <Ring
-        now={now}
-        watch={watch}
+      <Picture
+        run={run}
+        player={player}
         describeClick={describeAction}
         label={`${run.nodes.length} nodes and the messages between them.`}
         act={(target) => {

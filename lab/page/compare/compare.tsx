@@ -15,10 +15,9 @@ import {
 import { messageOf } from "../../../lib/errors.ts";
 import { PlaybackControls } from "../../../viewer/playback/controls.tsx";
 import { type Player } from "../../../viewer/playback/player.ts";
-import { Ring } from "../../../viewer/ring/ring.tsx";
+import { Picture } from "../../../viewer/pictures/picture.tsx";
 import { type RunDocument } from "../../../viewer/run/document.ts";
 import { momentsOf, step } from "../../../viewer/playback/moments.ts";
-import { Recorded } from "../../../viewer/ring/recorded.ts";
 import { shapeOf } from "../../../viewer/playback/shape.ts";
 import { factsOf, verdictOf } from "../../../viewer/report/summary.ts";
 import { isSamePlan, type Plan, programOf, runOf } from "../../run/plan.ts";
@@ -127,14 +126,6 @@ function Half({ plan, run, player, isNow }: Side & {
   readonly player: Player;
   readonly isNow: boolean;
 }) {
-  const now = useCallback(() => Recorded.of(run).at(player.time), [
-    run,
-    player,
-  ]);
-  const watch = useCallback(
-    (changed: () => void) => player.watch(changed),
-    [player],
-  );
   const mood = moodOf(run);
   const missing = missingFaultsNote(plan.run, run);
   return (
@@ -150,7 +141,12 @@ function Half({ plan, run, player, isNow }: Side & {
         {missing && <p class="missing">{missing}</p>}
         {factsOf(run).map(({ text }) => <p key={text}>{text}</p>)}
       </div>
-      <Ring now={now} watch={watch} mood={mood} label={`${verdictOf(run)}.`} />
+      <Picture
+        run={run}
+        player={player}
+        mood={mood}
+        label={`${verdictOf(run)}.`}
+      />
       <p class="terms">
         {basename(programOf(plan.run))}: {describeLoad(plan.run)},{" "}
         {describeLatency(plan.run)}, {describeFaultSettings(plan.run)}

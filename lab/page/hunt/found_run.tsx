@@ -7,10 +7,9 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { CauseText } from "../../../viewer/report/cause.tsx";
 import { Player } from "../../../viewer/playback/player.ts";
-import { Ring } from "../../../viewer/ring/ring.tsx";
+import { Picture } from "../../../viewer/pictures/picture.tsx";
 import { SentenceText } from "../../../viewer/report/sentence.tsx";
 import { type RunDocument } from "../../../viewer/run/document.ts";
-import { Recorded } from "../../../viewer/ring/recorded.ts";
 import { headlineWithoutFindings } from "../../../viewer/report/summary.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import { opensAt } from "../../run/playback.ts";
@@ -53,18 +52,11 @@ export function FoundRun({ document }: { readonly document: RunDocument }) {
     play(player, document, opensAt(document));
     return () => player.pause();
   }, [player, document]);
-  const now = useMemo(
-    () => () => Recorded.of(document).at(player.time, subject),
-    [document, player, subject],
-  );
-  const watch = useMemo(
-    () => (changed: () => void) => player.watch(changed),
-    [player],
-  );
   return (
-    <Ring
-      now={now}
-      watch={watch}
+    <Picture
+      run={document}
+      player={player}
+      subject={subject}
       label="Playback of the cluster in this run."
     />
   );

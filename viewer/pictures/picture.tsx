@@ -1,0 +1,39 @@
+/**
+ * Chooses and renders the picture of a run at the playhead's time. Lessons, the
+ * lab and reports all show a run through this component.
+ *
+ * @module
+ */
+import { useCallback } from "preact/hooks";
+import { type Finding } from "../../checkers/findings/finding.ts";
+import { type Player } from "../playback/player.ts";
+import { Recorded } from "../ring/recorded.ts";
+import { Ring, type RingProps } from "../ring/ring.tsx";
+import { type RunDocument } from "../run/document.ts";
+
+export interface PictureProps extends Omit<RingProps, "now" | "watch"> {
+  readonly run: RunDocument;
+  readonly player: Player;
+  /**
+   * The finding that the picture illustrates.
+   *
+   * @default the run's first finding
+   */
+  readonly finding?: Finding;
+  /** The value to highlight. If absent, the picture shows all values. */
+  readonly subject?: unknown;
+}
+
+export function Picture(props: PictureProps) {
+  const { run, player, finding: _finding, subject, ...interaction } = props;
+  const now = useCallback(
+    () => Recorded.of(run).at(player.time, subject),
+    [run, player, subject],
+  );
+  const watch = useCallback(
+    (changed: () => void) => player.watch(changed),
+    [player],
+  );
+  const ring: RingProps = { ...interaction, now, watch };
+  return <Ring {...ring} />;
+}
