@@ -4,12 +4,14 @@
  *
  * @module
  */
-import { useCallback } from "preact/hooks";
+import { useCallback, useMemo } from "preact/hooks";
 import { type Finding } from "../../checkers/findings/finding.ts";
 import { type Player } from "../playback/player.ts";
 import { Recorded } from "../ring/recorded.ts";
 import { Ring, type RingProps } from "../ring/ring.tsx";
 import { type RunDocument } from "../run/document.ts";
+import { LogPicture } from "./log/log_picture.tsx";
+import { logSourceOf } from "./log/source.ts";
 
 export interface PictureProps extends Omit<RingProps, "now" | "watch"> {
   readonly run: RunDocument;
@@ -25,7 +27,7 @@ export interface PictureProps extends Omit<RingProps, "now" | "watch"> {
 }
 
 export function Picture(props: PictureProps) {
-  const { run, player, finding: _finding, subject, ...interaction } = props;
+  const { run, player, finding, subject, ...interaction } = props;
   const now = useCallback(
     () => Recorded.of(run).at(player.time, subject),
     [run, player, subject],
@@ -35,5 +37,9 @@ export function Picture(props: PictureProps) {
     [player],
   );
   const ring: RingProps = { ...interaction, now, watch };
+  const logs = useMemo(() => logSourceOf(run, finding), [run, finding]);
+  if (logs !== undefined) {
+    return <LogPicture run={run} player={player} source={logs} ring={ring} />;
+  }
   return <Ring {...ring} />;
 }

@@ -4,4 +4,5 @@
 export const VIEWER_STYLE_SHEETS: readonly string[] = [
   "viewer/report/style.css",
   "viewer/report/stage.css",
+  "viewer/pictures/log/log.css",
 ];

@@ -20,6 +20,7 @@ import {
   type Rim,
   type Target,
 } from "./moment.ts";
+import { drawRole } from "./draw_role.ts";
 import { linkKey } from "./state.ts";
 import { type Colors } from "../ui/colors.ts";
 import { FONT, write } from "../ui/pen.ts";
@@ -56,6 +57,7 @@ export function drawRing(pen: Pen, picture: RingPicture): void {
   for (const name of moment.services ?? []) drawService(pen, picture, name);
   for (const node of moment.nodes) drawNode(pen, picture, node);
   for (const node of moment.nodes) drawBadge(pen, picture, node);
+  for (const node of moment.nodes) drawRole(pen, layout, picture.colors, node);
   // Draw messages that have a token (a label that shows their value) last, so
   // that they appear on top.
   for (const isToken of [false, true]) {

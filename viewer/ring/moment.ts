@@ -38,6 +38,8 @@ export interface NodeNow {
   /** The node's values. Absent if they cannot be determined. */
   readonly rim?: Rim;
   readonly badge?: Badge;
+  /** The node's role in an election, such as `Leader, term 2`. */
+  readonly role?: { readonly text: string; readonly isLeader: boolean };
 }
 
 export interface LinkNow {

@@ -7,6 +7,9 @@
  */
 import { array, natural, object, optional, string } from "../../lib/shapes.ts";
 
+/** The length at which an entry's text is truncated, in characters. */
+export const MAX_ENTRY_TEXT = 200;
+
 /** An entry of a node's log. Two entries are equal if their term and text are. */
 export interface LogEntry {
   readonly term?: number;

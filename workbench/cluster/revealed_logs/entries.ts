@@ -6,7 +6,7 @@
 import { stringifyJson } from "../../../checkers/util/json.ts";
 import { truncateWithLength } from "../../../checkers/util/truncate.ts";
 import { isObject } from "../../../lib/shapes.ts";
-import { type LogEntry } from "../../../viewer/run/log_records.ts";
+import { type LogEntry, MAX_ENTRY_TEXT } from "../../../viewer/run/log_records.ts";
 import { abbreviate } from "../../../viewer/run/abbreviate.ts";
 
 /** An entry as a program stores it. */
@@ -16,9 +16,6 @@ export interface RevealedEntry {
   /** The new members of a Raft cluster, if the entry changes them. */
   readonly members?: unknown;
 }
-
-/** The maximum length of an entry's text, in characters. */
-const MAX_TEXT = 200;
 
 /** Describes an entry of a replicated log of commands. */
 export function describeCommand(
@@ -39,7 +36,7 @@ export function describeMessage({ command }: RevealedEntry): LogEntry {
 }
 
 function textOf(value: unknown): string {
-  return truncateWithLength(`${stringifyJson(value)}`, MAX_TEXT);
+  return truncateWithLength(`${stringifyJson(value)}`, MAX_ENTRY_TEXT);
 }
 
 function labelOf(command: unknown): string {
