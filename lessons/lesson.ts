@@ -12,7 +12,7 @@ export type Theme = "consistency models" | "partial failures" | "latencies";
 export interface Lesson {
   /** The name of the lesson's folder, such as `broadcast`. */
   readonly id: string;
-  /** The number of fly.io's challenge, such as `3`. */
+  /** The number of the challenge, such as `3`. Numbers 1 to 6 are fly.io's. */
   readonly challenge: string;
   readonly title: string;
   readonly themes: readonly Theme[];
@@ -71,6 +71,8 @@ export type Claim =
     readonly program?: string;
     /** The flags for `simulate`, except for the program and the seed. */
     readonly flags: string;
+    /** Faults at fixed times, in addition to any that the flags specify. */
+    readonly faults?: FaultScript;
     /** The seed of a failing run, or the prefix of the seeds of valid runs. */
     readonly seed: string;
     /** Exclusive upper bounds for the figures of the displayed run. */
@@ -79,6 +81,21 @@ export type Claim =
     readonly above?: Figures;
   }
   & (Fails | Passes);
+
+/** The content of a file for `--fault-script`. */
+export interface FaultScript {
+  /** The file's path, relative to the project root. */
+  readonly file: string;
+  readonly steps: readonly FaultStep[];
+}
+
+/** A fault or its repair, `at` ms after the start of the run. */
+export type FaultStep =
+  & { readonly at: number }
+  & (
+    | { readonly do: "cut" | "heal"; readonly link: readonly [string, string] }
+    | { readonly do: "kill" | "start"; readonly node: string }
+  );
 
 /** The expectation that the run is invalid. */
 export interface Fails {
@@ -102,6 +119,7 @@ export const claimArguments = (step: Step, claim: Claim): string[] => [
   claim.program ?? step.program,
   "--seed",
   seedOf(claim),
+  ...claim.faults ? ["--fault-script", claim.faults.file] : [],
   ...claim.flags.split(" "), // Last, because they may end in `-- ARGS`.
 ];
 

@@ -8,6 +8,7 @@ import { counter } from "./counter/lesson.ts";
 import { echo } from "./echo/lesson.ts";
 import { kafka } from "./kafka/lesson.ts";
 import { type Lesson } from "./lesson.ts";
+import { raft } from "./raft/lesson.ts";
 import { txn } from "./txn/lesson.ts";
 import { uniqueIds } from "./unique_ids/lesson.ts";
 
@@ -18,4 +19,5 @@ export const lessons: readonly Lesson[] = [
   counter,
   kafka,
   txn,
+  raft,
 ];

@@ -14,6 +14,7 @@ import {
 import { lessons } from "../lessons/lessons.ts";
 import { type Program } from "../lib/maelstrom.ts";
 import { parseSimulateOptions } from "../workbench/cli/commands/simulate/options.ts";
+import { formatFaultScript } from "../workbench/cluster/nemeses/fault_script.ts";
 import { parseRun } from "../workbench/run/run_flags.ts";
 import { kindsOf, type TestResult } from "../workbench/store/test_result.ts";
 import { simulate } from "../workbench/run/run.ts";
@@ -102,14 +103,35 @@ Deno.test("lessons: each lesson has 3 to 6 steps, each with a unique ID and at l
   }
 });
 
-Deno.test("lessons: programs are executable and import only the library", () => {
+/** Lists the files outside its lesson that a module imports, even indirectly. */
+function externalImports(path: string): string[] {
+  const imports = [...read(path).matchAll(/from "(.*?)"/g)].flatMap((
+    [, target],
+  ) =>
+    target.startsWith("./")
+      ? externalImports(join(dirname(path), target))
+      : [join(dirname(path), target)]
+  );
+  return [...new Set(imports)];
+}
+
+Deno.test("lessons: each fault script's file has the steps that the lab uses", () => {
+  const scripts = steps.flatMap(([, { claims }]) =>
+    claims.flatMap(({ faults }) => faults ?? [])
+  );
+  assert.ok(scripts.length > 0);
+  for (const { file, steps } of scripts) {
+    assert.equal(read(file), formatFaultScript(steps), file);
+  }
+});
+
+Deno.test("lessons: programs are executable and import only the library and their lesson's shared modules", () => {
   for (const [, step] of steps.filter(([, step]) => hasLessonProgram(step))) {
     const { program } = step;
     const text = read(program);
     assert.match(text, /^#!\/usr\/bin\/env -S deno run .*\n\/\*\*/);
     assert.match(text, /\nif \(import\.meta\.main\) await run\(\w+\);\n$/);
-    const imports = [...text.matchAll(/from "(.*?)"/g)].map(([, path]) => path);
-    assert.deepEqual(imports, ["../../lib/maelstrom.ts"], program);
+    assert.deepEqual(externalImports(program), [join("lib", "maelstrom.ts")]);
     if (Deno.build.os !== "windows") {
       const { mode } = statSync(root + program);
       assert.ok(mode & 0o100, `${program} is not executable`);

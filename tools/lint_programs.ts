@@ -1,13 +1,18 @@
 /**
- * Lint rules for node programs. They apply to the lesson programs and to the
- * solutions in the project root and in `beyond/`. The rules forbid code that
- * works in a real process but breaks a simulation.
+ * Lint rules for node programs. They apply to the lesson programs, to the
+ * modules in a lesson's `shared/` folder, and to the solutions in the project
+ * root and in `beyond/`. The rules forbid code that works in a real process but
+ * breaks a simulation.
  *
  * @module
  */
 import { dirname, relative, resolve } from "node:path";
 
 const ROOT = resolve(import.meta.dirname ?? "", "..");
+
+/** Checks whether a file is a module that the programs of one lesson share. */
+const isSharedModule = (path: string): boolean =>
+  /^lessons\W\w+\Wshared\W\w+\.ts$/.test(relative(ROOT, path));
 
 /**
  * Returns the path by which a program imports the library, or `undefined` if
@@ -18,6 +23,7 @@ function libraryOf(filename: string): string | undefined {
   if (path === resolve(ROOT, "glomers.ts")) return undefined;
   if (dirname(path) === ROOT) return "./lib/maelstrom.ts";
   if (dirname(path) === resolve(ROOT, "beyond")) return "../lib/maelstrom.ts";
+  if (isSharedModule(path)) return "../../../lib/maelstrom.ts";
   const isLessonProgram = /^lessons\W\w+\W\d_\w+\.ts$/.test(
     relative(ROOT, path),
   );
@@ -87,6 +93,10 @@ const plugin: Deno.lint.Plugin = {
       ImportDeclaration(node) {
         const library = libraryOf(context.filename);
         if (node.source.value === library) return;
+        const target = resolve(dirname(context.filename), node.source.value);
+        if (node.source.value.startsWith("./") && isSharedModule(target)) {
+          return;
+        }
         context.report({
           node,
           message: `A node program may import only ${library}`,

@@ -95,7 +95,9 @@ export const planForClaim = (
   claim: Claim,
   lesson?: string,
 ): Plan => ({
-  ...planOf(claimArguments(step, claim)),
+  // A browser cannot read the fault script's file, so pass its steps directly.
+  ...planOf(claimArguments(step, { ...claim, faults: undefined })),
+  steps: claim.faults?.steps ?? [],
   lesson,
 });
 

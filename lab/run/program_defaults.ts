@@ -6,7 +6,6 @@
 import { resolve } from "pathe";
 import { camel } from "../../checkers/util/flags.ts";
 import { lessons } from "../../lessons/lessons.ts";
-import { claimArguments } from "../../lessons/lesson.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { parseRun } from "../../workbench/run/run_flags.ts";
 import { knownWorkload } from "../../workbench/workloads/by_name.ts";
@@ -14,7 +13,7 @@ import {
   type Challenge,
   runArguments,
 } from "../../workbench/workloads/challenges.ts";
-import { programOf } from "./plan.ts";
+import { planForClaim, programOf } from "./plan.ts";
 
 /**
  * A program's path, relative to the project root, and its current source code.
@@ -33,7 +32,7 @@ export function workloadOf({ path, text }: ProgramFile): string | undefined {
   if (knownWorkload(served) !== undefined) return served;
   const step = lessons.flatMap(({ steps }) => steps)
     .find(({ program }) => program === path);
-  return step && parseRun(claimArguments(step, step.claims[0])).workload;
+  return step && planForClaim(step, step.claims[0]).run.workload;
 }
 
 /** Switches a run to another workload, with that workload's default flags. */

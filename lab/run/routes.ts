@@ -137,13 +137,18 @@ const VISIBLE_LATENCY = 20;
 
 /**
  * Returns the plan that runs a lesson's starter program with the settings of
- * the lesson's challenge.
+ * the lesson's challenge. If fly.io has no such challenge, the plan uses the
+ * settings of the lesson's last run.
  */
-export function planForStarter({ exercise }: Lesson): Plan {
+export function planForStarter({ exercise, steps }: Lesson): Plan {
   const challenge = challenges.find(({ id }) => id === exercise.challenge);
-  if (challenge === undefined) throw new TypeError(`no ${exercise.challenge}`);
+  const lastClaim = steps.flatMap(({ claims }) => claims).at(-1);
+  const flags = challenge
+    ? runArguments(challenge, "short")
+    : lastClaim?.flags.split(" ");
+  if (flags === undefined) throw new TypeError(`no ${exercise.challenge}`);
   const { run, ...plan } = planOf([
-    ...runArguments(challenge, "short"),
+    ...flags,
     "--program",
     exercise.program,
     "--seed",

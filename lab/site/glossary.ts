@@ -27,7 +27,7 @@ export function glossaryIn(text: string): Glossary {
  * Terms that are also everyday words. They get a definition only when
  * emphasized.
  */
-const EVERYDAY = new Set(["history", "log", "outcome", "unknown"]);
+const EVERYDAY = new Set(["history", "log", "outcome", "term", "unknown"]);
 
 /**
  * A pattern for the HTML to skip: code, headings, tags and clickable elements.

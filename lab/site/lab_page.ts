@@ -6,6 +6,7 @@
 import { VIEWER_STYLE_SHEETS } from "../../viewer/report/style_sheets.ts";
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { lessons } from "../../lessons/lessons.ts";
 import { type Catalog } from "../run/catalog.ts";
 import { calledAs } from "../../workbench/run/called_as.ts";
 import { bundle, escapeInlineScript } from "../../workbench/store/bundle.ts";
@@ -118,14 +119,20 @@ export function catalog(): Catalog {
   };
 }
 
-/** Returns the paths of the solutions and the lessons' programs. */
+/**
+ * Returns the paths of the solutions, the lessons' programs, and the modules
+ * that those programs share.
+ */
 const programs = (): string[] => [
   ...readdirSync(root).filter((name) =>
     name.endsWith(".ts") && name !== "glomers.ts"
   ),
   ...filesIn("lessons").filter((path) =>
-    /\/(?:\d\w*|your_own)\.ts$/.test(path)
+    path.endsWith(".ts") &&
+    files.read(root + path).includes('/lib/maelstrom.ts";')
   ),
+  ...lessons.flatMap(({ steps, exercise }) => [...steps, exercise])
+    .map(({ program }) => program),
 ];
 
 const files = new ReadFiles();

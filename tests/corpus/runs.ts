@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { seedOf } from "../../lessons/lesson.ts";
+import { claimArguments } from "../../lessons/lesson.ts";
 import { lessons } from "../../lessons/lessons.ts";
 import { ErrorCode, type Program, RpcError } from "../../lib/maelstrom.ts";
 import * as basic from "../broken/basic_nodes.ts";
@@ -142,7 +142,7 @@ export const lessonCases: readonly RunCase[] = lessons.flatMap((lesson) =>
     return step.claims.filter((claim) => "fails" in claim).map((claim, index) =>
       runCase(
         caseName("lessons", `${lesson.id} ${step.id} ${index + 1}`),
-        `--seed ${seedOf(claim)} ${claim.flags}`,
+        claimArguments(step, claim).slice(2).join(" "),
         async () => (await import(url.href)).default,
       )
     );

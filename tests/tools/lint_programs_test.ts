@@ -55,6 +55,17 @@ Deno.test("lint: the rules apply to lesson programs, but not to lesson definitio
   assert.deepEqual(lint('import "../x.ts";', "lessons/echo/lesson.ts"), []);
 });
 
+Deno.test("lint: a lesson program may import its shared modules, which follow the same rules", () => {
+  const program = "lessons/raft/1_fixed_leader.ts";
+  assert.deepEqual(lint('import "./shared/store.ts";', program), []);
+  assert.deepEqual(lint('import "./lesson.ts";', program), [
+    "programs/library-only",
+  ]);
+  assert.deepEqual(lint("let seen = 0;", "lessons/raft/shared/store.ts"), [
+    "programs/no-module-state",
+  ]);
+});
+
 Deno.test("lint: the rules do not apply to the library", () => {
   const source = 'import "node:fs"; let x = Date.now();';
   assert.deepEqual(lint(source, "lib/maelstrom.ts"), []);

@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { lessons } from "../../../lessons/lessons.ts";
 import * as library from "../../../lib/maelstrom.ts";
+import { currentPrograms } from "../../../lab/site/lab_page.ts";
 import {
   javaScript,
   loadProgram,
@@ -64,13 +65,15 @@ async function journals(program: library.Program, words: readonly string[]) {
   return { count, hash: sha.digest("hex") };
 }
 
+const files = currentPrograms();
+
 for (const { path, words } of programs) {
   Deno.test(`program: ${path} keeps its line numbers and behavior when loaded from source`, async () => {
     const text = read(path);
     const lines = (text: string) => text.split("\n").length;
     assert.equal(lines(javaScript(text, path)), lines(text));
     const loaded = await loadProgram(
-      { main: path, files: { [path]: text } },
+      { main: path, files },
       library,
     );
     const { default: original } = await import(new URL(path, root).href);
