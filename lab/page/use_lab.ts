@@ -22,6 +22,7 @@ import { type Plan, planFor, programOf, runOf, withStep } from "../run/plan.ts";
 import { justAfter, opensAt } from "../run/playback.ts";
 import {
   type Failure,
+  JobFailed,
   type Outcome,
   type ProgramSource,
 } from "../run/protocol.ts";
@@ -30,7 +31,7 @@ import { compileModuleFile, useDroppedFile } from "./editor/module_file.tsx";
 import { play } from "./cluster/play.ts";
 import { useCurrentPrograms } from "./current_programs.ts";
 import { useAddress } from "./use_address.ts";
-import { JobCancelled, JobFailed, Runner } from "./worker.ts";
+import { JobCancelled, Runner } from "./worker.ts";
 import { WorkerPool } from "./hunt/worker_pool.ts";
 
 /**

@@ -6,28 +6,11 @@
  */
 import {
   type Answer,
-  type Failure,
   type Job,
+  JobFailed,
   type Outcome,
   type Request,
 } from "../run/protocol.ts";
-
-/**
- * The error for a job that cannot be completed. Its message is shown to the
- * user.
- */
-export class JobFailed extends Error {
-  override readonly name = "JobFailed";
-  constructor(
-    readonly failure: Failure,
-    /**
-     * Whether the failure may depend on the job's seed, as when a run hangs.
-     */
-    readonly isSeedSpecific = false,
-  ) {
-    super(failure.message);
-  }
-}
 
 /** The error for a job that was canceled. */
 export class JobCancelled extends Error {

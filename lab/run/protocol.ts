@@ -31,6 +31,15 @@ export interface Job {
    * human-readable trace.
    */
   readonly want?: "document" | "hash" | "trace";
+  /** Whether to add the run's performance figures to the verdict. */
+  readonly wantsFigures?: true;
+  /**
+   * Whether to find the source line of each message, and the node and time of
+   * each unhandled rejection. This is slow, but it does not change the run.
+   */
+  readonly wantsOrigins?: true;
+  /** The number of messages after which the worker abandons the run. */
+  readonly maxMessages?: number;
   /**
    * The virtual time, in ms, after which the worker reports each message just
    * before delivering it. If the program hangs, the last report identifies the
@@ -56,6 +65,23 @@ export interface Failure {
   readonly column?: number;
 }
 
+/**
+ * The error for a job that cannot be completed. Its message is shown to the
+ * user.
+ */
+export class JobFailed extends Error {
+  override readonly name = "JobFailed";
+  constructor(
+    readonly failure: Failure,
+    /**
+     * Whether the failure may depend on the job's seed, as when a run hangs.
+     */
+    readonly isSeedSpecific = false,
+  ) {
+    super(failure.message);
+  }
+}
+
 /** The result of a job. */
 export interface Outcome {
   readonly verdict: Verdict;
@@ -66,6 +92,11 @@ export interface Outcome {
   readonly measured: Measured;
   /** The first {@linkcode MAX_LOG} lines that the nodes logged. */
   readonly log: readonly LogLine[];
+  /**
+   * The line of the main module that sent each message, by journal ID, if the
+   * job requested it. Messages whose line is unknown are absent.
+   */
+  readonly sendLines?: ReadonlyMap<number, number>;
   /** The first error that the program threw. */
   readonly thrown?: Failure;
   /** The real time that the run took, in ms. */
@@ -79,6 +110,8 @@ export interface LogLine {
   /** The virtual time, in ms. */
   readonly time: number;
   readonly text: string;
+  /** Whether the line reports an error. */
+  readonly isError?: true;
 }
 
 export const MAX_LOG = 1000;

@@ -13,7 +13,6 @@ import {
   type JournalSink,
 } from "../../workbench/cluster/network/journal.ts";
 import { LiveDocument, measured } from "../../workbench/store/live_document.ts";
-import { eventLoopTurn } from "../../workbench/cluster/clock/promise_jobs.ts";
 import { trace } from "../../workbench/store/trace.ts";
 import { type Verdict, verdictOf } from "../../workbench/search/verdict.ts";
 import {
@@ -25,16 +24,20 @@ import { isModulePath } from "../../workbench/cluster/user_file.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Workload } from "../../workbench/workloads/workload.ts";
 import { workloadSpecs } from "../../workbench/workloads/mod.ts";
+import { figuresOfRun } from "../../workbench/search/run_figures.ts";
 import {
   type Failure,
   type Job,
-  type LogLine,
   MAX_LOG,
   type Outcome,
 } from "../run/protocol.ts";
 import { compiledIn } from "./compiled.ts";
 import * as guard from "./guard.ts";
 import { loadProgram, withProgramPaths } from "./program.ts";
+import { RunLog } from "./run_log.ts";
+import { SendLines } from "./send_lines.ts";
+import { StormDetector } from "./storm_detector.ts";
+import { afterUncaughtReports, listenForUncaught } from "./uncaught.ts";
 
 // Save a reference to the real clock before the guard (see guard.ts) blocks
 // access to it.
@@ -59,10 +62,27 @@ const PROGRESS = 100;
 /**
  * Runs a job.
  *
- * @throws {ProgramError} if the program cannot be loaded
+ * @throws {ProgramError} if the program cannot be loaded or sends more messages
+ * than the job allows
  * @throws {RunError} if the lab does not support the run's settings
  */
 export async function perform(job: Job, listener: Listener): Promise<Outcome> {
+  const log = new RunLog();
+  const outcome = await performOnce(job, listener, log);
+  if (!job.wantsOrigins || !log.hasUncaught) return outcome;
+  // The browser reports an unhandled rejection long after the event that caused
+  // it. To find that event, repeat the run and wait for reports after each one.
+  const exactLog = new RunLog({ waitsForUncaught: true });
+  const { run, source, maxMessages } = job;
+  await performOnce({ run, source, maxMessages }, listener, exactLog);
+  return { ...outcome, log: exactLog.lines };
+}
+
+async function performOnce(
+  job: Job,
+  listener: Listener,
+  log: RunLog,
+): Promise<Outcome> {
   const {
     run,
     source,
@@ -73,10 +93,12 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
   // The guard is never turned off again, because a program's callbacks can
   // still fire after its run has ended.
   guard.start();
+  log.captureConsole();
   const program = compiledIn(source) ?? await loadProgram(source, library);
   const document = want === "document" ? new LiveDocument() : undefined;
   const sha = want === "hash" ? sha256.create() : undefined;
-  const log: LogLine[] = [];
+  const sendLines = job.wantsOrigins && new SendLines(source);
+  const storm = new StormDetector(job.maxMessages ?? Infinity, source.main);
   const encoder = new TextEncoder();
   const begun = clock();
   let lastReport = begun;
@@ -84,7 +106,10 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
   const onMessage: JournalSink = (event) => {
     document?.onMessage(event);
     sha?.update(encoder.encode(journalLine(event)));
+    sendLines?.onMessage(event);
+    storm.onMessage(event);
     time = event.time;
+    log.advance(time);
     const { type, packet } = event;
     if (type === "recv" && time >= reportDeliveriesFrom) {
       listener.delivering(time, packet.dest, packet.line);
@@ -93,12 +118,9 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
     lastReport = clock();
     listener.progressed(time);
   };
-  const note = (node: string, text: string) => {
-    if (log.length < MAX_LOG) log.push({ node, time, text });
-  };
   const uncaught: string[] = [];
   const stopListening = listenForUncaught((text) => {
-    note("program", text);
+    log.addUncaught(text);
     if (uncaught.length < MAX_LOG) uncaught.push(text);
   });
   let simulation: Simulation;
@@ -108,13 +130,13 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
       onMessage,
       onLogRecord: document?.onLogRecord,
       onEnd: () => listener.judging(time),
-      log: note,
+      onEvent: () => storm.check(),
+      onNodeRun: (node, now) => log.enter(node, now),
+      betweenEvents: log.betweenEvents,
+      log: (node, text) => log.add(node, text),
       mapPaths: withProgramPaths,
       async uncaught() {
-        // The browser reports uncaught errors a few event loop turns later.
-        for (let turn = 0; turn < 5; turn++) {
-          await new Promise<void>(eventLoopTurn);
-        }
+        await afterUncaughtReports();
         return uncaught;
       },
     });
@@ -123,7 +145,10 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
   }
   if (simulation.valid !== true) {
     const { explanation } = simulation;
-    const reportedTexts = [...explanation, ...log.map(({ text }) => text)];
+    const reportedTexts = [
+      ...explanation,
+      ...log.lines.map(({ text }) => text),
+    ];
     simulation = {
       ...simulation,
       ...reported([...simulation.findings, ...guard.caught(reportedTexts)]),
@@ -132,6 +157,7 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
   const took = clock() - begun;
   const verdict: Verdict = {
     ...verdictOf(simulation),
+    figures: job.wantsFigures && figuresOfRun(simulation),
     hash: sha && bytesToHex(sha.digest()),
     trace: want === "trace"
       ? trace(simulation.history, simulation.journal)
@@ -141,33 +167,10 @@ export async function perform(job: Job, listener: Listener): Promise<Outcome> {
     verdict,
     document: document?.finish(run, simulation),
     measured: measured(simulation),
-    log,
+    log: log.lines,
+    sendLines: sendLines?.byMessage,
     thrown: thrownIn(simulation),
     took,
-  };
-}
-
-/**
- * Reports uncaught errors and unhandled rejections, as the runtime would if the
- * node ran in its own process.
- *
- * @returns a function that stops listening. It is not a `Disposable` because
- * Safari versions before 27.3 do not support `using`.
- */
-function listenForUncaught(report: (text: string) => void): () => void {
-  const onRejection = (event: PromiseRejectionEvent) => {
-    event.preventDefault();
-    report(`unhandled rejection: ${event.reason?.stack ?? event.reason}`);
-  };
-  const onError = (event: ErrorEvent) => {
-    event.preventDefault();
-    report(`uncaught: ${event.error?.stack ?? event.message}`);
-  };
-  addEventListener("unhandledrejection", onRejection);
-  addEventListener("error", onError);
-  return () => {
-    removeEventListener("unhandledrejection", onRejection);
-    removeEventListener("error", onError);
   };
 }
 

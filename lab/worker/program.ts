@@ -246,17 +246,27 @@ const createModuleUrl = (code: string): string =>
   createObjectURL(new Blob([code], { type: "text/javascript" }));
 
 /**
+ * The latest version of each file, so that a search compiles it only once. Each
+ * run still evaluates the modules again, because they may contain state.
+ */
+const compiledFiles = new Map<string, { text: string; code: string }>();
+
+/**
  * Strips the types from TypeScript, preserving line numbers.
  *
  * @throws {ProgramError} if the text is not valid TypeScript
  */
 export function javaScript(text: string, file: string): string {
   if (!/\.[cm]?ts$/.test(file)) return text;
+  const known = compiledFiles.get(file);
+  if (known?.text === text) return known.code;
   try {
-    return transform(text, {
+    const { code } = transform(text, {
       transforms: ["typescript"],
       disableESTransforms: true,
-    }).code;
+    });
+    compiledFiles.set(file, { text, code });
+    return code;
   } catch (error) {
     const [, message = messageOf(error), line, column] =
       /^(?:Error transforming [^:]*: )?(.*?) \((\d+):(\d+)\)$/s.exec(

@@ -1,11 +1,18 @@
 /**
  * Locates syntax errors and imported names in JavaScript. The lab needs this
  * because browsers do not report the position of the error when a module fails
- * to load.
+ * to load. This module also locates the replies that a program constructs.
  *
  * @module
  */
-import { parse, type Program, type SourceLocation } from "acorn";
+import {
+  type Options,
+  parse,
+  type Program,
+  type SourceLocation,
+  type Token,
+  tokTypes,
+} from "acorn";
 
 /** A syntax error. */
 export interface SyntaxProblem {
@@ -64,8 +71,36 @@ export function importedNames(code: string): ImportedName[] {
   });
 }
 
-const parseModule = (code: string): Program =>
-  parse(code, { ecmaVersion: "latest", sourceType: "module", locations: true });
+/**
+ * Finds the object literals with a constant `type`, such as
+ * `{ type: "read_ok" }`, and returns their lines by type. A type is omitted if
+ * its string occurs anywhere else in the code.
+ */
+export function linesOfTypeLiterals(code: string): Map<string, number> {
+  const tokens: Token[] = [];
+  parse(code, { ...PARSER_OPTIONS, onToken: tokens });
+  const texts = tokens.map(({ start, end }) =>
+    code.slice(start, end).replace(/^["']|["']$/g, "")
+  );
+  const lines = new Map<string, number>();
+  for (const [i, token] of tokens.entries()) {
+    const text = texts[i];
+    const isType = token.type === tokTypes.string && texts[i - 1] === ":" &&
+      texts[i - 2] === "type";
+    if (isType && texts.indexOf(text) === texts.lastIndexOf(text)) {
+      lines.set(text, lineOf(token));
+    }
+  }
+  return lines;
+}
+
+const PARSER_OPTIONS: Options = {
+  ecmaVersion: "latest",
+  sourceType: "module",
+  locations: true,
+};
+
+const parseModule = (code: string): Program => parse(code, PARSER_OPTIONS);
 
 type Name = { readonly type: "Identifier"; readonly name: string } | {
   readonly type: "Literal";

@@ -418,7 +418,7 @@ const BEST_VISIBLE_AT = 0.62;
  * Adds to each step the playback time at which its event is visible in the
  * cluster view (the ring).
  */
-function seenSteps(
+export function seenSteps(
   run: RunDocument,
   steps: readonly Step[],
 ): readonly ShownStep[] {

@@ -65,6 +65,13 @@ export interface SimulationSettings {
   readonly onEvent?: (time: number) => void;
   /** Called just before a WebAssembly node starts or resumes. */
   readonly onModuleRun?: (id: string) => void;
+  /**
+   * Called just before a TypeScript node starts or handles a message or a
+   * timer, with the virtual time in ms.
+   */
+  readonly onNodeRun?: (id: string, time: number) => void;
+  /** A replacement for {@linkcode VirtualScheduler.betweenEvents}. */
+  readonly betweenEvents?: (next: () => void) => void;
   /** Called when the run has ended, before it is checked. */
   readonly onEnd?: () => void;
   /**
@@ -105,6 +112,7 @@ export async function simulateLoaded(
   const { keepJournal = false, onMessage, log, onEvent, onEnd } = settings;
   const { uncaught, mapPaths = (trace) => trace, storePath = "" } = settings;
   const scheduler = new VirtualScheduler();
+  scheduler.betweenEvents = settings.betweenEvents ?? scheduler.betweenEvents;
   const random = new Random(options.seed);
   const invariants = new Invariants(() => scheduler.now());
   const recorder = settings.onLogRecord &&
@@ -168,6 +176,7 @@ export async function simulateLoaded(
           program,
           log: limitedLog(id, logBudget, nodeOptions.log, events.failed),
           warn: nodeOptions.log,
+          onRun: () => settings.onNodeRun?.(id, scheduler.now()),
           disk,
           observer: observerOf(id),
         }, events);

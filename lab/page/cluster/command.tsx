@@ -12,9 +12,9 @@ import { formatFaultScript } from "../../../workbench/cluster/nemeses/fault_scri
 import { shortHash } from "../../../workbench/search/verdict.ts";
 import { relocateImports } from "../../run/relocate_imports.ts";
 import { type Plan, programOf, runOf, STEPS_FILE } from "../../run/plan.ts";
-import { type ProgramSource } from "../../run/protocol.ts";
+import { JobFailed, type ProgramSource } from "../../run/protocol.ts";
 import { save } from "../download.ts";
-import { JobCancelled, JobFailed, Runner } from "../worker.ts";
+import { JobCancelled, Runner } from "../worker.ts";
 
 /**
  * The shell command that starts `simulate`, without any arguments. The server

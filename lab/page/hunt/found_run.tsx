@@ -13,9 +13,9 @@ import { type RunDocument } from "../../../viewer/run/document.ts";
 import { headlineWithoutFindings } from "../../../viewer/report/summary.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import { opensAt } from "../../run/playback.ts";
-import { type ProgramSource } from "../../run/protocol.ts";
+import { JobFailed, type ProgramSource } from "../../run/protocol.ts";
 import { play } from "../cluster/play.ts";
-import { JobCancelled, JobFailed, Runner } from "../worker.ts";
+import { JobCancelled, Runner } from "../worker.ts";
 
 /**
  * Simulates a run again to obtain the data needed to display it. Returns

@@ -10,7 +10,7 @@ import { type Hunter } from "../../run/failure_search.ts";
 /** The minimum interval between renders, in ms. */
 const RENDER_INTERVAL = 100;
 
-export function useHunter(hunter: Hunter): void {
+export function useHunter(hunter: Pick<Hunter, "watch">): void {
   const [, draw] = useReducer((n: number) => n + 1, 0);
   useEffect(() => {
     let last = 0;

@@ -11,8 +11,12 @@ import {
   type Verdict,
 } from "../../../workbench/search/verdict.ts";
 import { type SeedRunnerPool } from "../../run/failure_search.ts";
-import { type Outcome, type ProgramSource } from "../../run/protocol.ts";
-import { JobCancelled, JobFailed, Runner } from "../worker.ts";
+import {
+  JobFailed,
+  type Outcome,
+  type ProgramSource,
+} from "../../run/protocol.ts";
+import { RunnerQueue } from "./runner_queue.ts";
 
 /**
  * The outcome of the run for one seed. A run that did not finish has no
@@ -28,19 +32,9 @@ export type SeedOutcome =
  */
 const TIMEOUT = 10_000;
 
-interface QueuedJob {
-  readonly job: SeedJob;
-  readonly source: ProgramSource;
-  readonly resolve: (outcome: SeedOutcome) => void;
-  readonly reject: (error: Error) => void;
-}
-
 export class WorkerPool implements SeedRunnerPool {
-  readonly size = navigator.hardwareConcurrency;
-  readonly #idle: Runner[] = [];
-  readonly #runners: Runner[] = [];
-  readonly #queue: QueuedJob[] = [];
-  #isClosed = false;
+  readonly #queue = new RunnerQueue(TIMEOUT);
+  readonly size = this.#queue.size;
 
   /** @param source the program that jobs run by default */
   constructor(private readonly source: ProgramSource) {}
@@ -56,11 +50,16 @@ export class WorkerPool implements SeedRunnerPool {
   }
 
   /** Runs one seed like {@linkcode run} and also returns its measurements. */
-  measure(job: SeedJob, source = this.source): Promise<SeedOutcome> {
-    return new Promise((resolve, reject) => {
-      this.#queue.push({ job, source, resolve, reject });
-      this.#next();
-    });
+  async measure(
+    { run, want }: SeedJob,
+    source = this.source,
+  ): Promise<SeedOutcome> {
+    try {
+      return await this.#queue.run({ run, want, source });
+    } catch (error) {
+      if (!(error instanceof JobFailed && error.isSeedSpecific)) throw error;
+      return { verdict: abortedVerdict(error.message) };
+    }
   }
 
   all<J extends SeedJob>(
@@ -71,42 +70,6 @@ export class WorkerPool implements SeedRunnerPool {
 
   /** Cancels all running and queued jobs. */
   close(): void {
-    this.#isClosed = true;
-    for (const runner of this.#runners) runner.close();
-    for (const { reject } of this.#queue.splice(0)) {
-      reject(new JobCancelled("cancelled"));
-    }
-  }
-
-  #next(): void {
-    while (this.#queue.length > 0 && !this.#isClosed) {
-      let runner = this.#idle.pop();
-      if (runner === undefined) {
-        if (this.#runners.length >= this.size) return;
-        runner = new Runner();
-        this.#runners.push(runner);
-      }
-      const waiting = this.#queue.shift();
-      if (waiting !== undefined) this.#perform(runner, waiting);
-    }
-  }
-
-  async #perform(
-    runner: Runner,
-    { job: { run, want }, source, resolve, reject }: QueuedJob,
-  ): Promise<void> {
-    try {
-      resolve(
-        await runner.run({ run, want, source }, {
-          timeout: TIMEOUT,
-        }),
-      );
-    } catch (error) {
-      if (error instanceof JobFailed && error.isSeedSpecific) {
-        resolve({ verdict: abortedVerdict(error.message) });
-      } else reject(error instanceof Error ? error : new Error(`${error}`));
-    }
-    this.#idle.push(runner);
-    this.#next();
+    this.#queue.close();
   }
 }

@@ -200,6 +200,11 @@ export class RealScheduler implements Scheduler {
 export class VirtualScheduler implements Scheduler {
   /** A hook that runs after each event, once the microtask queue is empty. */
   afterEach: () => void = () => {};
+  /**
+   * Schedules the next event. A replacement may wait longer than the default,
+   * but it must let the microtask queue drain.
+   */
+  betweenEvents: (next: () => void) => void = afterPromiseJobs;
   readonly #queue = new TimeQueue<Event>();
   /**
    * The events that were scheduled without a delay. They run after any events
@@ -272,7 +277,7 @@ export class VirtualScheduler implements Scheduler {
       const settle = () =>
         ++events % EVENTS_PER_YIELD === 0
           ? eventLoopTurn(next)
-          : afterPromiseJobs(next);
+          : this.betweenEvents(next);
       settle();
     });
   }

@@ -34,6 +34,8 @@ export interface SimulatedOptions extends ClockOptions {
    * `reveal`. @default none
    */
   readonly observer?: Observer;
+  /** Called just before the node starts or handles a message or a timer. */
+  readonly onRun?: () => void;
 }
 
 const perfectDisk: DiskOptions = {
@@ -82,7 +84,8 @@ export class SimulatedNode implements NodeHost {
   }
 
   start(): void {
-    const { program } = this.options;
+    const { program, onRun } = this.options;
+    onRun?.();
     this.#node = new Node(this.#runtime(++this.#incarnation));
     try {
       this.#node.start(program);
@@ -159,6 +162,7 @@ export class SimulatedNode implements NodeHost {
   }
 
   #act(action: () => void): void {
+    this.options.onRun?.();
     action();
     this.options.observer?.acted();
   }
