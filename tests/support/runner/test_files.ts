@@ -167,6 +167,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/package/glomers_test.ts": () => import("../../../tests/package/glomers_test.ts"),
   "tests/package/names_test.ts": () => import("../../../tests/package/names_test.ts"),
   "tests/package/version_test.ts": () => import("../../../tests/package/version_test.ts"),
+  "tests/raft_lesson_test.ts": () => import("../../../tests/raft_lesson_test.ts"),
   "tests/released/import_paths_test.ts": () => import("../../../tests/released/import_paths_test.ts"),
   "tests/released/scripts_test.ts": () => import("../../../tests/released/scripts_test.ts"),
   "tests/released/stored_test.ts": () => import("../../../tests/released/stored_test.ts"),
