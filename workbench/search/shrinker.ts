@@ -14,8 +14,7 @@ import { type SimulatedRun } from "../cluster/run_options.ts";
 import { type Seeds } from "./seeds.ts";
 import { type Verdict } from "./verdict.ts";
 
-/** The number of seeds with which each reduced setting is tried. */
-const ATTEMPTS = 24;
+const DEFAULT_ATTEMPTS = 24;
 
 type Change = Partial<SimulatedRun>;
 
@@ -38,6 +37,8 @@ export class Shrinker {
     public smallest: Failure,
     /** Called whenever a smaller failing run is found. */
     private readonly found: (smaller: Failure) => void = () => {},
+    /** The number of seeds with which each reduced setting is tried. */
+    private readonly attempts: number = DEFAULT_ATTEMPTS,
   ) {
     const { run, verdict } = smallest;
     this.#seed = run.seed;
@@ -89,7 +90,7 @@ export class Shrinker {
    */
   async #takeWithSeeds(candidates: readonly Change[]): Promise<boolean> {
     const seeds = Array.from(
-      { length: ATTEMPTS },
+      { length: this.attempts },
       (_, i) => i === 0 ? this.#seed : `${this.#seed}.${i}`,
     );
     const { mainOperations, faults } = this.smallest.verdict;
