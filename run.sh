@@ -100,6 +100,19 @@ judge=$root/workbench/judge.json
 # Commands use this path when they print a command line for the user.
 export RUN_SH="$0"
 
+# Checks whether the working directory is part of an exercise project.
+in_project() {
+  folder=$(pwd -P)
+  until [ -e "$folder/glomers.json" ]; do
+    [ -n "$folder" ] || return 1
+    folder=${folder%/*}
+  done
+}
+
+case ${1-} in
+new | task | hint | watch | status | solution) set -- workbench "$@" ;;
+esac
+
 case $* in
 test)
   cd "$root"
@@ -133,7 +146,10 @@ compile)
     workbench/cli/commands/compile.ts bin
   ;;
 *)
-  exec deno run --quiet --frozen --allow-all --config "$judge" \
+  # In an exercise project, a stage is simulated, which needs all packages.
+  config=$judge
+  if in_project; then config=$root/deno.json; fi
+  exec deno run --quiet --frozen --allow-all --config "$config" \
     "$root/workbench/cli/run_challenges.ts" "$@"
   ;;
 esac

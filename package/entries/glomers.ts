@@ -1,15 +1,26 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
 import process from "node:process";
 import { downloadDeno, runInDeno } from "../run_in_deno.ts";
 import { downloadDenoWith } from "../../workbench/cluster/nodes/deno_on_path.ts";
 import { workbenchCommands } from "../../workbench/cli/command_table.ts";
+import { isStageCommand } from "../../workbench/cli/project/find_project.ts";
+import { quoted } from "../../checkers/util/flags.ts";
 import { closest } from "../../checkers/util/closest.ts";
 import { wantsHelp } from "../../workbench/run/arguments.ts";
 import { callAs, calledAs } from "../../workbench/run/called_as.ts";
 import { guardOutput } from "../../workbench/cli/terminal/standard_streams.ts";
 
+/** Returns the shell text with which the user can start this program again. */
+function invocation(): string {
+  if (process.env.npm_command === "exec") return "npx glomers";
+  const isOnPath = (process.env.PATH ?? "").split(delimiter)
+    .some((folder) => existsSync(join(folder, "glomers")));
+  return isOnPath ? "glomers" : quoted([process.argv[1]]);
+}
+
 guardOutput();
-callAs(process.env.npm_command === "exec" ? "npx glomers" : "glomers");
+callAs(invocation());
 downloadDenoWith(() => downloadDeno("The node's shebang line names Deno."));
 
 const [first = "--help", second] = process.argv.slice(2);
@@ -29,14 +40,17 @@ if (first === "--version") {
 
 const names = workbenchCommands.map(({ name }) => name);
 const asksForHelp = wantsHelp(process.argv.slice(2));
+const isStage = isStageCommand(
+  process.argv.slice(2).filter((word) => word !== "workbench"),
+);
+const simulates = isStage || command === "simulate" || command === "watch" ||
+  (command === "status" && process.argv.includes("--check"));
 
-// Node.js has no sandbox for untrusted programs, so the `simulate` command must
-// run in Deno.
-if (
-  command === "simulate" && process.versions.deno === undefined && !asksForHelp
-) {
+// Node.js has no sandbox for untrusted programs, so a command that simulates
+// must run in Deno.
+if (simulates && process.versions.deno === undefined && !asksForHelp) {
   await runInDeno(process.argv[1], process.argv.slice(2));
-} else if (first === "workbench" || names.includes(first)) {
+} else if (isStage || first === "workbench" || names.includes(first)) {
   await import("../../glomers.ts");
 } else if (
   !asksForHelp && !process.argv.some((word) => /^--bin(=|$)/.test(word))
@@ -45,7 +59,8 @@ if (
   console.error(
     `${calledAs("")}: ` +
       (near === undefined
-        ? "--bin is missing: use it to specify the node program to test"
+        ? "--bin is missing: use it to specify the node program to test, or " +
+          `create an exercise project with ${calledAs("new")} LANGUAGE DIR`
         : `unknown command ${first}; did you mean ${near}?`),
   );
   process.exit(2);

@@ -29,8 +29,46 @@ export interface WorkbenchCommand extends CommandEntry {
   readonly needsNoCleanup?: boolean;
 }
 
+/**
+ * The commands for solving the exercises. `./run.sh` accepts them without the
+ * word `workbench`.
+ */
+export const exerciseCommands: readonly WorkbenchCommand[] = [
+  {
+    name: "new",
+    summary: "Create a project in TypeScript, Python, Go or Rust",
+    load: () => import("./commands/exercises/new.ts"),
+  },
+  {
+    name: "task",
+    summary: "Print the task of a stage",
+    load: () => import("./commands/exercises/task.ts"),
+  },
+  {
+    name: "hint",
+    summary: "Print the next hint for a stage",
+    load: () => import("./commands/exercises/hint.ts"),
+  },
+  {
+    name: "watch",
+    summary: "Check the current stage whenever you save",
+    load: () => import("./commands/exercises/watch.ts"),
+  },
+  {
+    name: "status",
+    summary: "Show which stages you have passed",
+    load: () => import("./commands/exercises/status.ts"),
+  },
+  {
+    name: "solution",
+    summary: "Print our solution, after a spoiler warning",
+    load: () => import("./commands/exercises/solution.ts"),
+  },
+];
+
 /** The commands for users. */
 export const workbenchCommands: readonly WorkbenchCommand[] = [
+  ...exerciseCommands,
   {
     name: "test",
     summary: "Test a node program as real processes",

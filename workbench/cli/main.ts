@@ -8,8 +8,11 @@ import { UsageError } from "../../checkers/util/flags.ts";
 import { acceptedNames, UnknownFlagError, usage } from "../run/arguments.ts";
 import { runCommand } from "./command.ts";
 import { type CommandLoader } from "./command_module.ts";
-import { workbenchCommands } from "./command_table.ts";
+import { exerciseCommands, workbenchCommands } from "./command_table.ts";
 import { overview } from "./overview.ts";
+import { isStageCommand } from "./project/find_project.ts";
+import { preferRunSh } from "./project/invocation.ts";
+import { runStage } from "./run_stage.ts";
 
 /**
  * Hints that point to the equivalents of Maelstrom's `serve` and `demo`
@@ -28,6 +31,7 @@ const maelstromHints: ReadonlyMap<string, string> = new Map([
  */
 export function runWorkbench(loadLab: CommandLoader): Promise<never> {
   const words = Deno.args[0] === "workbench" ? Deno.args.slice(1) : Deno.args;
+  if (isStageCommand(words)) return runStage(words);
   const [name, ...args] = words;
   const entry = workbenchCommands.find((entry) => entry.name === name);
   if (entry === undefined) {
@@ -37,6 +41,7 @@ export function runWorkbench(loadLab: CommandLoader): Promise<never> {
       return name === undefined ? 2 : 0;
     });
   }
+  if (exerciseCommands.includes(entry)) preferRunSh();
   const load = entry.load ?? loadLab;
   const help = async () => {
     const { command } = await load();

@@ -4,7 +4,11 @@
  * @module
  */
 import { calledAs, isOneProgram } from "../run/called_as.ts";
-import { maintainerCommands, workbenchCommands } from "./command_table.ts";
+import {
+  exerciseCommands,
+  maintainerCommands,
+  workbenchCommands,
+} from "./command_table.ts";
 
 type Row = readonly [command: string, summary: string];
 
@@ -16,12 +20,21 @@ export function overview(): string {
     isPackage || name === "lab"
       ? `${program} ${name}`
       : `${program} workbench ${name}`;
+  const [create, ...inProject] = exerciseCommands.map((
+    { name, summary },
+  ): Row => [`${program} ${name}`, summary]);
+  const forLearners: Row[] = [
+    create,
+    [`${program} STAGE`, "In that project, check a stage, such as 3c"],
+    ...inProject,
+  ];
   const forUsers: Row[] = [
     [`${program} CHALLENGE ...`, "Run fly.io's challenges, such as 1 or 3b"],
     [`${program} beyond`, "Run Maelstrom's workloads under faults"],
-    ...workbenchCommands.map((
-      { name, summary },
-    ): Row => [typed(name), summary]),
+    ...workbenchCommands.filter((entry) => !exerciseCommands.includes(entry))
+      .map((
+        { name, summary },
+      ): Row => [typed(name), summary]),
     [`${program} help`, "Print this list and the challenges"],
   ];
   const forMaintainers = isPackage
@@ -40,6 +53,7 @@ export function overview(): string {
       "",
     ];
   return [
+    ...section("Commands for solving the challenges yourself:", forLearners),
     ...section("Commands:", forUsers),
     ...section("Commands for maintainers of this project:", forMaintainers),
     `For the flags of a command, add --help, as in ${typed("test")} --help.`,

@@ -8,6 +8,8 @@ import { usage } from "../run/arguments.ts";
 import { runCommand } from "./command.ts";
 import { command } from "./commands/challenges/challenges.ts";
 import { overview } from "./overview.ts";
+import { isStageCommand } from "./project/find_project.ts";
+import { runStage } from "./run_stage.ts";
 
 async function help(): Promise<string> {
   const challenges = await command.moreHelp?.([]);
@@ -16,9 +18,10 @@ async function help(): Promise<string> {
 
 /**
  * Runs the challenges that are listed on the command line, and ends the
- * process.
+ * process. In an exercise project, it checks the learner's stage instead.
  */
 export function runChallenges(): Promise<never> {
+  if (isStageCommand(Deno.args)) return runStage(Deno.args);
   return runCommand("", help, async (signal) => {
     if (Deno.args[0] !== "help") return await command.run(Deno.args, signal);
     console.log(await help());

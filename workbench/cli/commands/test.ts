@@ -146,7 +146,8 @@ async function run(
   }
 }
 
-async function runWithProgress(
+/** Runs a test, and shows its progress unless the run prints logs. */
+export async function runWithProgress(
   options: TestOptions,
   signal: AbortSignal,
 ): Promise<TestResult> {

@@ -9,11 +9,17 @@ import { StatusLine } from "./status_line.ts";
 import { say } from "../../cluster/terminal.ts";
 
 /** The interval between log lines, in ms. */
-const LINE_INTERVAL = 10_000;
+export const LINE_INTERVAL = 10_000;
 /** The interval between updates of the status line, in ms. */
 const DRAW_INTERVAL = 100;
 /** The width of the progress bar, in characters. */
 const WIDTH = 24;
+
+/** Formats a progress bar for a fraction between 0 and 1. */
+export function formatBar(fraction: number): string {
+  const done = Math.floor(WIDTH * fraction);
+  return "━".repeat(done) + "─".repeat(WIDTH - done);
+}
 
 /** A progress display that counts finished and failed seeds. */
 export class Progress {
@@ -42,9 +48,7 @@ export class Progress {
   }
 
   #draw(): void {
-    const done = Math.floor(WIDTH * this.#count / this.total);
-    const bar = "━".repeat(done) + "─".repeat(WIDTH - done);
-    this.line.draw(`${bar} ${this.#text}`);
+    this.line.draw(`${formatBar(this.#count / this.total)} ${this.#text}`);
   }
 
   get #rate(): string {

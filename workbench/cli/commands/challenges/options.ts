@@ -31,7 +31,11 @@ import {
   type Pace,
   select,
 } from "../../../workloads/challenges.ts";
-import { maintainerCommands, workbenchCommands } from "../../command_table.ts";
+import {
+  exerciseCommands,
+  maintainerCommands,
+  workbenchCommands,
+} from "../../command_table.ts";
 import { givenFile, givenProgram, isFile } from "../../given_file.ts";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { outputFlags, type OutputOptions } from "../../terminal/output.ts";
@@ -105,7 +109,7 @@ function explainUnknownFlag(
  */
 function commandNames(): string[] {
   const names = isOneProgram() ? workbenchCommands.map(({ name }) => name) : [
-    ...maintainerCommands.map(({ name }) => name),
+    ...[...exerciseCommands, ...maintainerCommands].map(({ name }) => name),
     "workbench",
     "lab",
     "help",

@@ -52,6 +52,9 @@ export const DEFAULT_SEEDS = 1000;
  */
 export const SUGGESTED_TRACED_SEEDS = 100;
 
+/** The default CPU time limit of one run, in seconds. */
+export const SEED_TIMEOUT = 60;
+
 const searchFlags = {
   "seeds": optional(number("count", {
     value: "N",
@@ -71,7 +74,7 @@ const searchFlags = {
   "seed-timeout": number("count", {
     value: "S",
     help: "CPU time limit of one run, in seconds",
-    default: 60,
+    default: SEED_TIMEOUT,
   }),
 };
 

@@ -102,7 +102,7 @@ export async function shrink(
  * Returns a runner for the shrinker's candidates. A candidate that reaches a
  * limit of the simulator has no anomalies, so the shrinker passes over it.
  */
-function ignoringLimits(pool: SeedRunner): Seeds {
+export function ignoringLimits(pool: SeedRunner): Seeds {
   return {
     all: (jobs) =>
       inOrder(jobs, (job) => unknownAtLimit(pool.run(job)), pool.size),

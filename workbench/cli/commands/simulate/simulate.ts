@@ -120,7 +120,7 @@ export async function simulateCommand(
  * @throws {UsageError} if the file cannot be started
  * @throws {UnsupportedError} if the machine has no tracer
  */
-function requireTracer(executable: string): void {
+export function requireTracer(executable: string): void {
   checkExecutable(executable);
   if (CAN_TRACE) return;
   throw new UnsupportedError(

@@ -1,0 +1,65 @@
+/**
+ * Prints the cause of a stage's failed run, and writes its report.
+ *
+ * @module
+ */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, join, relative } from "node:path";
+import { formatFindings } from "../../../../checkers/findings/text.ts";
+import { say } from "../../../cluster/terminal.ts";
+import { indent } from "../../../search/describe.ts";
+import { notesOf, type TestResult } from "../../../store/test_result.ts";
+import { ReportQueue } from "../../report_queue.ts";
+import { formatNotes } from "../../terminal/run_text.ts";
+import { row } from "../../terminal/summary.ts";
+
+/** The number of lines to show from the end of a node's log. */
+const LOG_LINES = 8;
+/** The number of nodes whose logs are shown. */
+const LOGGED_NODES = 3;
+
+/**
+ * Prints the findings of a stored run, the end of the nodes' logs, and the ways
+ * to examine the run.
+ *
+ * @param replay the command that repeats the run
+ * @param warning a paragraph to print before the findings
+ */
+export async function printFailedRun(
+  result: TestResult,
+  replay: string,
+  warning?: string,
+): Promise<void> {
+  const { findings, storePath } = result;
+  const reports = new ReportQueue();
+  const report = storePath && reports.enqueue(storePath, replay);
+  const logFolder = storePath && relative("", join(storePath, "node-logs"));
+  const logs = logFolder === "" ? [] : formatLogs(logFolder);
+  const sections = [
+    warning,
+    ...formatFindings(findings),
+    formatNotes(notesOf(result)).join("\n"),
+    // The findings already quote any errors that the nodes logged.
+    ...result.logged?.length ? [] : logs.slice(0, LOGGED_NODES),
+    [
+      ...row("report", report),
+      ...logs.length > 0 ? row("node logs", logFolder) : [],
+      ...row("replay", replay),
+    ].join("\n"),
+  ];
+  say(`\n${sections.filter(Boolean).join("\n\n")}`);
+  await reports.writeAll();
+}
+
+/** Returns the last lines of each log that is not empty. */
+function formatLogs(folder: string): string[] {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder).sort().flatMap((name) => {
+    const text = readFileSync(join(folder, name), "utf8").trimEnd();
+    if (text === "") return [];
+    const lines = text.split("\n");
+    const extent = lines.length > LOG_LINES ? "The end of the log" : "The log";
+    const tail = lines.slice(-LOG_LINES).join("\n");
+    return [`${extent} of ${basename(name, ".log")}:\n${indent(tail)}`];
+  });
+}

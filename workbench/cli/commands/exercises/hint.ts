@@ -1,0 +1,53 @@
+/**
+ * The `hint` command, which reveals the hints of a stage one at a time.
+ *
+ * @module
+ */
+import { type Stage } from "../../../../exercises/exercise.ts";
+import { say } from "../../../cluster/terminal.ts";
+import { Arguments, type Command } from "../../../run/arguments.ts";
+import { type CommandModule } from "../../command_module.ts";
+import { Project } from "../../project/project.ts";
+import { selectStage } from "./select_stage.ts";
+import {
+  formatSuggestions,
+  formatTitle,
+  type Suggestion,
+  wrap,
+} from "./stage_text.ts";
+
+const syntax: Command = {
+  name: "workbench hint",
+  synopsis: "[STAGE]",
+  description: "Prints the next hint for a stage, below the hints that you " +
+    "have already seen. The default is the current stage of your project.",
+  flags: {},
+  takesPositionals: true,
+};
+
+export const command: CommandModule = {
+  syntax,
+  run(args) {
+    const { words } = new Arguments(args, syntax);
+    const project = Project.open();
+    const { stage } = selectStage(words, () => project);
+    const { hints: seen = 0 } = project.progressOf(stage.id);
+    const shown = stage.hints.slice(0, seen + 1);
+    project.record(stage.id, { hints: shown.length });
+    const hints = shown.map((hint, index) =>
+      `Hint ${index + 1} of ${stage.hints.length}:\n${wrap(hint, "  ")}`
+    );
+    const next = formatSuggestions([suggestHelp(project, stage)]);
+    say([formatTitle(stage), ...hints, next].join("\n\n"));
+    return 0;
+  },
+};
+
+/** Suggests the next hint, or the solution if the learner has seen them all. */
+export function suggestHelp(project: Project, stage: Stage): Suggestion {
+  const { hints: seen = 0 } = project.progressOf(stage.id);
+  const total = stage.hints.length;
+  return seen < total
+    ? [`hint ${stage.id}`, `Show hint ${seen + 1} of ${total}`]
+    : [`solution ${stage.id}`, "If you are still stuck, see our solution"];
+}

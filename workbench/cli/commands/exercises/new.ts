@@ -1,0 +1,104 @@
+/**
+ * The `new` command, which creates an exercise project.
+ *
+ * @module
+ */
+import { readdirSync, statSync } from "node:fs";
+import { relative, resolve } from "node:path";
+import { didYouMean } from "../../../../checkers/util/closest.ts";
+import { quoted, UsageError } from "../../../../checkers/util/flags.ts";
+import { messageOf } from "../../../../lib/errors.ts";
+import { RunError } from "../../../cluster/nodes/node_host.ts";
+import { say, warn } from "../../../cluster/terminal.ts";
+import { Arguments, type Command } from "../../../run/arguments.ts";
+import { pathArgument } from "../../../run/path_argument.ts";
+import { type CommandModule } from "../../command_module.ts";
+import { createProject } from "../../project/create_project.ts";
+import { calledFrom } from "../../project/invocation.ts";
+import {
+  type Language,
+  LANGUAGE_CHOICES,
+  languages,
+} from "../../project/languages.ts";
+import { archiveInstallation } from "../../project/workflow.ts";
+import { allStages } from "./select_stage.ts";
+
+const syntax: Command = {
+  name: "workbench new",
+  synopsis: "LANGUAGE DIR",
+  description: "Creates a project in which you solve the challenges " +
+    "yourself. It has a node library, an unsolved starter for each challenge " +
+    `and a CI workflow. LANGUAGE is ${LANGUAGE_CHOICES}. DIR must be a new ` +
+    "or empty folder.",
+  flags: {},
+  takesPositionals: true,
+};
+
+export const command: CommandModule = { syntax, run };
+
+function run(args: readonly string[]): number {
+  const { words } = new Arguments(args, syntax);
+  if (words.length !== 2 || words.includes("")) {
+    throw new UsageError(
+      `expected a language (${LANGUAGE_CHOICES}) and a folder`,
+    );
+  }
+  const [name, folder] = words;
+  const language = languageNamed(name);
+  const root = resolve(folder);
+  try {
+    requireEmpty(folder);
+    createProject(root, language);
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    throw new RunError(`Cannot create ${folder}: ${messageOf(error)}`);
+  }
+  try {
+    archiveInstallation(root);
+  } catch (error) {
+    warn(`${messageOf(error)}\nOnly the CI workflow needs that file.`);
+  }
+  say(formatWelcome(language, folder));
+  return 0;
+}
+
+/** @throws {UsageError} */
+function languageNamed(name: string): Language {
+  const language = languages.find(({ id }) => id === name.toLowerCase());
+  if (language !== undefined) return language;
+  const suggestion = didYouMean(name, languages.map(({ id }) => id));
+  throw new UsageError(
+    `unknown language ${name}${suggestion}; choose ${LANGUAGE_CHOICES}`,
+  );
+}
+
+/** @throws {UsageError} if the path is a file or a folder that has content */
+function requireEmpty(folder: string): void {
+  const stats = statSync(folder, { throwIfNoEntry: false });
+  if (stats === undefined) return;
+  if (stats.isDirectory() && readdirSync(folder).length === 0) return;
+  const problem = stats.isDirectory() ? "is not empty" : "is a file";
+  throw new UsageError(`${folder} ${problem}; name a new or empty folder`);
+}
+
+function formatWelcome(language: Language, folder: string): string {
+  const glomers = calledFrom(resolve(folder));
+  const [{ exercise, stage }] = allStages;
+  const isHere = relative("", folder) === "";
+  return [
+    `Created a ${language.title} project in ${folder}.`,
+    "",
+    "Read the first task:",
+    ...isHere ? [] : [`  cd ${quoted([pathArgument(folder)])}`],
+    `  ${glomers} task`,
+    `Edit ${language.source(exercise.id)}, then check it:`,
+    `  ${glomers} ${stage.id}`,
+    "Or check it whenever you save:",
+    `  ${glomers} watch`,
+    ...glomers === "glomers" ? [] : [
+      "",
+      "The project's README calls this program `glomers`. To use that name:",
+      `  alias glomers=${quoted([glomers])}`,
+    ],
+  ].join("\n");
+}

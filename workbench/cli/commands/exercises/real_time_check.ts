@@ -1,0 +1,65 @@
+/**
+ * Checks a stage on real processes in real time, for programs and machines that
+ * the simulator does not support.
+ *
+ * @module
+ */
+import { type Figures, type Stage } from "../../../../exercises/exercise.ts";
+import { say } from "../../../cluster/terminal.ts";
+import { testCommandFor } from "../../../run/run_flags.ts";
+import { type TestResult } from "../../../store/test_result.ts";
+import { checkExecutable } from "../simulate/check_executable.ts";
+import { parseTestOptions, runWithProgress } from "../test.ts";
+import { printFailedRun } from "./failed_run.ts";
+import { figureKeys, formatFigures } from "./stage_text.ts";
+
+/**
+ * Runs a stage once, and its benchmark once if the stage has limits. Returns
+ * whether the stage passed.
+ */
+export async function checkInRealTime(
+  stage: Stage,
+  program: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  checkExecutable(program);
+  const { flags, limits } = stage.benchmark;
+  const result = await runOnce(stage.flags, program, signal);
+  if (result.valid !== true || limits === undefined) {
+    return result.valid === true;
+  }
+  const measured = flags === stage.flags
+    ? result
+    : await runOnce(flags, program, signal);
+  if (measured.valid !== true) return false;
+  const figures = figuresOf(measured);
+  const exceeded = figureKeys.filter((key) =>
+    figures[key] >= (limits[key] ?? Infinity)
+  );
+  say(`\n${formatFigures(stage, figures, exceeded)}`);
+  return exceeded.length === 0;
+}
+
+/** Runs a test, and prints its cause of failure if it is not valid. */
+async function runOnce(
+  flags: string,
+  program: string,
+  signal: AbortSignal,
+): Promise<TestResult> {
+  const options = parseTestOptions([...flags.split(" "), "--bin", program]);
+  say(`Running in real time for about ${options.timeLimit} s with ${flags}`);
+  const result = await runWithProgress(options, signal);
+  signal.throwIfAborted();
+  if (result.valid === true) say("The run was valid.");
+  else await printFailedRun(result, testCommandFor(options));
+  return result;
+}
+
+function figuresOf({ net, latencies, workload }: TestResult): Figures {
+  const quantiles = workload.stableLatencies ?? latencies;
+  return {
+    msgsPerOp: net.servers.msgsPerOp ?? 0,
+    median: quantiles["0.5"] ?? 0,
+    max: quantiles["1"] ?? 0,
+  };
+}

@@ -1,0 +1,66 @@
+/**
+ * Determines the stage to which a command applies.
+ *
+ * @module
+ */
+import { UsageError } from "../../../../checkers/util/flags.ts";
+import { type Exercise, type Stage } from "../../../../exercises/exercise.ts";
+import { exercises } from "../../../../exercises/exercises.ts";
+import { type Project } from "../../project/project.ts";
+
+/** A stage and the exercise that it belongs to. */
+export interface Selection {
+  readonly exercise: Exercise;
+  readonly stage: Stage;
+}
+
+/** All stages, in the order in which a learner solves them. */
+export const allStages: readonly Selection[] = exercises.flatMap((exercise) =>
+  exercise.stages.map((stage) => ({ exercise, stage }))
+);
+
+/** @throws {UsageError} if no stage has the name */
+export function stageNamed(name: string): Selection {
+  const found = allStages.find(({ stage }) => stage.id === name.toLowerCase());
+  if (found !== undefined) return found;
+  const choices = allStages.map(({ stage }) => stage.id).join(", ");
+  throw new UsageError(`unknown stage ${name}; the stages are ${choices}`);
+}
+
+/** Returns the stage that the learner is working on. */
+export function currentStage(project: Project): Selection {
+  const { current } = project;
+  return allStages.find(({ stage }) => stage.id === current) ??
+    nextUnsolved(project) ?? allStages[allStages.length - 1];
+}
+
+/**
+ * Returns the first stage that has not been passed. The search starts after the
+ * given stage and then continues with any stages that the learner skipped.
+ */
+export function nextUnsolved(
+  project: Project,
+  after?: Stage,
+): Selection | undefined {
+  const start = allStages.findIndex(({ stage }) => stage.id === after?.id) + 1;
+  return [...allStages.slice(start), ...allStages.slice(0, start)]
+    .find(({ stage }) => !project.progressOf(stage.id).passed);
+}
+
+/**
+ * Returns the stage that a command's arguments name, or else the current stage.
+ *
+ * @param openProject called only if the arguments name no stage
+ * @throws {UsageError}
+ */
+export function selectStage(
+  words: readonly string[],
+  openProject: () => Project,
+): Selection {
+  if (words.length > 1) {
+    throw new UsageError(`expected one stage, but got ${words.join(" ")}`);
+  }
+  return words.length === 1
+    ? stageNamed(words[0])
+    : currentStage(openProject());
+}

@@ -1,0 +1,123 @@
+/**
+ * Checks a stage under virtual time and prints the result.
+ *
+ * @module
+ */
+import { formatFindings } from "../../../../checkers/findings/text.ts";
+import { counted } from "../../../../checkers/findings/words.ts";
+import { type Stage } from "../../../../exercises/exercise.ts";
+import { say } from "../../../cluster/terminal.ts";
+import { checkStage } from "../../../exercises/check_stage.ts";
+import { type StageResult } from "../../../exercises/stage_result.ts";
+import { commandFor, wordsFor } from "../../../run/run_flags.ts";
+import { REPLAY_DIFFERS } from "../../../search/confirm_failure.ts";
+import { NOT_DETERMINISTIC } from "../../../search/describe.ts";
+import { SeedPool } from "../../../search/seed_pool.ts";
+import { type Failure } from "../../../search/shrinker.ts";
+import { type TestResult } from "../../../store/test_result.ts";
+import { type RunAdvice } from "../../print_run.ts";
+import { row } from "../../terminal/summary.ts";
+import { SEED_TIMEOUT } from "../simulate/options.ts";
+import { ignoringLimits } from "../simulate/shrink.ts";
+import { requireTracer, simulateCommand } from "../simulate/simulate.ts";
+import { printFailedRun } from "./failed_run.ts";
+import { StageProgress } from "./stage_progress.ts";
+import { formatFigures } from "./stage_text.ts";
+
+/**
+ * Simulates the seeds of a stage, and returns whether the stage passed.
+ *
+ * @throws {UnsupportedError} if the program cannot be simulated here
+ * @throws {RunError} if the program cannot run at all
+ */
+export async function checkBySimulation(
+  stage: Stage,
+  program: string,
+  isExecutable: boolean,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (isExecutable) requireTracer(program);
+  const result = await runSeeds(stage, program, isExecutable, signal);
+  const { first, smallest = first, figures, exceeded } = result;
+  if (first !== undefined && smallest !== undefined) {
+    say(`\n${describeShrinking(first, smallest)}`);
+    await printFailure(smallest, signal);
+  } else if (figures !== undefined) {
+    say(`All ${counted(stage.seeds, "run")} were valid.`);
+    say(`\n${formatFigures(stage, figures, exceeded)}`);
+  }
+  return result.status === "passed";
+}
+
+async function runSeeds(
+  stage: Stage,
+  program: string,
+  isExecutable: boolean,
+  signal: AbortSignal,
+): Promise<StageResult> {
+  await using pool = new SeedPool({
+    programs: isExecutable ? [] : [program],
+    tracesExecutables: isExecutable,
+    timeout: SEED_TIMEOUT,
+    signal,
+  });
+  using progress = new StageProgress();
+  const shrinkingRunner = ignoringLimits(pool);
+  let hasFailed = false;
+  const result = await checkStage(stage, {
+    program,
+    isExecutable: isExecutable || undefined,
+    // Once a seed has failed, a limit of the simulator must not hide the failure.
+    runner: { all: (jobs) => (hasFailed ? shrinkingRunner : pool).all(jobs) },
+    stopAtFirstFailure: true,
+    onProgress(state) {
+      hasFailed = state.first !== undefined;
+      progress.show(state);
+    },
+    signal,
+  });
+  signal.throwIfAborted();
+  return result;
+}
+
+function describeShrinking(first: Failure, smallest: Failure): string {
+  if (first.run === smallest.run) return `Seed ${first.run.seed} failed.`;
+  const { run, verdict } = smallest;
+  const operations = run.keepOps?.length ?? verdict.mainOperations;
+  const faults = run.keepFaults?.length ?? verdict.faults;
+  const size = new Intl.ListFormat("en").format([
+    counted(run.nodeIds.length, "node"),
+    counted(operations, "operation"),
+    counted(faults, "fault"),
+  ]);
+  return `Seed ${first.run.seed} failed. The smallest failing run has ${size}.`;
+}
+
+/** Replays a failure to diagnose and store it, and prints its cause. */
+async function printFailure(
+  { run, verdict }: Failure,
+  signal: AbortSignal,
+): Promise<void> {
+  const replay = commandFor(run);
+  let replayed: { result: TestResult; advice: RunAdvice } | undefined;
+  // A run without messages exceeded a limit, and would exceed it again.
+  if (verdict.messages > 0) {
+    await simulateCommand(
+      wordsFor(run),
+      signal,
+      (result, _options, advice) => replayed = { result, advice },
+      (options) => new SeedPool({ ...options, showLogs: false }),
+    );
+  }
+  if (replayed !== undefined && replayed.result.valid !== true) {
+    await printFailedRun(replayed.result, replay, replayed.advice.hint);
+    return;
+  }
+  const warning = run.isExecutable ? REPLAY_DIFFERS : NOT_DETERMINISTIC;
+  const sections = [
+    ...formatFindings(verdict.findings),
+    ...replayed === undefined ? [] : [warning],
+    ...row("replay", replay),
+  ];
+  say(`\n${sections.join("\n\n")}`);
+}

@@ -1,0 +1,70 @@
+/**
+ * The `solution` command, which prints the reference solution of a stage and
+ * lists its lesson, after a spoiler warning.
+ *
+ * @module
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { toggle } from "../../../../checkers/util/flags.ts";
+import { type Exercise } from "../../../../exercises/exercise.ts";
+import { lessons } from "../../../../lessons/lessons.ts";
+import { say } from "../../../cluster/terminal.ts";
+import { Arguments, type Command } from "../../../run/arguments.ts";
+import { type CommandModule } from "../../command_module.ts";
+import { INSTALLATION } from "../../installation.ts";
+import { Project } from "../../project/project.ts";
+import { type Selection, selectStage } from "./select_stage.ts";
+import { formatSuggestions, wrap } from "./stage_text.ts";
+
+const flags = {
+  "spoil": toggle("skip the spoiler warning and print the solution"),
+};
+
+const syntax: Command = {
+  name: "workbench solution",
+  synopsis: "[STAGE] [--spoil]",
+  description: "Prints our TypeScript solution for a stage, and lists the " +
+    "lesson that develops it. Without `--spoil`, it prints only a spoiler " +
+    "warning. The default is the current stage of your project.",
+  flags,
+  takesPositionals: true,
+};
+
+export const command: CommandModule = {
+  syntax,
+  run(args) {
+    const given = new Arguments(args, syntax);
+    const selection = selectStage(given.words, Project.open);
+    if (!given.values(flags).spoil) {
+      say(formatWarning(selection));
+      return 0;
+    }
+    const path = join(INSTALLATION, selection.exercise.solution);
+    say(readFileSync(path, "utf8"));
+    say(`This solution is in ${path}.`);
+    say(formatLesson(selection.exercise));
+    return 0;
+  },
+};
+
+function formatWarning({ exercise, stage }: Selection): string {
+  const scope = exercise.stages.length > 1 ? "every stage of " : "";
+  const warning = "Spoiler warning: our solution and its lesson give away " +
+    `the answer to ${scope}challenge ${exercise.challenge}. You will learn ` +
+    "more if you try the hints first.";
+  const suggestions = formatSuggestions([
+    [`solution ${stage.id} --spoil`, "Show the solution and the lesson anyway"],
+  ]);
+  return `${wrap(warning)}\n\n${suggestions}`;
+}
+
+function formatLesson(exercise: Exercise): string {
+  const lesson = lessons.find(({ id }) => id === exercise.lesson);
+  if (lesson === undefined) return "";
+  return [
+    `The lesson "${lesson.title}" develops it step by step:`,
+    ...lesson.steps.map(({ text }) => `  ${join(INSTALLATION, text)}`),
+    formatSuggestions([["lab", "To watch the lesson's runs, open the lab"]]),
+  ].join("\n");
+}

@@ -1,0 +1,46 @@
+/**
+ * The command that checks a stage of an exercise project, such as `glomers 3c`.
+ *
+ * @module
+ */
+import {
+  acceptedNames,
+  Arguments,
+  type Command,
+} from "../../../run/arguments.ts";
+import { type CommandModule } from "../../command_module.ts";
+import { Project } from "../../project/project.ts";
+import { challengeSyntax } from "../challenges/options.ts";
+import { attemptFlags, attemptStage } from "./attempt.ts";
+import { selectStage } from "./select_stage.ts";
+
+const syntax: Command = {
+  name: "",
+  synopsis: "STAGE [--real-time]",
+  description: "Builds your node for a stage of this project, such as 3c, " +
+    "simulates the stage's seeds, and shrinks the first failure. With " +
+    "`--bin FILE`, it runs fly.io's test of that challenge on FILE instead, " +
+    "as it does outside a project.",
+  flags: attemptFlags,
+  takesPositionals: true,
+  explainUnknownFlag,
+};
+
+export const command: CommandModule = {
+  syntax,
+  async run(args, signal) {
+    const given = new Arguments(args, syntax);
+    const project = Project.open();
+    const selection = selectStage(given.words, () => project);
+    const { realTime } = given.values(attemptFlags);
+    const passed = await attemptStage(project, selection, { realTime, signal });
+    return passed ? 0 : 1;
+  },
+};
+
+/** Explains that the flags of the challenge commands require `--bin`. */
+function explainUnknownFlag(name: string): string | undefined {
+  if (!acceptedNames(challengeSyntax.flags).has(name)) return undefined;
+  return `in an exercise project, --${name} requires --bin FILE, which runs ` +
+    "fly.io's test on FILE instead of checking the stage";
+}

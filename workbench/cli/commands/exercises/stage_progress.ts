@@ -1,0 +1,46 @@
+/**
+ * Shows the progress of a stage's check.
+ *
+ * @module
+ */
+import { counted } from "../../../../checkers/findings/words.ts";
+import { say } from "../../../cluster/terminal.ts";
+import { type StageResult } from "../../../exercises/stage_result.ts";
+import { formatBar, LINE_INTERVAL } from "../../terminal/progress.ts";
+import { StatusLine } from "../../terminal/status_line.ts";
+
+/**
+ * Draws a status line if stderr is a terminal, and otherwise prints a line
+ * periodically.
+ */
+export class StageProgress implements Disposable {
+  readonly #line = new StatusLine();
+  #printedAt = performance.now();
+
+  constructor() {
+    this.#line.draw("Starting the simulator");
+  }
+
+  show({ status, seeds }: StageResult): void {
+    const passed = seeds.filter((seed) => seed.status === "passed").length;
+    const activities: Partial<Record<StageResult["status"], string>> = {
+      running: `${formatBar(passed / seeds.length)} ${passed} of ${
+        counted(seeds.length, "seed")
+      } passed`,
+      shrinking: "A seed failed. Searching for a smaller run that fails",
+      measuring: "All seeds passed. Measuring performance",
+    };
+    const text = activities[status];
+    if (text === undefined) return;
+    if (this.#line.isVisible) {
+      this.#line.draw(text);
+    } else if (performance.now() - this.#printedAt >= LINE_INTERVAL) {
+      this.#printedAt = performance.now();
+      say(text);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#line.erase();
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * Formats a stage's task and figures for a terminal.
+ *
+ * @module
+ */
+import { counted } from "../../../../checkers/findings/words.ts";
+import {
+  type Figures,
+  type Request,
+  type Stage,
+} from "../../../../exercises/exercise.ts";
+import { calledAs } from "../../../run/called_as.ts";
+import { indent } from "../../../search/describe.ts";
+import { aligned } from "../../../store/table.ts";
+import { type Project } from "../../project/project.ts";
+import { type Selection } from "./select_stage.ts";
+
+/** The maximum length of a line of prose, in characters. */
+const WIDTH = 80;
+
+/** A command without the program's name, and a description of its effect. */
+export type Suggestion = readonly [command: string, purpose: string];
+
+const figureNames: Readonly<Record<keyof Figures, string>> = {
+  msgsPerOp: "messages per operation",
+  median: "median latency",
+  max: "maximum latency",
+};
+export const figureKeys: readonly (keyof Figures)[] = [
+  "msgsPerOp",
+  "median",
+  "max",
+];
+
+/** Breaks a paragraph into lines, each of which starts with `margin`. */
+export function wrap(paragraph: string, margin: string = ""): string {
+  const lines: string[] = [];
+  for (const word of paragraph.split(/\s+/)) {
+    const extended = `${lines.at(-1)} ${word}`;
+    if (lines.length > 0 && extended.length <= WIDTH) {
+      lines[lines.length - 1] = extended;
+    } else {
+      lines.push(margin + word);
+    }
+  }
+  return lines.join("\n");
+}
+
+export const formatTitle = ({ id, title }: Stage): string =>
+  `Stage ${id}: ${title}`;
+
+/**
+ * Lists commands, each below its purpose. A command has its own line so that it
+ * can be pasted into any shell.
+ */
+export function formatSuggestions(suggestions: readonly Suggestion[]): string {
+  return suggestions
+    .map(([command, purpose]) => `${purpose}:\n  ${calledAs(command)}`)
+    .join("\n");
+}
+
+/** Formats a stage's task, requests and pass criterion. */
+export function formatTask(
+  { exercise, stage }: Selection,
+  project?: Project,
+): string {
+  const sections = [
+    formatTitle(stage),
+    ...stage.task.map((paragraph) => wrap(paragraph)),
+    formatRequests("Requests that your node receives:", stage.requests),
+    formatRequests("Requests that your node can send:", stage.services ?? []),
+    formatCriterion(stage),
+    project && formatSuggestions([
+      [stage.id, `Edit ${project.sourceOf(exercise.id)}, then check it`],
+    ]),
+  ];
+  return sections.filter(Boolean).join("\n\n");
+}
+
+function formatRequests(heading: string, requests: readonly Request[]): string {
+  if (requests.length === 0) return "";
+  const entries = requests.flatMap(({ type, fields, description }) => [
+    fields.length === 0 ? `  ${type}` : `  ${type} { ${fields.join(", ")} }`,
+    wrap(description, "    "),
+  ]);
+  return [heading, ...entries].join("\n");
+}
+
+function formatCriterion({ seeds, flags, benchmark }: Stage): string {
+  const lines = [
+    `To pass, your node must give a valid result in ${
+      counted(seeds, "simulated run")
+    } with these settings:`,
+    `  ${flags}`,
+  ];
+  const limits = figureKeys.flatMap((key) => {
+    const limit = benchmark.limits?.[key];
+    if (limit === undefined) return [];
+    return [`  ${figureNames[key]}: below ${formatFigure(key, limit)}`];
+  });
+  if (limits.length > 0) lines.push("It must also meet these limits:");
+  return [...lines, ...limits].join("\n");
+}
+
+function formatFigure(key: keyof Figures, value: number): string {
+  return key === "msgsPerOp"
+    ? `${Number(value.toFixed(2))}`
+    : `${Math.round(value)} ms`;
+}
+
+/** Compares the learner's figures with the limits and with our solution. */
+export function formatFigures(
+  { benchmark }: Stage,
+  figures: Figures,
+  exceeded: readonly (keyof Figures)[],
+): string {
+  const { flags, limits, reference } = benchmark;
+  const rows = figureKeys.map((key) => {
+    const limit = limits?.[key];
+    return [
+      figureNames[key],
+      formatFigure(key, figures[key]),
+      formatFigure(key, reference[key]),
+      limit === undefined ? "none" : `< ${formatFigure(key, limit)}`,
+      exceeded.includes(key) ? "too high" : "",
+    ];
+  });
+  const head = ["", "your node", "our solution", "limit", ""];
+  const table = aligned([head, ...rows], (column) => column === 0);
+  return `Performance with ${flags}:\n${indent(table.join("\n"))}`;
+}

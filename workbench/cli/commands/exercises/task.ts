@@ -1,0 +1,33 @@
+/**
+ * The `task` command, which prints the task of a stage.
+ *
+ * @module
+ */
+import { say } from "../../../cluster/terminal.ts";
+import { Arguments, type Command } from "../../../run/arguments.ts";
+import { type CommandModule } from "../../command_module.ts";
+import { findProjectRoot } from "../../project/find_project.ts";
+import { Project } from "../../project/project.ts";
+import { selectStage } from "./select_stage.ts";
+import { formatTask } from "./stage_text.ts";
+
+const syntax: Command = {
+  name: "workbench task",
+  synopsis: "[STAGE]",
+  description: "Prints the task of a stage, the requests to handle and the " +
+    "pass criterion. The default is the current stage of your project.",
+  flags: {},
+  takesPositionals: true,
+};
+
+export const command: CommandModule = {
+  syntax,
+  run(args) {
+    const { words } = new Arguments(args, syntax);
+    const selection = selectStage(words, Project.open);
+    const root = findProjectRoot();
+    const project = root === undefined ? undefined : new Project(root);
+    say(formatTask(selection, project));
+    return 0;
+  },
+};

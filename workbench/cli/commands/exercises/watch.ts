@@ -1,0 +1,94 @@
+/**
+ * The `watch` command, which checks the current stage whenever a source file of
+ * the project is saved.
+ *
+ * @module
+ */
+import { UsageError } from "../../../../checkers/util/flags.ts";
+import { RunError } from "../../../cluster/nodes/node_host.ts";
+import { say, warn } from "../../../cluster/terminal.ts";
+import { Arguments, type Command } from "../../../run/arguments.ts";
+import { type CommandModule } from "../../command_module.ts";
+import { Project } from "../../project/project.ts";
+import {
+  fingerprintSources,
+  waitForChange,
+} from "../../project/source_watcher.ts";
+import { attemptFlags, type AttemptOptions, attemptStage } from "./attempt.ts";
+import { currentStage, selectStage } from "./select_stage.ts";
+
+/** The line that separates two checks. */
+const RULE = "─".repeat(80);
+
+const syntax: Command = {
+  name: "workbench watch",
+  synopsis: "[STAGE] [--real-time]",
+  description: "Checks a stage now, and again whenever you save a source " +
+    "file. A save cancels the check in progress. After a pass, the next " +
+    "unsolved stage is checked instead. The default is the current stage of " +
+    "your project. Press Ctrl-C to stop.",
+  flags: attemptFlags,
+  takesPositionals: true,
+};
+
+export const command: CommandModule = {
+  syntax,
+  async run(args, signal) {
+    const given = new Arguments(args, syntax);
+    const { realTime } = given.values(attemptFlags);
+    const project = Project.open();
+    project.current = selectStage(given.words, () => project).stage.id;
+    await repeatOnChange(
+      () => fingerprintSources(project),
+      (signal) => checkCurrentStage(project, { realTime, signal }),
+      signal,
+    );
+    return 0;
+  },
+};
+
+/**
+ * Runs `check` now and after every change of the fingerprint, until `stop` is
+ * aborted. A change aborts the check in progress and waits for its cleanup.
+ */
+export async function repeatOnChange(
+  fingerprint: () => string,
+  check: (signal: AbortSignal) => Promise<void>,
+  stop: AbortSignal,
+): Promise<void> {
+  while (!stop.aborted) {
+    const round = new AbortController();
+    const signal = AbortSignal.any([stop, round.signal]);
+    const changed = waitForChange(fingerprint, signal)
+      .finally(() => round.abort());
+    const checked = check(signal).catch((error) => {
+      if (!signal.aborted) throw error;
+    });
+    await Promise.all([changed, checked]).finally(() => round.abort());
+  }
+}
+
+async function checkCurrentStage(
+  project: Project,
+  options: AttemptOptions,
+): Promise<void> {
+  say(RULE);
+  try {
+    await attemptStage(project, currentStage(project), options);
+  } catch (error) {
+    if (options.signal.aborted) {
+      say("The check was canceled.");
+      return;
+    }
+    // The learner can fix these errors without restarting the command.
+    if (!(error instanceof RunError || error instanceof UsageError)) {
+      throw error;
+    }
+    warn(error.message);
+  }
+  const { exercise, stage } = currentStage(project);
+  say(
+    `\nSave ${project.sourceOf(exercise.id)} to check stage ${stage.id}, ` +
+      "or press Ctrl-C to stop.",
+  );
+}

@@ -1,0 +1,55 @@
+/**
+ * Builds the node program of an exercise with its language's toolchain.
+ *
+ * @module
+ */
+import { spawn } from "node:child_process";
+import { join } from "node:path";
+import { RunError } from "../../cluster/nodes/node_host.ts";
+import { isFile } from "../given_file.ts";
+import { type Project } from "./project.ts";
+
+/**
+ * Builds a node. The toolchain prints its errors directly to the terminal.
+ *
+ * @returns the absolute path of the program, or undefined if the build failed
+ * @throws {RunError} if the source file or the toolchain is missing
+ */
+export async function buildNode(
+  project: Project,
+  exercise: string,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { root, language } = project;
+  const source = project.sourceOf(exercise);
+  if (!isFile(source)) {
+    throw new RunError(
+      `The program for this stage must be in ${source}, but that file does ` +
+        "not exist. Restore it, or copy the starter from a new project.",
+    );
+  }
+  const program = join(root, language.program(exercise));
+  if (language.toolchain === undefined) return program;
+  const { command, homepage, buildArguments } = language.toolchain;
+  const child = spawn(command, buildArguments(exercise), {
+    cwd: root,
+    stdio: ["ignore", "inherit", "inherit"],
+    signal,
+  });
+  const code = await new Promise<number | null>((resolve, reject) => {
+    child.once("close", resolve);
+    child.once("error", (error) => {
+      // After an interruption, wait until the toolchain has exited.
+      if (signal.aborted) return;
+      reject(
+        new RunError(
+          `This project requires ${language.title}, but the command ` +
+            `\`${command}\` cannot be started (${error.message}). Install ` +
+            `${language.title} from ${homepage} and try again.`,
+        ),
+      );
+    });
+  });
+  signal.throwIfAborted();
+  return code === 0 ? program : undefined;
+}

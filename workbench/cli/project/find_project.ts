@@ -1,0 +1,32 @@
+/**
+ * Recognizes exercise projects. This module has few imports, because every
+ * challenge command loads it at startup.
+ *
+ * @module
+ */
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { commandArgumentsOf } from "../../run/arguments.ts";
+
+/** The file that marks a project and holds its language and progress. */
+export const PROJECT_FILE = "glomers.json";
+
+/** Returns the root of the project that contains a folder, if there is one. */
+export function findProjectRoot(folder: string = "."): string | undefined {
+  const path = resolve(folder);
+  if (existsSync(join(path, PROJECT_FILE))) return path;
+  return dirname(path) === path ? undefined : findProjectRoot(dirname(path));
+}
+
+/**
+ * Returns whether a command line asks to check a stage of the project in the
+ * working directory. Outside a project, or with `--bin`, a command such as
+ * `glomers 3c` runs a challenge instead.
+ */
+export function isStageCommand(args: readonly string[]): boolean {
+  const words = commandArgumentsOf(args);
+  const firstWord = words.find((word) => !word.startsWith("-")) ?? "";
+  return /^\d/.test(firstWord) &&
+    !words.some((word) => /^--bin(=|$)/.test(word)) &&
+    findProjectRoot() !== undefined;
+}

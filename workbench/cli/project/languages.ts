@@ -1,0 +1,112 @@
+/**
+ * The languages in which an exercise project can be written, and how a node is
+ * built in each of them.
+ *
+ * @module
+ */
+
+/** The layout and tools of one language. Paths are relative to the project. */
+export interface Language {
+  /** The name of the language on the command line, and of its template. */
+  readonly id: string;
+  readonly title: string;
+  /** The pattern of the file names that can affect a node. */
+  readonly sourceFiles: RegExp;
+  /** Whether the node runs as a traced process, not inside the simulator. */
+  readonly isTraced: boolean;
+  /** The tool that builds or checks a node, if the language needs one. */
+  readonly toolchain?: Toolchain;
+  /** The steps of a GitHub Actions job that install the toolchain. */
+  readonly workflowSteps: readonly string[];
+  /** Returns the file that the learner edits. */
+  source(exercise: string): string;
+  /** Returns the file that runs as a node. */
+  program(exercise: string): string;
+}
+
+/** A compiler or an interpreter. */
+export interface Toolchain {
+  readonly command: string;
+  /** The address of the installation instructions. */
+  readonly homepage: string;
+  /** Returns the arguments that build the program of an exercise. */
+  buildArguments(exercise: string): readonly string[];
+}
+
+export const languages: readonly Language[] = [
+  {
+    id: "typescript",
+    title: "TypeScript",
+    sourceFiles: /\.[cm]?[jt]s$/,
+    isTraced: false,
+    workflowSteps: [],
+    source: (exercise) => `${exercise}.ts`,
+    program: (exercise) => `${exercise}.ts`,
+  },
+  {
+    id: "python",
+    title: "Python",
+    sourceFiles: /\.py$/,
+    isTraced: true,
+    toolchain: {
+      command: "python3",
+      homepage: "https://www.python.org/downloads/",
+      // Report a syntax error once, instead of as a crash of every node.
+      buildArguments: (exercise) => ["-m", "py_compile", `${exercise}.py`],
+    },
+    workflowSteps: [],
+    source: (exercise) => `${exercise}.py`,
+    program: (exercise) => `${exercise}.py`,
+  },
+  {
+    id: "go",
+    title: "Go",
+    sourceFiles: /\.go$|^go\.mod$/,
+    isTraced: true,
+    toolchain: {
+      command: "go",
+      homepage: "https://go.dev/doc/install",
+      buildArguments: (exercise) => [
+        "build",
+        // Otherwise every commit would change the executable.
+        "-buildvcs=false",
+        "-o",
+        `bin/${exercise}`,
+        `./cmd/${exercise}`,
+      ],
+    },
+    workflowSteps: [
+      "- uses: actions/setup-go@v5",
+      "  with: { go-version: stable }",
+    ],
+    source: (exercise) => `cmd/${exercise}/main.go`,
+    program: (exercise) => `bin/${exercise}`,
+  },
+  {
+    id: "rust",
+    title: "Rust",
+    sourceFiles: /\.rs$|^Cargo\.toml$/,
+    isTraced: true,
+    toolchain: {
+      command: "cargo",
+      homepage: "https://rustup.rs",
+      buildArguments: (exercise) => [
+        "build",
+        "--release",
+        // Name the output folder, because Cargo's configuration may move it.
+        "--target-dir",
+        "target",
+        "--bin",
+        exercise,
+      ],
+    },
+    workflowSteps: [],
+    source: (exercise) => `src/bin/${exercise}.rs`,
+    program: (exercise) => `target/release/${exercise}`,
+  },
+];
+
+/** The IDs of all languages, as a list for messages. */
+export const LANGUAGE_CHOICES: string = new Intl.ListFormat("en", {
+  type: "disjunction",
+}).format(languages.map(({ id }) => id));

@@ -1,0 +1,152 @@
+/**
+ * A learner's exercise project, and the progress that is saved in it.
+ *
+ * @module
+ */
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import process from "node:process";
+import { UsageError } from "../../../checkers/util/flags.ts";
+import { messageOf } from "../../../lib/errors.ts";
+import { isObject } from "../../../lib/shapes.ts";
+import { RunError } from "../../cluster/nodes/node_host.ts";
+import { calledAs } from "../../run/called_as.ts";
+import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";
+import { type Language, LANGUAGE_CHOICES, languages } from "./languages.ts";
+
+/** The learner's progress in one stage. */
+export interface StageProgress {
+  /** Whether the stage has ever passed. */
+  readonly passed?: boolean;
+  /** Whether the latest check failed. */
+  readonly failing?: boolean;
+  /** Whether the latest pass was a run in real time, not a simulation. */
+  readonly realTime?: boolean;
+  /** The number of hints that have been shown. */
+  readonly hints?: number;
+}
+
+/** The content of {@linkcode PROJECT_FILE}. */
+interface ProjectFile {
+  readonly language: string;
+  /** The stage that commands use if the learner does not name one. */
+  readonly current?: string;
+  readonly stages?: Readonly<Record<string, StageProgress>>;
+}
+
+/**
+ * An exercise project. Every access reads the project file again, because the
+ * learner may request a hint in one terminal while `watch` runs in another.
+ */
+export class Project {
+  readonly language: Language;
+  readonly #path: string;
+
+  /** @throws {RunError} if the project file is invalid */
+  constructor(readonly root: string) {
+    this.#path = join(root, PROJECT_FILE);
+    const file = this.#read();
+    const language = languages.find(({ id }) => id === file.language);
+    if (language === undefined) {
+      throw this.#invalid(`"language" must be ${LANGUAGE_CHOICES}`);
+    }
+    this.language = language;
+  }
+
+  /**
+   * Opens the project that contains the working directory.
+   *
+   * @throws {UsageError} if there is no such project
+   */
+  static open(): Project {
+    const root = findProjectRoot();
+    if (root !== undefined) return new Project(root);
+    throw new UsageError(
+      "this folder is not part of an exercise project. Change to your " +
+        `project's folder, or create a project in ${LANGUAGE_CHOICES}:\n` +
+        `  ${calledAs("new")} python my-glomers`,
+    );
+  }
+
+  /** Writes the project file of a new project. */
+  static initialize(root: string, language: Language): Project {
+    writeFileSync(join(root, PROJECT_FILE), format({ language: language.id }));
+    return new Project(root);
+  }
+
+  /** The ID of the stage that the learner is working on, if one is saved. */
+  get current(): string | undefined {
+    return this.#read().current;
+  }
+
+  set current(stage: string | undefined) {
+    this.#write({ ...this.#read(), current: stage });
+  }
+
+  /** Returns the learner's file for an exercise, as a path to display. */
+  sourceOf(exercise: string): string {
+    return relative("", join(this.root, this.language.source(exercise)));
+  }
+
+  progressOf(stage: string): StageProgress {
+    return this.#read().stages?.[stage] ?? {};
+  }
+
+  /** Saves some fields of a stage's progress and keeps the others. */
+  record(stage: string, change: StageProgress): void {
+    const file = this.#read();
+    const progress = { ...file.stages?.[stage], ...change };
+    this.#write({ ...file, stages: { ...file.stages, [stage]: progress } });
+  }
+
+  #read(): ProjectFile {
+    let file: unknown;
+    try {
+      file = JSON.parse(readFileSync(this.#path, "utf8"));
+    } catch (error) {
+      throw this.#invalid(messageOf(error));
+    }
+    if (isProjectFile(file)) return file;
+    throw this.#invalid("a field is missing or has the wrong type");
+  }
+
+  /** Replaces the file atomically, so that no command reads half of it. */
+  #write(file: ProjectFile): void {
+    const temporary = `${this.#path}.${process.pid}`;
+    try {
+      writeFileSync(temporary, format(file));
+      renameSync(temporary, this.#path);
+    } catch (error) {
+      throw new RunError(
+        `Cannot save your progress in ${this.#path}: ${messageOf(error)}`,
+      );
+    }
+  }
+
+  #invalid(reason: string): RunError {
+    return new RunError(
+      `Cannot use ${this.#path}: ${reason}. Fix the file, or reset your ` +
+        'progress by replacing its content with {"language": "python"} or ' +
+        "the equivalent for your language.",
+    );
+  }
+}
+
+const format = (file: ProjectFile): string =>
+  `${JSON.stringify(file, null, 2)}\n`;
+
+function isProjectFile(value: unknown): value is ProjectFile {
+  if (!isObject(value)) return false;
+  const { language, current = "", stages = {} } = value;
+  return typeof language === "string" && typeof current === "string" &&
+    isObject(stages) && Object.values(stages).every(isStageProgress);
+}
+
+function isStageProgress(value: unknown): value is StageProgress {
+  if (!isObject(value)) return false;
+  const { passed, failing, realTime, hints = 0 } = value;
+  return Number.isInteger(hints) && Number(hints) >= 0 &&
+    [passed, failing, realTime].every((flag = false) =>
+      typeof flag === "boolean"
+    );
+}

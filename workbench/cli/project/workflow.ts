@@ -1,0 +1,89 @@
+/**
+ * The CI workflow of an exercise project. A CI job cannot install glomers from
+ * npm, so the project contains an archive of the installation that created it.
+ *
+ * @module
+ */
+import { spawnSync } from "node:child_process";
+import { readdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import process from "node:process";
+import { RunError } from "../../cluster/nodes/node_host.ts";
+import { INSTALLATION, IS_PACKAGE } from "../installation.ts";
+import { type Language } from "./languages.ts";
+
+export const WORKFLOW_FILE = ".github/workflows/glomers.yml";
+export const ARCHIVE_FILE = ".github/glomers.tgz";
+
+/** The files and folders that the commands need, besides the root's modules. */
+const ARCHIVED: ReadonlySet<string> = new Set([
+  "LICENSE",
+  "beyond",
+  "exercises",
+  "lab",
+  "lessons",
+  "lib",
+  "package.json",
+  "viewer",
+  ...IS_PACKAGE
+    ? ["dist"]
+    : ["checkers", "deno.json", "deno.lock", "run.sh", "workbench"],
+]);
+
+/** The file in the archive that starts glomers. */
+const ENTRY_POINT = IS_PACKAGE ? "dist/bin/glomers.js" : "run.sh";
+
+/** Returns a GitHub Actions workflow that rechecks the passed stages. */
+export function formatWorkflow({ workflowSteps }: Language): string {
+  const steps = [
+    "- uses: actions/checkout@v4",
+    ...workflowSteps,
+    "- name: Unpack glomers",
+    "  run: |",
+    '    mkdir "$RUNNER_TEMP/glomers"',
+    `    tar -xzf ${ARCHIVE_FILE} -C "$RUNNER_TEMP/glomers"`,
+    "- name: Recheck the passed stages",
+    "  run: |",
+    `    "$RUNNER_TEMP/glomers/${ENTRY_POINT}" status --check`,
+    "- if: failure()",
+    "  uses: actions/upload-artifact@v4",
+    "  with: { name: store, path: store }",
+  ];
+  return [
+    "# Rechecks every stage that glomers.json lists as passed. glomers is not on",
+    `# npm, so commit ${ARCHIVE_FILE}, which contains a copy of it.`,
+    "name: glomers",
+    "on: [push, pull_request]",
+    "jobs:",
+    "  check:",
+    "    runs-on: ubuntu-latest",
+    "    steps:",
+    ...steps.map((line) => `      ${line}`),
+    "",
+  ].join("\n");
+}
+
+/**
+ * Writes the archive that the workflow unpacks.
+ *
+ * @throws {RunError} if `tar` is missing or fails
+ */
+export function archiveInstallation(projectRoot: string): void {
+  const names = readdirSync(INSTALLATION)
+    .filter((name) => ARCHIVED.has(name) || name.endsWith(".ts"));
+  const archive = resolve(join(projectRoot, ARCHIVE_FILE));
+  const { error, status, stderr } = spawnSync(
+    "tar",
+    ["-czf", archive, ...names.sort()],
+    {
+      cwd: INSTALLATION,
+      // Without this variable, macOS adds a metadata file for every file.
+      env: { ...process.env, COPYFILE_DISABLE: "1" },
+      encoding: "utf8",
+    },
+  );
+  if (status === 0) return;
+  throw new RunError(
+    `Cannot write ${ARCHIVE_FILE} with tar: ${error?.message ?? stderr.trim()}`,
+  );
+}
