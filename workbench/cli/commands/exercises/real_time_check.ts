@@ -6,12 +6,13 @@
  */
 import { type Figures, type Stage } from "../../../../exercises/exercise.ts";
 import { say } from "../../../cluster/terminal.ts";
+import { exceededLimits } from "../../../exercises/stage_figures.ts";
 import { testCommandFor } from "../../../run/run_flags.ts";
 import { type TestResult } from "../../../store/test_result.ts";
 import { checkExecutable } from "../simulate/check_executable.ts";
 import { parseTestOptions, runWithProgress } from "../test.ts";
 import { printFailedRun } from "./failed_run.ts";
-import { figureKeys, formatFigures } from "./stage_text.ts";
+import { formatFigures } from "./stage_text.ts";
 
 /**
  * Runs a stage once, and its benchmark once if the stage has limits. Returns
@@ -33,9 +34,7 @@ export async function checkInRealTime(
     : await runOnce(flags, program, signal);
   if (measured.valid !== true) return false;
   const figures = figuresOf(measured);
-  const exceeded = figureKeys.filter((key) =>
-    figures[key] >= (limits[key] ?? Infinity)
-  );
+  const exceeded = exceededLimits(figures, limits);
   say(`\n${formatFigures(stage, figures, exceeded)}`);
   return exceeded.length === 0;
 }
@@ -59,7 +58,7 @@ function figuresOf({ net, latencies, workload }: TestResult): Figures {
   const quantiles = workload.stableLatencies ?? latencies;
   return {
     msgsPerOp: net.servers.msgsPerOp ?? 0,
-    median: quantiles["0.5"] ?? 0,
-    max: quantiles["1"] ?? 0,
+    median: quantiles["0.5"] ?? Infinity,
+    max: quantiles["1"] ?? Infinity,
   };
 }

@@ -26,7 +26,7 @@ const figureNames: Readonly<Record<keyof Figures, string>> = {
   median: "median latency",
   max: "maximum latency",
 };
-export const figureKeys: readonly (keyof Figures)[] = [
+const figureKeys: readonly (keyof Figures)[] = [
   "msgsPerOp",
   "median",
   "max",
