@@ -20,8 +20,8 @@ import { formatWorkflow, WORKFLOW_FILE } from "./workflow.ts";
 /** The text of each file, keyed by the file's relative path. */
 type Files = Map<string, string>;
 
-const EXECUTABLE_MODE = 0o777;
-const REGULAR_MODE = 0o666;
+const EXECUTABLE_MODE = 0o755;
+const REGULAR_MODE = 0o644;
 
 /** Writes the files of a new project into a folder, which may not exist yet. */
 export function createProject(root: string, language: Language): Project {
