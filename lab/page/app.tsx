@@ -15,8 +15,8 @@ import {
   findStep,
   type Place,
   placeIn,
+  placeOfExercise,
   planForEditing,
-  planForStarter,
   planOfClaim,
 } from "../run/routes.ts";
 import {
@@ -30,12 +30,17 @@ import { Cluster } from "./cluster/cluster.tsx";
 import { Command } from "./cluster/command.tsx";
 import { Compare } from "./compare/compare.tsx";
 import { Controls, nextSeed } from "./cluster/controls.tsx";
+import { Drafts } from "./editor/drafts.ts";
+import { ExerciseList } from "./exercise/exercise_list.tsx";
+import { ExerciseScreen } from "./exercise/exercise_screen.tsx";
 import { Frame, type Screen } from "./frame.tsx";
 import { Hunt } from "./hunt/hunt.tsx";
 import { LessonList, LessonStep } from "./lesson/lesson.tsx";
 import { ProgramPanel } from "./editor/program.tsx";
 import { claimAddress, useProgress } from "./lesson/progress.ts";
 import { Start } from "./start.tsx";
+import { SaveWarning } from "./storage/save_warning.tsx";
+import { savedValues } from "./storage/use_saved_values.ts";
 import { type Lab, useLab } from "./use_lab.ts";
 
 function App({ catalog }: { readonly catalog: Catalog }) {
@@ -61,27 +66,50 @@ function App({ catalog }: { readonly catalog: Catalog }) {
         </span>
       </Frame>
       {error !== "" && <p class="error-message" role="alert">{error}</p>}
-      {place?.screen === "start"
-        ? <Start />
-        : place?.screen === "lessons"
-        ? <Lessons />
-        : place?.screen === "plan" && place.plan.view === "hunt"
-        ? <Hunting lab={lab} plan={place.plan} />
-        : place?.screen === "plan" && (
-          <Planned lab={lab} catalog={catalog} plan={place.plan} />
-        )}
-      {hasKeys && <Keys more={faultKeys} close={() => showKeys(false)} />}
+      <SaveWarning />
+      {place && <CurrentScreen lab={lab} catalog={catalog} place={place} />}
+      {hasKeys && <Keys more={labKeys} close={() => showKeys(false)} />}
     </div>
   );
 }
 
-/** The keyboard shortcuts for injecting faults. */
-const faultKeys: readonly Key[] = [
+function CurrentScreen({ lab, catalog, place }: {
+  readonly lab: Lab;
+  readonly catalog: Catalog;
+  readonly place: Place;
+}) {
+  switch (place.screen) {
+    case "start":
+      return <Start />;
+    case "lessons":
+      return <Lessons />;
+    case "exercises":
+      return <ExerciseList />;
+    case "exercise":
+      return (
+        <ExerciseScreen
+          key={place.stage.id}
+          catalog={catalog}
+          exercise={place.exercise}
+          stage={place.stage}
+        />
+      );
+    case "plan":
+      return place.plan.view === "hunt"
+        ? <Hunting lab={lab} plan={place.plan} />
+        : <Planned lab={lab} catalog={catalog} plan={place.plan} />;
+  }
+}
+
+/** The keyboard shortcuts that the lab adds to those of a report. */
+const labKeys: readonly Key[] = [
   ["Faults", ["tab", "⏎"], "select a node or link, then kill or cut it"],
   ["", ["m"], "open the fault menu for the selected node or link"],
+  ["Exercises", ["ctrl", "⏎"], "check your code"],
 ];
 
 function screenOf(place: Place | undefined): Screen {
+  if (place?.screen === "exercise") return "exercises";
   if (place?.screen !== "plan") return place?.screen ?? "start";
   const { view, lesson } = place.plan;
   return view === "hunt"
@@ -314,15 +342,14 @@ function LessonSide({ lab, catalog, plan }: PlannedProps) {
       read={() =>
         lab.visit({
           screen: "plan",
-          plan: planForEditing(
+          plan: new Drafts(savedValues).applyTo(planForEditing(
             found,
             plan,
             isCurrent && outcome.document?.valid === false,
-          ),
+          )),
         })}
       turn={(flags) => lab.change((plan) => withFlags(plan, flags))}
-      write={() =>
-        lab.visit({ screen: "plan", plan: planForStarter(found.lesson) })}
+      write={() => lab.visit(placeOfExercise(found.lesson))}
     />
   );
 }

@@ -6,7 +6,13 @@
 import { type ComponentChildren } from "preact";
 import { isInLab } from "./current_programs.ts";
 
-export type Screen = "start" | "lessons" | "program" | "hunt" | "runs";
+export type Screen =
+  | "start"
+  | "lessons"
+  | "exercises"
+  | "program"
+  | "hunt"
+  | "runs";
 
 /**
  * The URL and title of each screen in the navigation bar. The list of runs is
@@ -14,6 +20,7 @@ export type Screen = "start" | "lessons" | "program" | "hunt" | "runs";
  */
 const places: readonly (readonly [Screen, string, string])[] = [
   ["lessons", "#lesson", "Lessons"],
+  ["exercises", "#exercises", "Exercises"],
   ["program", "#program", "Program"],
   ["hunt", "#hunt", "Hunt"],
 ];

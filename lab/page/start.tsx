@@ -130,12 +130,18 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
         </p>
         <ul class="ways rest">
           <li>
-            <a class="do" href="#lesson/echo">Start here: lesson 1</a>
+            <a class="do" href="#exercises">Solve the challenges</a>
           </li>
           <li>
-            <a href="#program">
+            <a href="#lesson/echo">
+              <b>Follow the lessons</b>
+              <span>See each solution built step by step</span>
+            </a>
+          </li>
+          <li>
+            <a href="#exercise/3a">
               <b>Write your own node</b>
-              <span>Change a line and see immediately what breaks</span>
+              <span>Build this cluster from a starter</span>
             </a>
           </li>
           <li>

@@ -13,6 +13,8 @@ import {
 import { messageOf } from "../../lib/errors.ts";
 import { addressOfPlace, type Place, placeIn } from "../run/routes.ts";
 import { type Plan } from "../run/plan.ts";
+import { Drafts } from "./editor/drafts.ts";
+import { savedValues } from "./storage/use_saved_values.ts";
 
 /** How long the place must stay unchanged before the URL is updated, in ms. */
 const DEBOUNCE = 150;
@@ -26,6 +28,16 @@ interface AddressOptions {
   readonly last: { readonly current: Plan | undefined };
   setPlace(place: StateUpdater<Place | undefined>): void;
   setErrorMessage(why: string): void;
+}
+
+/**
+ * Returns the plan that a short URL reuses. After a lesson or on a new visit,
+ * `#program` returns to the program that the user last edited.
+ */
+function planToReuse(hash: string, last: Plan | undefined): Plan | undefined {
+  const isReturning = last === undefined || last.lesson !== undefined;
+  if (hash !== "#program" || !isReturning) return last;
+  return new Drafts(savedValues).latest() ?? last;
 }
 
 /**
@@ -59,7 +71,7 @@ export function useAddress(
         return setErrorMessage("");
       }
       try {
-        const next = await placeIn(hash, last.current);
+        const next = await placeIn(hash, planToReuse(hash, last.current));
         if (turn !== newest) return;
         setPlace(next);
         setErrorMessage("");

@@ -1,6 +1,6 @@
 /**
- * The programs and lessons, which are embedded in the page so that the browser
- * does not have to fetch them.
+ * The programs, exercises and lessons, which are embedded in the page so that
+ * the browser does not have to fetch them.
  *
  * @module
  */
@@ -9,6 +9,8 @@
 export interface Catalog {
   /** The source code of the programs. */
   readonly programs: Readonly<Record<string, string>>;
+  /** The source code of the exercises' starters and reference solutions. */
+  readonly exerciseFiles: Readonly<Record<string, string>>;
   /** The lesson pages, as trusted HTML generated from the project's files. */
   readonly pages: Readonly<Record<string, string>>;
 }

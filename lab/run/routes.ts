@@ -5,12 +5,10 @@
  *
  * @module
  */
+import { type Exercise, type Stage } from "../../exercises/exercise.ts";
+import { exercises, findStage } from "../../exercises/exercises.ts";
 import { type Claim, type Lesson, type Step } from "../../lessons/lesson.ts";
 import { lessons } from "../../lessons/lessons.ts";
-import {
-  challenges,
-  runArguments,
-} from "../../workbench/workloads/challenges.ts";
 import { type Catalog } from "./catalog.ts";
 import { firstMentionedTime } from "./lesson_text.ts";
 import {
@@ -25,7 +23,12 @@ import {
 
 /** A screen of the lab, with its plan if it has one. */
 export type Place =
-  | { readonly screen: "start" | "lessons" }
+  | { readonly screen: "start" | "lessons" | "exercises" }
+  | {
+    readonly screen: "exercise";
+    readonly exercise: Exercise;
+    readonly stage: Stage;
+  }
   | { readonly screen: "plan"; readonly plan: Plan };
 
 /** A lesson step, found by an address such as `broadcast/1_tell_all`. */
@@ -80,11 +83,18 @@ const views: Readonly<Record<string, View>> = {
  *
  * @param before the previous plan, which is reused if the hash names only a
  * view, as `#hunt` does
- * @throws {Error} if the hash is malformed or names an unknown lesson
+ * @throws {Error} if the hash is malformed or names an unknown lesson or stage
  */
 export async function placeIn(hash: string, before?: Plan): Promise<Place> {
   const name = hash.slice(1);
   if (name === "lesson" || name === "lessons") return { screen: "lessons" };
+  if (/^exercises?\/?$/.test(name)) return { screen: "exercises" };
+  const [, stageId] = /^exercises?\/(.+)$/.exec(name) ?? [];
+  if (stageId !== undefined) {
+    const found = findStage(stageId.toLowerCase());
+    if (found === undefined) throw new Error(`there is no stage ${stageId}`);
+    return { screen: "exercise", ...found };
+  }
   const view = Object.hasOwn(views, name) ? views[name] : undefined;
   if (view !== undefined) {
     const plan = before === undefined
@@ -129,32 +139,14 @@ export function planForEditing(
   return { ...to, lesson: undefined };
 }
 
-/**
- * The latency, in ms, that is used when a challenge specifies none, so that
- * messages are visible in flight.
- */
-const VISIBLE_LATENCY = 20;
+/** Returns the URL hash of an exercise's stage. */
+export const addressOfStage = ({ id }: Stage): string => `#exercise/${id}`;
 
-/**
- * Returns the plan that runs a lesson's starter program with the settings of
- * the lesson's challenge. If fly.io has no such challenge, the plan uses the
- * settings of the lesson's last run.
- */
-export function planForStarter({ exercise, steps }: Lesson): Plan {
-  const challenge = challenges.find(({ id }) => id === exercise.challenge);
-  const lastClaim = steps.flatMap(({ claims }) => claims).at(-1);
-  const flags = challenge
-    ? runArguments(challenge, "short")
-    : lastClaim?.flags.split(" ");
-  if (flags === undefined) throw new TypeError(`no ${exercise.challenge}`);
-  const { run, ...plan } = planOf([
-    ...flags,
-    "--program",
-    exercise.program,
-    "--seed",
-    "mine",
-  ]);
-  return { ...plan, run: { ...run, latency: run.latency || VISIBLE_LATENCY } };
+/** Returns the first stage of the exercise that a lesson solves. */
+export function placeOfExercise({ id }: Lesson): Place {
+  const exercise = exercises.find(({ lesson }) => lesson === id);
+  if (exercise === undefined) return { screen: "exercises" };
+  return { screen: "exercise", exercise, stage: exercise.stages[0] };
 }
 
 /**
@@ -188,6 +180,8 @@ export function momentOfLesson(
  * claim.
  */
 export async function addressOfPlace(place: Place): Promise<string> {
+  if (place.screen === "exercise") return addressOfStage(place.stage);
+  if (place.screen === "exercises") return "#exercises";
   if (place.screen !== "plan") {
     return place.screen === "start" ? "#" : "#lesson";
   }

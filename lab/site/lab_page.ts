@@ -7,6 +7,7 @@ import { VIEWER_STYLE_SHEETS } from "../../viewer/report/style_sheets.ts";
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { lessons } from "../../lessons/lessons.ts";
+import { exercises } from "../../exercises/exercises.ts";
 import { type Catalog } from "../run/catalog.ts";
 import { calledAs } from "../../workbench/run/called_as.ts";
 import { bundle, escapeInlineScript } from "../../workbench/store/bundle.ts";
@@ -96,20 +97,24 @@ export function playgroundPage(host: PlaygroundHost): string {
 const styles = [
   ...VIEWER_STYLE_SHEETS,
   "lab/page/lab.css",
+  "lab/page/exercise/exercise.css",
 ];
 
 export const playgroundStyle = (): string =>
   styles.map((path) => readFileSync(`${root}${path}`, "utf8")).join("\n");
 
 /**
- * Returns the source code of the solutions and lesson programs, and the HTML of
- * the lesson pages.
+ * Returns the source code of the solutions, starters and lesson programs, and
+ * the HTML of the lesson pages.
  */
 export function catalog(): Catalog {
   const pages = filesIn("lessons").filter((path) => /\/\d\w*\.md$/.test(path));
   const glossary = glossaryIn(files.read(`${root}docs/glossary.md`));
   return {
     programs: read(programs()),
+    exerciseFiles: read(
+      exercises.flatMap(({ starter, solution }) => [starter, solution]),
+    ),
     pages: Object.fromEntries(
       Object.entries(read(pages)).map(([path, text]) => [
         path,

@@ -12,7 +12,10 @@ import { findStep } from "../../run/routes.ts";
 import { type Plan, programOf, unedited } from "../../run/plan.ts";
 import { type Failure, type LogLine } from "../../run/protocol.ts";
 import { withProgram } from "../../run/program_defaults.ts";
-import { CheatSheet } from "./cheat_sheet.tsx";
+import { renderInlineCode } from "../inline_code.tsx";
+import { useSavedValues } from "../storage/use_saved_values.ts";
+import { ApiReference } from "./api_reference.tsx";
+import { Drafts } from "./drafts.ts";
 import { KEYS } from "./editor_keys.ts";
 import { Editor } from "./editor.tsx";
 import { isModuleFile, ModuleButton, ModulePanel } from "./module_file.tsx";
@@ -49,12 +52,16 @@ export function ProgramPanel(props: Props) {
   const original = programs[path] ?? "";
   const text = plan.edits[path] ?? original;
   const mark = useMemo(() => markOf(failure, path), [failure, path]);
-  const write = (text: string) =>
+  const drafts = new Drafts(useSavedValues());
+  const draft = drafts.text(path);
+  const write = (text: string) => {
+    drafts.save(plan, text === original ? undefined : text);
     change((plan) =>
       text === original
         ? unedited(plan)
         : { ...plan, edits: { ...plan.edits, [path]: text } }
     );
+  };
   const isChanged = text !== original;
   return (
     <section class="narrative editing" aria-label="Program">
@@ -63,13 +70,16 @@ export function ProgramPanel(props: Props) {
           aria-label="Program"
           value={path}
           onChange={({ currentTarget: { value } }) =>
-            change((plan) => ({
-              ...plan,
-              run: withProgram(plan.run, {
-                path: value,
-                text: plan.edits[value] ?? programs[value],
-              }),
-            }))}
+            change((plan) =>
+              drafts.applyTo({
+                ...plan,
+                run: withProgram(plan.run, {
+                  path: value,
+                  text: plan.edits[value] ?? drafts.text(value) ??
+                    programs[value],
+                }),
+              })
+            )}
         >
           {Object.keys(programs).map((file) => (
             <option key={file} value={file}>{nameOf(file)}</option>
@@ -84,6 +94,15 @@ export function ProgramPanel(props: Props) {
             onClick={() => write(original)}
           >
             Undo my changes
+          </button>
+        )}
+        {!isChanged && draft !== undefined && draft !== text && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => write(draft)}
+          >
+            Restore my changes
           </button>
         )}
       </div>
@@ -110,7 +129,12 @@ export function ProgramPanel(props: Props) {
               </p>
             )}
             <Log lines={log} />
-            <CheatSheet />
+            <details class="crib rest">
+              <summary>
+                <code>node</code> API reference
+              </summary>
+              <ApiReference />
+            </details>
           </>
         )}
       <p class="below rest">
@@ -128,7 +152,7 @@ export function ProgramPanel(props: Props) {
 
 /**
  * Renders a link to the program's lesson. The link opens in a new tab, so that
- * the user's edits in this tab are preserved.
+ * the user can read the lesson next to the editor.
  */
 function LessonLink({ path }: { readonly path: string }) {
   const [, step] = /^lessons\/(.+)\.ts$/.exec(path) ?? [];
@@ -165,12 +189,6 @@ function nameOf(path: string): string {
     ? relative("", path)
     : `${lesson}: ${basename(path)}`;
 }
-
-/** Renders the parts of a text that are in backticks as code. */
-const renderInlineCode = (text: string) =>
-  text.split("`").map((part, i) =>
-    i % 2 === 0 ? part : <code key={i}>{part}</code>
-  );
 
 /**
  * Prefixes an error with its line number, because the line may be scrolled out

@@ -29,6 +29,7 @@ import {
   searchKeymap,
 } from "@codemirror/search";
 import {
+  Annotation,
   EditorState,
   Prec,
   RangeSet,
@@ -52,6 +53,7 @@ import {
 import { tags } from "@lezer/highlight";
 import { changedLines } from "../../run/changed_lines.ts";
 import { KEYS } from "./editor_keys.ts";
+import { lineMarker, type Marker, showMarker } from "./line_marker.ts";
 
 /** An error and its position in the text. */
 export interface Mark {
@@ -67,16 +69,26 @@ export interface EditorProps {
   readonly name: string;
   readonly text: string;
   /** The unedited text. Lines that differ from it are marked in the gutter. */
-  readonly original: string;
+  readonly original?: string;
   /**
    * The error to highlight. Pass a new object after each run, even if the error
    * is the same, because the user's edits may have removed the highlight.
    */
   readonly mark?: Mark;
-  readonly change: (text: string) => void;
+  /** The line to highlight with a short label. */
+  readonly marker?: Marker;
+  /** The line to move the cursor to. Pass a new object for each move. */
+  readonly cursor?: { readonly line: number };
+  /** Whether long lines scroll horizontally instead of wrapping. */
+  readonly isUnwrapped?: boolean;
+  /** Called when the user edits the text. Without it, the text is read-only. */
+  readonly change?: (text: string) => void;
   /** Called when the user presses Ctrl-Enter or Cmd-Enter. */
-  readonly run: () => void;
+  readonly run?: () => void;
 }
+
+/** Marks a change that came from the `text` prop and not from the user. */
+const external = Annotation.define<true>();
 
 export class TextEditor {
   readonly #view: EditorView;
@@ -95,40 +107,56 @@ export class TextEditor {
     this.#view = new EditorView({
       root,
       parent: root,
-      state: stateOf(props.text, {
+      state: stateOf(props, {
         change: (text) => {
           this.#emitted.push(text);
-          this.#props.change(text);
+          this.#props.change?.(text);
         },
-        run: () => this.#props.run(),
+        run: () => this.#props.run?.(),
       }),
     });
     this.#compare();
     this.#mark();
+    this.#view.dispatch({ effects: showMarker.of(props.marker) });
   }
 
   /** Applies new props for the same document. */
   update(props: EditorProps): void {
     const before = this.#props;
     this.#props = props;
-    const { text, original, mark } = props;
+    const { text, original, mark, marker, cursor } = props;
     const at = this.#emitted.lastIndexOf(text);
     if (at >= 0) this.#emitted.splice(0, at);
     else {
-      // The text changed outside this editor, because the file changed on disk
-      // or the user reverted the edits.
+      // The text changed outside this editor, because the file changed on disk,
+      // another tab edited it, or the user reverted the edits.
+      this.#emitted.splice(0, Infinity, text);
       this.#view.dispatch({
         changes: difference(this.#view.state.doc, text),
         // Make this a separate undo step, even if the user has just typed.
-        annotations: isolateHistory.of("full"),
+        annotations: [isolateHistory.of("full"), external.of(true)],
       });
     }
     if (original !== before.original) this.#compare();
     if (mark !== before.mark) this.#mark();
+    if (marker !== before.marker) {
+      this.#view.dispatch({ effects: showMarker.of(marker) });
+    }
+    if (cursor && cursor !== before.cursor) this.#moveCursor(cursor.line);
   }
 
   close(): void {
     this.#view.destroy();
+  }
+
+  #moveCursor(line: number): void {
+    const { doc } = this.#view.state;
+    const { from } = doc.line(Math.min(line, doc.lines));
+    this.#view.dispatch({
+      selection: { anchor: from },
+      effects: EditorView.scrollIntoView(from, { y: "center" }),
+    });
+    this.#view.focus();
   }
 
   #compare(): void {
@@ -214,10 +242,10 @@ class ErrorWidget extends WidgetType {
   }
 }
 
-const compareWith = StateEffect.define<string>();
+const compareWith = StateEffect.define<string | undefined>();
 
 interface Compared {
-  readonly original: readonly string[];
+  readonly original?: readonly string[];
   readonly marks: RangeSet<GutterMarker>;
 }
 
@@ -227,11 +255,12 @@ class Changed extends GutterMarker {
 const changed = new Changed();
 
 const compared = StateField.define<Compared>({
-  create: () => ({ original: [], marks: RangeSet.empty }),
+  create: () => ({ marks: RangeSet.empty }),
   update(now, { effects, docChanged, state: { doc } }) {
     const given = effects.find((effect) => effect.is(compareWith));
     if (given === undefined && !docChanged) return now;
-    const original = given ? `${given.value}`.split("\n") : now.original;
+    const original = given ? given.value?.split("\n") : now.original;
+    if (original === undefined) return { marks: RangeSet.empty };
     const lines = changedLines(original, doc.toString().split("\n"));
     return {
       original,
@@ -244,17 +273,20 @@ const compared = StateField.define<Compared>({
 });
 
 function stateOf(
-  doc: string,
-  { change, run }: Pick<EditorProps, "change" | "run">,
+  props: EditorProps,
+  { change, run }: Required<Pick<EditorProps, "change" | "run">>,
 ): EditorState {
   return EditorState.create({
-    doc,
+    doc: props.text,
     extensions: [
+      EditorState.readOnly.of(props.change === undefined),
       // Disable tooltips, which would cover the error shown below the line.
       linter(null, { tooltipFilter: () => [] }),
-      lintGutter({ tooltipFilter: () => [] }),
+      // Unwrapped code needs the width of this gutter to fit 80 columns.
+      props.isUnwrapped ? [] : lintGutter({ tooltipFilter: () => [] }),
       lineNumbers(),
-      EditorView.lineWrapping,
+      props.isUnwrapped ? [] : EditorView.lineWrapping,
+      lineMarker,
       errorField,
       compared,
       highlightActiveLine(),
@@ -292,7 +324,14 @@ function stateOf(
         "aria-description": KEYS,
       }),
       EditorView.updateListener.of((update) => {
-        if (update.docChanged) change(update.state.doc.toString());
+        // Do not report external changes. Saving them again could overwrite a
+        // newer edit from another tab.
+        const isExternal = update.transactions.some((transaction) =>
+          transaction.annotation(external)
+        );
+        if (update.docChanged && !isExternal) {
+          change(update.state.doc.toString());
+        }
       }),
     ],
   });

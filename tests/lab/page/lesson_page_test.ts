@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { lessons } from "../../../lessons/lessons.ts";
 import { findLowContrastText } from "../../support/browser/contrast.ts";
 import {
-  seeFinding,
   seeLost,
   seeVerdict,
   testRun,
@@ -191,13 +190,13 @@ testRun(
     });
 
     await t.step(
-      "the last step leads to an exercise that is checked",
+      "the last step leads to the exercise",
       async () => {
         const last = broadcast.steps[broadcast.steps.length - 1];
         await page.getByRole("link", { name: `6: ${last.title}` }).click();
         await page.getByRole("button", { name: "Now write your own" }).click();
-        await page.waitForURL(({ hash }) => hash.includes("your_own.ts"));
-        await seeFinding(page, "lost");
+        await page.waitForURL(({ hash }) => hash === "#exercise/3a");
+        await page.getByRole("link", { name: "Program", exact: true }).click();
       },
     );
 

@@ -90,8 +90,14 @@ testPage(
       },
     );
 
-    await t.step("the main button opens the first lesson", async () => {
-      await page.getByRole("link", { name: "Start here: lesson 1" }).click();
+    await t.step("the first path leads to the exercises", async () => {
+      await page.locator(".ways a").first().click();
+      await page.getByRole("heading", { name: "Exercises" }).waitFor();
+      await page.goBack();
+    });
+
+    await t.step("another path opens the first lesson", async () => {
+      await page.getByRole("link", { name: "Follow the lessons" }).click();
       await page.getByRole("article", { name: lessons[0].steps[0].title })
         .waitFor();
     });

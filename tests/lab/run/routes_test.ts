@@ -6,10 +6,11 @@ import {
   firstPlan,
   type Place,
   placeIn,
+  placeOfExercise,
   planForEditing,
-  planForStarter,
 } from "../../../lab/run/routes.ts";
 import { programOf } from "../../../lab/run/plan.ts";
+import { exercises } from "../../../exercises/exercises.ts";
 import { lessons } from "../../../lessons/lessons.ts";
 import { loadWording } from "../../support/wording.ts";
 
@@ -60,13 +61,27 @@ Deno.test("routes: a view keeps the previous plan or starts with a default plan"
   });
 });
 
-Deno.test("routes: each lesson has a starter program", () => {
-  for (const lesson of lessons) {
-    assert.equal(
-      programOf(planForStarter(lesson).run),
-      lesson.exercise.program,
-    );
+Deno.test("routes: each lesson leads to the first stage of its exercise", () => {
+  for (const exercise of exercises) {
+    const lesson = lessons.find(({ id }) => id === exercise.lesson);
+    assert.ok(lesson, exercise.id);
+    assert.deepEqual(placeOfExercise(lesson), {
+      screen: "exercise",
+      exercise,
+      stage: exercise.stages[0],
+    });
   }
+});
+
+Deno.test("routes: each stage has a URL, and an unknown stage is rejected", async () => {
+  for (const exercise of exercises) {
+    for (const stage of exercise.stages) {
+      const place: Place = { screen: "exercise", exercise, stage };
+      assert.deepEqual(await placeIn(await addressOfPlace(place)), place);
+    }
+  }
+  assert.deepEqual(await placeIn("#exercises"), { screen: "exercises" });
+  await assert.rejects(placeIn("#exercise/3z"), /3z/);
 });
 
 Deno.test("routes: a lesson's program opens in the editor with a trial that it fails", async () => {

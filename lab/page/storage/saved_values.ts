@@ -1,0 +1,82 @@
+/**
+ * Saves the user's work in the browser's storage.
+ *
+ * Each value has its own key, is written as soon as it changes, and is never
+ * cached. A tab therefore cannot overwrite another tab's work with old data.
+ *
+ * @module
+ */
+
+/** The part of the Web Storage API that holds the values. */
+export type Backend = Pick<Storage, "getItem" | "setItem" | "removeItem">;
+
+/** The reason that a value could not be saved. */
+export type SaveProblem = "full" | "unavailable";
+
+const PREFIX = "gossip-glomers.";
+
+/** Strings by key. A value that cannot be saved is kept in memory instead. */
+export class SavedValues {
+  /** The values that the backend rejected. `undefined` is a removal. */
+  readonly #unsaved = new Map<string, string | undefined>();
+  readonly #listeners = new Set<() => void>();
+  #problem: SaveProblem | undefined;
+
+  /** @param open returns the backend, or throws if the browser blocks it */
+  constructor(private readonly open: () => Backend) {}
+
+  /** The reason that values are not being saved, if there is one. */
+  get problem(): SaveProblem | undefined {
+    return this.#problem;
+  }
+
+  /** Whether closing the page would lose a value. */
+  get hasUnsaved(): boolean {
+    return this.#unsaved.size > 0;
+  }
+
+  get(key: string): string | undefined {
+    if (this.#unsaved.has(key)) return this.#unsaved.get(key);
+    try {
+      return this.open().getItem(PREFIX + key) ?? undefined;
+    } catch (error) {
+      this.#problem = problemOf(error);
+      return undefined;
+    }
+  }
+
+  /**
+   * Saves a value, or removes it if it is `undefined`. Values that could not be
+   * saved earlier are tried again.
+   */
+  set(key: string, value: string | undefined): void {
+    this.#unsaved.set(key, value);
+    this.#problem = undefined;
+    for (const [key, value] of this.#unsaved) {
+      try {
+        if (value === undefined) this.open().removeItem(PREFIX + key);
+        else this.open().setItem(PREFIX + key, value);
+        this.#unsaved.delete(key);
+      } catch (error) {
+        this.#problem = problemOf(error);
+      }
+    }
+    this.notify();
+  }
+
+  /** Calls `listener` after each change, until the result is called. */
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Notifies the listeners that values may have changed. */
+  notify(): void {
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+const problemOf = (error: unknown): SaveProblem =>
+  error instanceof DOMException && error.name === "QuotaExceededError"
+    ? "full"
+    : "unavailable";
