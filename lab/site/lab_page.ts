@@ -98,6 +98,7 @@ const styles = [
   ...VIEWER_STYLE_SHEETS,
   "lab/page/lab.css",
   "lab/page/exercise/exercise.css",
+  "lab/page/exercise/result/result.css",
 ];
 
 export const playgroundStyle = (): string =>

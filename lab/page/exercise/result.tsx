@@ -3,8 +3,13 @@
  *
  * @module
  */
-import { type ComponentChildren } from "preact";
 import { type Stage } from "../../../exercises/exercise.ts";
+import { counted } from "../../../checkers/findings/words.ts";
+import { SentenceText } from "../../../viewer/report/sentence.tsx";
+import { type CheckState } from "../../run/check/stage_check.ts";
+import { Performance } from "./result/performance.tsx";
+import { LineLink, RunView } from "./result/run_view.tsx";
+import { SeedDots } from "./result/seed_dots.tsx";
 import { type Check } from "./use_check.ts";
 
 export interface ResultProps {
@@ -14,15 +19,106 @@ export interface ResultProps {
   readonly isOutdated: boolean;
   /** Moves the editor's cursor to a line. */
   readonly showLine: (line: number) => void;
-  /** The footer of a passing result, such as a link to the next stage. */
-  readonly children?: ComponentChildren;
 }
 
-export function Result({ stage, check, children }: ResultProps) {
+export function Result({ stage, check, isOutdated, showLine }: ResultProps) {
+  const { state, player } = check;
+  const { status, result, error, shown, source, marker } = state;
+  const mood = moodOf(state);
+  // After an edit, the line number may refer to different code.
+  const lineLink = marker && !isOutdated && (
+    <LineLink marker={marker} showLine={showLine} />
+  );
   return (
-    <section class="check-result" aria-label="Result">
-      <p>Stage {stage.id}, one run per seed</p>
-      {check.state.status === "passed" && children}
+    <section
+      class={`check-result ${mood}`}
+      aria-label="Result"
+      data-status={status}
+    >
+      <div class="scrolled">
+        <header>
+          <p class="caption">
+            {isOutdated && status !== "idle"
+              ? "You have edited the code since this check."
+              : captionOf(stage, state)}
+          </p>
+          <h2>{headlineOf(state)}</h2>
+          <p class="unseen" role="status">
+            {status === "checking" ? "Checking" : headlineOf(state)}
+          </p>
+          <SeedDots
+            count={stage.seeds}
+            seeds={result?.seeds}
+            selected={shown?.seed}
+            show={check.show}
+          />
+        </header>
+        {status === "idle" && (
+          <p class="note">
+            Check runs your program with{" "}
+            {counted(stage.seeds, "seed")}. Each seed determines the requests,
+            delays and faults of one simulated run. If a run fails, you will see
+            the smallest run that fails in the same way.
+          </p>
+        )}
+        {error && (
+          <p class="note error" role="alert">
+            <SentenceText text={[error.message]} /> {lineLink}
+          </p>
+        )}
+        {shown?.outcome.document && source && (
+          <RunView
+            shown={shown}
+            document={shown.outcome.document}
+            source={source}
+            result={result}
+            player={player}
+            mood={mood}
+          >
+            {lineLink}
+          </RunView>
+        )}
+        {result?.figures && (
+          <Performance
+            stage={stage}
+            figures={result.figures}
+            exceeded={result.exceeded}
+          />
+        )}
+      </div>
     </section>
   );
+}
+
+function moodOf({ status, result }: CheckState): string {
+  if (status === "passed") return "good";
+  return status === "failed" || result?.first !== undefined ? "bad" : "";
+}
+
+function captionOf(stage: Stage, { status, result }: CheckState): string {
+  if (status === "stopped") return "The check was stopped.";
+  if (status === "checking" && result?.status === "shrinking") {
+    return "Searching for a smaller failing run …";
+  }
+  if (status === "checking" && result?.status === "measuring") {
+    return "Measuring performance …";
+  }
+  return `Stage ${stage.id}, one run per seed`;
+}
+
+function headlineOf({ status, result, error }: CheckState): string {
+  if (status === "idle") return "Not checked yet";
+  const seeds = result?.seeds ?? [];
+  const failed = seeds.filter(({ status }) => status === "failed").length;
+  const passed = seeds.filter(({ status }) => status === "passed").length;
+  if (failed > 0) {
+    return `${failed} of ${counted(failed + passed, "run")} failed`;
+  }
+  if (error !== undefined) return "A run could not finish";
+  if (result?.first !== undefined) return "A benchmark run failed";
+  if (result !== undefined && result.exceeded.length > 0) {
+    return `${counted(result.exceeded.length, "limit")} exceeded`;
+  }
+  if (passed > 0) return `${passed} of ${counted(seeds.length, "run")} passed`;
+  return status === "checking" ? "Checking …" : "No run finished";
 }

@@ -3,41 +3,49 @@
  *
  * @module
  */
-import { useState } from "preact/hooks";
+import { useEffect, useMemo } from "preact/hooks";
 import { type Stage } from "../../../exercises/exercise.ts";
+import { Player } from "../../../viewer/playback/player.ts";
+import { type CheckState, StageCheck } from "../../run/check/stage_check.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
+import { RunnerQueue } from "../hunt/runner_queue.ts";
+import { useHunter } from "../hunt/use_failure_search.ts";
 
-/** A line of the learner's program that a failure points to. */
-export interface LineMarker {
-  /** The line number, starting at 1. */
-  readonly line: number;
-  /** A few words to show beside the line, such as `5 messages dropped`. */
-  readonly label: string;
-}
-
-/** The state of the latest check. */
-export interface CheckState {
-  readonly status: "idle" | "checking" | "stopped" | "passed" | "failed";
-  /** The program that was checked. */
-  readonly source?: ProgramSource;
-  /** The line to mark. It applies only while the editor contains `source`. */
-  readonly marker?: LineMarker;
-}
+export { type LineMarker } from "../../run/check/line_marker.ts";
 
 /** The latest check of a stage and the actions that control it. */
 export interface Check {
   readonly state: CheckState;
+  /** The playhead of the displayed run. */
+  readonly player: Player;
   /** Starts a check, replacing any check in progress. */
   readonly check: (source: ProgramSource) => void;
   readonly stop: () => void;
+  /** Displays the run of one of the stage's seeds. */
+  readonly show: (seed: string) => void;
 }
 
+/** The delay before the workers start, in ms, so that the editor loads first. */
+const WARM_UP = 500;
+
 /** Returns the check of a stage. It is reset when the stage changes. */
-export function useCheck(_stage: Stage): Check {
-  const [state, setState] = useState<CheckState>({ status: "idle" });
-  return {
-    state,
-    check: (source) => setState({ status: "checking", source }),
-    stop: () => setState({ status: "stopped" }),
-  };
+export function useCheck(stage: Stage): Check {
+  const workers = useMemo(() => new RunnerQueue(), []);
+  const player = useMemo(() => new Player(), []);
+  const stageCheck = useMemo(() => new StageCheck(stage, workers), [stage]);
+  useHunter(stageCheck);
+  useEffect(() => () => stageCheck.stop(), [stageCheck]);
+  useEffect(() => {
+    const timer = setTimeout(() => workers.warm(), WARM_UP);
+    return () => {
+      clearTimeout(timer);
+      workers.close();
+    };
+  }, [workers]);
+  const actions = useMemo(() => ({
+    check: (source: ProgramSource) => void stageCheck.check(source),
+    stop: () => stageCheck.stop(),
+    show: (seed: string) => void stageCheck.show(seed),
+  }), [stageCheck]);
+  return { ...actions, state: stageCheck.state, player };
 }
