@@ -20,15 +20,19 @@ export function Dialog({ title, isWide, close, children }: DialogProps) {
   useLayoutEffect(() => {
     const dialog = ref.current;
     dialog?.showModal();
-    // Closing the dialog returns the focus to the button that opened it.
-    return () => dialog?.close();
+    dialog?.addEventListener("close", close);
+    return () => {
+      // Remove the listener first, or it would close a dialog that follows.
+      dialog?.removeEventListener("close", close);
+      // Closing the dialog returns the focus to the button that opened it.
+      dialog?.close();
+    };
   }, []);
   return (
     <dialog
       ref={ref}
       class={`exercise-dialog ${isWide ? "for-code" : ""}`}
       aria-label={title}
-      onClose={close}
     >
       <h2>{title}</h2>
       {children}

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { useLayoutEffect, useRef } from "preact/hooks";
 import {
   type Exercise,
   type Request,
@@ -114,6 +115,15 @@ function Criterion({ stage }: { readonly stage: Stage }) {
 function Hints({ stage, work }: Props) {
   const { hints } = stage;
   const opened = work.openedHints(stage);
+  // Scroll to a hint that has just been opened, because the hints are at the
+  // end of the column.
+  const end = useRef<HTMLDivElement>(null);
+  const openedAtFirst = useRef(opened);
+  useLayoutEffect(() => {
+    if (opened > openedAtFirst.current) {
+      end.current?.scrollIntoView({ block: "nearest" });
+    }
+  }, [opened]);
   return (
     <>
       <h2>Hints</h2>
@@ -134,6 +144,7 @@ function Hints({ stage, work }: Props) {
           Show hint {opened + 1} of {hints.length}
         </button>
       )}
+      <div ref={end} class="task-end" />
     </>
   );
 }
