@@ -39,6 +39,7 @@ import { CauseText } from "./cause.tsx";
 import { pictures, type WorkloadPicture } from "../workloads/mod.tsx";
 import { PlaybackControls } from "../playback/controls.tsx";
 import { type Player } from "../playback/player.ts";
+import { hasLogPicture } from "../pictures/log/source.ts";
 import { Picture } from "../pictures/picture.tsx";
 import { headlineClass, SentenceText, TokenButton } from "./sentence.tsx";
 import { type ShownStep, Steps } from "./story.tsx";
@@ -182,7 +183,7 @@ export function RunScreen(props: RunScreenProps) {
               <explanation.Picture run={run} view={view} actions={actions} />
             </section>
           )
-          : requests.length > 0 && (
+          : requests.length > 0 && !hasLogPicture(run) && (
             <section class="explains" aria-labelledby="explains">
               <h2 id="explains">Requests involved in this finding</h2>
               <Requests run={run} requests={requests} show={show} />
@@ -218,10 +219,11 @@ export function RunScreen(props: RunScreenProps) {
 
 /**
  * Returns the visualization that is specific to the run's workload. Returns
- * undefined if there is none, or if the report shows the routes of values in
- * its place.
+ * undefined if there is none, or if the report shows the routes of values or the
+ * nodes' logs in its place.
  */
 export function explanationOf(run: RunDocument): WorkloadPicture | undefined {
+  if (hasLogPicture(run)) return undefined;
   const hasRoutes = run.nodes.length > 0 && ValuesNow.of(run) !== undefined;
   return !hasRoutes && Object.hasOwn(pictures, run.workload)
     ? pictures[run.workload]
@@ -396,10 +398,12 @@ export const openingOf = (run: RunDocument, finding = 0): number =>
 
 /**
  * Returns the playhead time of the first step in a finding that involves a
- * message. If no step involves a message, uses the first step.
+ * message. If no step involves a message, uses the first step. Logs show a
+ * problem only after it has happened, so they use the last step.
  */
 function momentOf(run: RunDocument, finding: Finding | undefined): number {
   const steps = seenSteps(run, finding?.steps ?? []);
+  if (hasLogPicture(run)) return steps.at(-1)?.playhead ?? 0;
   const keyStep = steps.find(({ message }) => message !== undefined) ??
     steps[0];
   return keyStep?.playhead ?? 0;

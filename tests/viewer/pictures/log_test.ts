@@ -107,11 +107,11 @@ Deno.test("log picture: an old leader's entry diverges behind a partition", () =
   assert.deepEqual(drawn(frameAt(run, 0)).at(0), "n0 ##?..");
   const frame = frameAt(run, 2);
   assert.deepEqual(drawn(frame), [
-    "n1 ####?",
+    "n0 ##!..",
+    "| n1 ####?",
     "n2 ####.",
     "n3 ###..",
     "n4 .....",
-    "| n0 ##!..",
   ]);
   assert.deepEqual(frame.terms, [{ term: 1, length: 2 }, {
     term: 2,

@@ -172,8 +172,9 @@ function mostRelevant(
 }
 
 /**
- * Returns the groups of nodes that can communicate, largest first, or undefined
- * if the partition does not split the nodes into separate groups.
+ * Returns the groups of nodes that can communicate, or undefined if the
+ * partition does not split the nodes into separate groups. The groups are
+ * ordered by their first node, so that few rows move when a partition begins.
  */
 function sidesIn(
   nodes: readonly string[],
@@ -185,6 +186,7 @@ function sidesIn(
       cuts.get(linkKey(node, sender))?.blockedReceivers.includes(node)
     ),
   ]);
+  const firstOf = (side: readonly string[]) => nodes.indexOf(side[0]);
   return sidesOf(Object.fromEntries(blocked))
-    ?.toSorted((a, b) => b.length - a.length);
+    ?.toSorted((a, b) => firstOf(a) - firstOf(b));
 }

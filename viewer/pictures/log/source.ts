@@ -33,3 +33,10 @@ export function logSourceOf(
       ? logs.at(time)
       : { ...logs.at(stop.time), caption: describeLogStop(stop) };
 }
+
+const hasLogs = new WeakMap<RunDocument, boolean>();
+
+/** Checks whether a run is drawn as logs instead of only as a ring. */
+export function hasLogPicture(run: RunDocument): boolean {
+  return hasLogs.getOrInsertComputed(run, () => logSourceOf(run) !== undefined);
+}
