@@ -390,7 +390,8 @@ export class Node implements RpcClient {
    * Exposes this node's state to the simulator, which checks it after every
    * event (see `workbench/cluster/invariants/`). This method has no effect in a
    * real process. Call it once, with an object that the program then updates in
-   * place.
+   * place. State of the kind `"log"` is drawn instead of checked (see "Showing
+   * a log" in `docs/library.md`).
    *
    * @param kind the name of the invariants that apply to the state
    *

@@ -113,6 +113,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/lab/page/exercise/saved_values_test.ts": () => import("../../../tests/lab/page/exercise/saved_values_test.ts"),
   "tests/lab/page/hunt_page_test.ts": () => import("../../../tests/lab/page/hunt_page_test.ts"),
   "tests/lab/page/lesson_page_test.ts": () => import("../../../tests/lab/page/lesson_page_test.ts"),
+  "tests/lab/page/log_picture_page_test.ts": () => import("../../../tests/lab/page/log_picture_page_test.ts"),
   "tests/lab/page/module_page_test.ts": () => import("../../../tests/lab/page/module_page_test.ts"),
   "tests/lab/page/origins_page_test.ts": () => import("../../../tests/lab/page/origins_page_test.ts"),
   "tests/lab/page/runs_page_test.ts": () => import("../../../tests/lab/page/runs_page_test.ts"),

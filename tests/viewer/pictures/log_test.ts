@@ -7,6 +7,7 @@ import oneLeader from "../../../lessons/kafka/2_one_node_for_all.ts";
 import sharedLog from "../../../lessons/kafka/4_one_log_of_all.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
 import { type Frame, frameOf } from "../../../viewer/pictures/log/frame.ts";
+import { findClashes } from "../../../viewer/pictures/log/kafka_callout.ts";
 import { type LogsNow } from "../../../viewer/pictures/log/logs_now.ts";
 import { logSourceOf } from "../../../viewer/pictures/log/source.ts";
 import { States } from "../../../viewer/ring/state.ts";
@@ -178,6 +179,15 @@ Deno.test("log picture: lin_kv.ts loses no entry under partitions and kills", as
     assert.notEqual(source(time).callout?.type, "lost");
   }
   assert.ok((source(run.duration).commit ?? 0) > 10);
+});
+
+Deno.test("log picture: a repeated message is marked at its higher offset", () => {
+  const entry = { label: "7", text: "7" };
+  const clashes = findClashes([
+    { node: "n2", position: 7, entry, time: 1 },
+    { node: "n1", position: 6, entry, time: 2 },
+  ]);
+  assert.deepEqual(clashes.map(({ later }) => later.position), [7]);
 });
 
 const KAFKA = "-w kafka --node-count 3 --latency 10";

@@ -10,6 +10,7 @@ import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { DROPPED_BY_HAND } from "../../../viewer/run/document.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { LiveDocument } from "../../../workbench/store/live_document.ts";
+import { REVEALED_LOGS } from "../../../workbench/store/stored_formats.ts";
 import { readStoredRun } from "../../../workbench/store/stored_run.ts";
 import { replay } from "../../../workbench/run/run.ts";
 import forgetful from "../../nodes/forgetful.ts";
@@ -29,6 +30,21 @@ const runs: readonly (readonly [Program, string])[] = [
   [kafka, `-w kafka --node-count 2 ${faults}`],
   [txn, `-w txn-rw-register --node-count 2 ${faults}`],
 ];
+
+Deno.test("stored run: the revealed logs end at a damaged line", async () => {
+  const folder = Deno.makeTempDirSync();
+  try {
+    const flags = "--bin - -w kafka --node-count 2 --time-limit 1 --seed same";
+    await replay(parseTestOptions(flags.split(" ")), kafka, folder, () => {});
+    const path = `${folder}/${REVEALED_LOGS}`;
+    const lines = Deno.readTextFileSync(path).split("\n");
+    Deno.writeTextFileSync(path, lines.with(1, '{"time":').join("\n"));
+    const { logs } = await readStoredRun(folder);
+    assert.deepEqual(logs?.map((record) => "stopped" in record), [false, true]);
+  } finally {
+    Deno.removeSync(folder, { recursive: true });
+  }
+});
 
 for (const [program, flags] of runs) {
   Deno.test(`live document: a ${flags.split(" ")[1]} run matches its stored document`, async () => {

@@ -4,11 +4,11 @@ import { plain } from "../../../checkers/findings/sentence.ts";
 import { entryOf, type KeyCopies, type Sighting } from "./kafka_copies.ts";
 import { type Callout } from "./logs_now.ts";
 
-/** A sighting that contradicts an earlier sighting. */
+/** A sighting that contradicts one that is earlier in time or in the log. */
 export interface Clash {
   /**
    * A `conflict` is a different message at the same offset. A `duplicate` is
-   * the same message at a different offset.
+   * the same message at a higher offset.
    */
   readonly type: "conflict" | "duplicate";
   readonly earlier: Sighting;
@@ -18,11 +18,17 @@ export interface Clash {
 /** Returns the clashes among chronological sightings, by lowest position. */
 export function findClashes(sightings: readonly Sighting[]): Clash[] {
   const firstAt = new Map<number, Sighting>();
-  const firstOf = new Map<string, Sighting>();
+  const lowestOf = new Map<string, Sighting>();
+  for (const sighting of sightings) {
+    const lowest = lowestOf.getOrInsert(sighting.entry.text, sighting);
+    if (sighting.position < lowest.position) {
+      lowestOf.set(sighting.entry.text, sighting);
+    }
+  }
   return sightings.flatMap((later) => {
     const clashes: Clash[] = [];
     const occupant = firstAt.getOrInsert(later.position, later);
-    const original = firstOf.getOrInsert(later.entry.text, later);
+    const original = lowestOf.get(later.entry.text) ?? later;
     if (occupant.entry.text !== later.entry.text) {
       clashes.push({ type: "conflict", earlier: occupant, later });
     }

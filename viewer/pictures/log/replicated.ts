@@ -109,6 +109,8 @@ export class ReplicatedLogs {
     });
     const commit = this.#advances.findLast(isPast)?.commit;
     const referenceLog = logs.find(({ node }) => node === reference?.node);
+    const callout = reference &&
+      this.#findProblem(states, reference, leads(reference), time);
     return {
       unit: "index",
       start: this.#start,
@@ -116,15 +118,12 @@ export class ReplicatedLogs {
       logs,
       reference: referenceLog,
       commit,
-      callout: reference &&
-        this.#findProblem(states, reference, leads(reference), time),
+      callout,
       caption: "Each node’s log, as the program reveals it",
       legend: {
         settled: this.#reportsCommits ? "Committed" : "Stored",
         pending: "Not yet committed",
-        wrong: referenceLog?.isLeader
-          ? "Conflicts with the leader’s log"
-          : `Conflicts with the log of ${reference?.node}`,
+        wrong: describeWrong(referenceLog, callout),
       },
     };
   }
@@ -222,6 +221,17 @@ function findDivergence(
     text: `${marked.state.node} ${describe(marked)}. ` +
       `${other} ${describe(expected)}.`,
   };
+}
+
+/** Returns the legend's text for the entries that are marked as wrong. */
+function describeWrong(
+  reference: NodeLog | undefined,
+  callout: Callout | undefined,
+): string {
+  if (callout?.type === "lost") return "Lost or conflicting entry";
+  return reference?.isLeader
+    ? "Conflicts with the leader’s log"
+    : `Conflicts with the log of ${reference?.node}`;
 }
 
 /** Names an entry in a sentence. */
