@@ -8,6 +8,7 @@ import { counter } from "./counter.ts";
 import { echo } from "./echo.ts";
 import { type Exercise, type Stage } from "./exercise.ts";
 import { kafka } from "./kafka.ts";
+import { linKv } from "./lin_kv.ts";
 import { txn } from "./txn.ts";
 import { uniqueIds } from "./unique_ids.ts";
 
@@ -18,6 +19,7 @@ export const exercises: readonly Exercise[] = [
   counter,
   kafka,
   txn,
+  linKv,
 ];
 
 /** A stage and the exercise to which it belongs. */
