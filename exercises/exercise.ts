@@ -40,7 +40,10 @@ export interface Stage {
   readonly hints: readonly [string, string, string];
   /** The flags of `simulate` for each run, except the program and the seed. */
   readonly flags: string;
-  /** The number of seeds, all of which must give valid runs. */
+  /**
+   * The number of seeds, all of which must give valid runs. An executable under
+   * the tracer runs at most `MAX_TRACED_SEEDS` of them.
+   */
   readonly seeds: number;
   /** The runs that measure performance after all seeds have passed. */
   readonly benchmark: Benchmark;

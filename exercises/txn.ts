@@ -17,14 +17,22 @@ const requests: readonly Request[] = [
   },
 ];
 
-const load = "-w txn-rw-register --concurrency 2n --rate 100 --time-limit " +
+const load = "-w txn-rw-register --rate 100 --time-limit " +
   "2 --availability total";
 
-const oneNode = `${load} --node-count 1`;
-const twoNodes = `${load} --node-count 2 --latency 20`;
+const oneNode = `${load} --node-count 1 --concurrency 2n`;
+const twoNodes = `${load} --node-count 2 --concurrency 2n --latency 20`;
 const partitions = "--nemesis partition --nemesis-interval 1";
 const readUncommitted = "--consistency-models read-uncommitted";
 const readCommitted = "--consistency-models read-committed";
+
+/**
+ * A run with a single client. Read uncommitted even allows a node that stores
+ * nothing. Without concurrency, every store that executes the operations in
+ * order is strictly serializable, so this run can check the results of reads.
+ */
+const oneClient = `${load} --node-count 1 --concurrency 1 ` +
+  "--consistency-models strict-serializable";
 
 export const txn: Exercise = {
   id: "txn",
@@ -41,9 +49,10 @@ export const txn: Exercise = {
         "Build a key-value store that executes transactions. A transaction " +
         "is a list of reads and writes, and its keys and values are " +
         "integers. This stage has one node.",
-        "Every transaction must succeed. A read must see the earlier writes " +
-        "of its own transaction, and the writes of concurrent transactions " +
-        "must not be interleaved.",
+        "Every transaction must succeed, and each read must return the " +
+        "latest value of its key, including a value that the same " +
+        "transaction has written. When two clients send transactions at the " +
+        "same time, their writes must not be interleaved.",
       ],
       requests,
       hints: [
@@ -56,7 +65,7 @@ export const txn: Exercise = {
         "handlers run in parallel threads, hold a lock for the whole " +
         "transaction.",
       ],
-      flags: `${oneNode} ${readUncommitted}`,
+      flags: oneClient,
       seeds: 20,
       benchmark: {
         flags: `${oneNode} ${readUncommitted}`,

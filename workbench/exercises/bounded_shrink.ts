@@ -20,7 +20,7 @@ interface Budget {
 export const SHRINK_BUDGET: Budget = { runs: 200, attempts: 8 };
 
 /** The budget for executables, which run much more slowly under the tracer. */
-export const TRACED_SHRINK_BUDGET: Budget = { runs: 50, attempts: 2 };
+export const TRACED_SHRINK_BUDGET: Budget = { runs: 30, attempts: 2 };
 
 interface ShrinkOptions {
   readonly runner: Seeds;

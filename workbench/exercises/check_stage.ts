@@ -14,6 +14,12 @@ import { shrinkWithinBudget } from "./bounded_shrink.ts";
 import { exceededLimits, worstFigures } from "./stage_figures.ts";
 import { type StageResult } from "./stage_result.ts";
 
+/**
+ * The maximum number of seeds for an executable. A run under the tracer takes
+ * about a second, and the typical wrong answers fail within this many seeds.
+ */
+export const MAX_TRACED_SEEDS = 25;
+
 /** The program to check, and how to run it. */
 export interface CheckOptions {
   /** The path of the node program. */
@@ -68,7 +74,11 @@ class StageCheck {
     private readonly stage: Stage,
     private readonly options: CheckOptions,
   ) {
-    const seeds = numberedSeeds(stage.seeds);
+    const seeds = numberedSeeds(
+      options.isExecutable
+        ? Math.min(stage.seeds, MAX_TRACED_SEEDS)
+        : stage.seeds,
+    );
     this.#result = {
       status: "running",
       seeds: seeds.map((seed) => ({ seed, status: "pending" })),

@@ -10,7 +10,7 @@ import { type Failure } from "../search/shrinker.ts";
 /** The result of a check, or its progress so far. */
 export interface StageResult {
   readonly status: "running" | "shrinking" | "measuring" | "passed" | "failed";
-  /** One entry for each of the stage's seeds, in order. */
+  /** One entry for each seed of the check, in order. */
   readonly seeds: readonly SeedResult[];
   /** The first failing run, as it was found. */
   readonly first?: Failure;
