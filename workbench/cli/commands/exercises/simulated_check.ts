@@ -43,7 +43,7 @@ export async function checkBySimulation(
     say(`\n${describeShrinking(first, smallest)}`);
     await printFailure(smallest, signal);
   } else if (figures !== undefined) {
-    say(`All ${counted(stage.seeds, "run")} were valid.`);
+    say(`All ${counted(result.seeds.length, "run")} were valid.`);
     say(`\n${formatFigures(stage, figures, exceeded)}`);
   }
   return result.status === "passed";

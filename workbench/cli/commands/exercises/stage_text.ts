@@ -88,7 +88,7 @@ function formatRequests(heading: string, requests: readonly Request[]): string {
 
 function formatCriterion({ seeds, flags, benchmark }: Stage): string {
   const lines = [
-    `To pass, your node must be valid in ${
+    `To pass, your node must be valid in each of up to ${
       counted(seeds, "simulated run")
     } with these settings:`,
     `  ${flags}`,
