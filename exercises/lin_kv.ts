@@ -107,7 +107,7 @@ export const linKv: Exercise = {
       benchmark: {
         flags: threeNodes,
         seeds: 1,
-        reference: { msgsPerOp: 4.8, median: 40, max: 336 },
+        reference: { msgsPerOp: 4.8, median: 40, max: 336.2 },
       },
     },
   ],
