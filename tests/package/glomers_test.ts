@@ -315,6 +315,21 @@ testPackage("scripts for Deno and other executables run", async (test) => {
   }
 });
 
+testPackage("an exercise project works with the package", async () => {
+  await using there = await installed();
+  const created = await there.run(
+    "npx glomers new python nodes && test -f nodes/.gitignore",
+  );
+  assert.equal(created.code, 0, created.err);
+  const failed = await there.run("cd nodes && npx glomers 1");
+  assert.equal(failed.code, 1, failed.out + failed.err);
+  assert.ok(existsSync(`${there.folder}/nodes/store/latest/report.html`));
+  await there.write("nodes/echo.py", pythonNode('body["echo"]'));
+  const passed = await there.run("cd nodes && npx glomers 1");
+  assert.equal(passed.code, 0, passed.out + passed.err);
+  assert.equal(passed.out.includes("in real time"), !CAN_TRACE, passed.out);
+});
+
 testPackage(
   "the package installs from a Git URL and imports in Deno",
   async (test) => {

@@ -221,7 +221,9 @@ const functions: Functions = [
  * Call this function only once.
  */
 export function install(): void {
-  const prefix = new URL("guarded/", import.meta.url).href;
+  // The generated modules must not appear to be inside node_modules, because
+  // Deno would then look for them on disk instead of calling the load hook.
+  const prefix = new URL("/glomers/guarded/", import.meta.url).href;
   const shared = { guardedExport, guardedModule, library };
   Reflect.set(globalThis, Symbol.for(GLOBAL_KEY), shared);
   registerHooks({
