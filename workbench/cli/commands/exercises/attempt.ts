@@ -13,6 +13,7 @@ import { say } from "../../../cluster/terminal.ts";
 import { indent } from "../../../search/describe.ts";
 import { buildNode } from "../../project/build_node.ts";
 import { type Project } from "../../project/project.ts";
+import { type CheckSettings } from "./failed_run.ts";
 import { suggestHelp } from "./hint.ts";
 import { checkInRealTime } from "./real_time_check.ts";
 import { nextUnsolved, type Selection } from "./select_stage.ts";
@@ -27,12 +28,12 @@ import {
 /** The flags of every command that checks a stage. */
 export const attemptFlags = {
   "real-time": toggle("run real processes once instead of simulating seeds"),
+  "verbose": toggle("print every finding of a failed run, with its details"),
 };
 
-export interface AttemptOptions {
+export interface AttemptOptions extends CheckSettings {
   /** Whether to skip the simulator even if it is available. */
   readonly realTime: boolean;
-  readonly signal: AbortSignal;
 }
 
 /** The result of a check. */
@@ -108,11 +109,11 @@ async function check(
   { language: { isTraced } }: Project,
   { stage }: Selection,
   program: string,
-  { realTime, signal }: AttemptOptions,
+  options: AttemptOptions,
 ): Promise<Outcome> {
   try {
-    if (!realTime) {
-      const passed = await checkBySimulation(stage, program, isTraced, signal);
+    if (!options.realTime) {
+      const passed = await checkBySimulation(stage, program, isTraced, options);
       return { passed };
     }
   } catch (error) {
@@ -127,7 +128,7 @@ async function check(
         "than many simulated runs, and a failure cannot be shrunk.",
     ));
   }
-  const passed = await checkInRealTime(stage, program, signal);
+  const passed = await checkInRealTime(stage, program, options);
   return { passed, realTime: true };
 }
 

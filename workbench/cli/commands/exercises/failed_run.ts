@@ -18,6 +18,13 @@ const LOG_LINES = 8;
 /** The number of nodes whose logs are shown. */
 const LOGGED_NODES = 3;
 
+/** The settings that simulated and real-time checks have in common. */
+export interface CheckSettings {
+  /** Whether to print every finding of a failed run. */
+  readonly verbose: boolean;
+  readonly signal: AbortSignal;
+}
+
 /**
  * Prints the findings of a stored run, the end of the nodes' logs, and the ways
  * to examine the run.
@@ -28,6 +35,7 @@ const LOGGED_NODES = 3;
 export async function printFailedRun(
   result: TestResult,
   replay: string,
+  { verbose }: CheckSettings,
   warning?: string,
 ): Promise<void> {
   const { findings, storePath } = result;
@@ -37,7 +45,7 @@ export async function printFailedRun(
   const logs = logFolder === "" ? [] : formatLogs(logFolder);
   const sections = [
     warning,
-    ...formatFindings(findings),
+    ...formatFindings(findings, { verbose }),
     formatNotes(notesOf(result)).join("\n"),
     // The findings already quote any errors that the nodes logged.
     ...result.logged?.length ? [] : logs.slice(0, LOGGED_NODES),

@@ -11,7 +11,7 @@ import { testCommandFor } from "../../../run/run_flags.ts";
 import { type TestResult } from "../../../store/test_result.ts";
 import { checkExecutable } from "../simulate/check_executable.ts";
 import { parseTestOptions, runWithProgress } from "../test.ts";
-import { printFailedRun } from "./failed_run.ts";
+import { type CheckSettings, printFailedRun } from "./failed_run.ts";
 import { formatFigures } from "./stage_text.ts";
 
 /**
@@ -21,17 +21,17 @@ import { formatFigures } from "./stage_text.ts";
 export async function checkInRealTime(
   stage: Stage,
   program: string,
-  signal: AbortSignal,
+  settings: CheckSettings,
 ): Promise<boolean> {
   checkExecutable(program);
   const { flags, limits } = stage.benchmark;
-  const result = await runOnce(stage.flags, program, signal);
+  const result = await runOnce(stage.flags, program, settings);
   if (result.valid !== true || limits === undefined) {
     return result.valid === true;
   }
   const measured = flags === stage.flags
     ? result
-    : await runOnce(flags, program, signal);
+    : await runOnce(flags, program, settings);
   if (measured.valid !== true) return false;
   const figures = figuresOf(measured);
   const exceeded = exceededLimits(figures, limits);
@@ -43,14 +43,14 @@ export async function checkInRealTime(
 async function runOnce(
   flags: string,
   program: string,
-  signal: AbortSignal,
+  settings: CheckSettings,
 ): Promise<TestResult> {
   const options = parseTestOptions([...flags.split(" "), "--bin", program]);
   say(`Running in real time for about ${options.timeLimit} s with ${flags}`);
-  const result = await runWithProgress(options, signal);
-  signal.throwIfAborted();
+  const result = await runWithProgress(options, settings.signal);
+  settings.signal.throwIfAborted();
   if (result.valid === true) say("The run was valid.");
-  else await printFailedRun(result, testCommandFor(options));
+  else await printFailedRun(result, testCommandFor(options), settings);
   return result;
 }
 

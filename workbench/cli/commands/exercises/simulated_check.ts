@@ -20,7 +20,7 @@ import { row } from "../../terminal/summary.ts";
 import { SEED_TIMEOUT } from "../simulate/options.ts";
 import { ignoringLimits } from "../simulate/shrink.ts";
 import { requireTracer, simulateCommand } from "../simulate/simulate.ts";
-import { printFailedRun } from "./failed_run.ts";
+import { type CheckSettings, printFailedRun } from "./failed_run.ts";
 import { StageProgress } from "./stage_progress.ts";
 import { formatFigures } from "./stage_text.ts";
 
@@ -34,14 +34,14 @@ export async function checkBySimulation(
   stage: Stage,
   program: string,
   isExecutable: boolean,
-  signal: AbortSignal,
+  settings: CheckSettings,
 ): Promise<boolean> {
   if (isExecutable) requireTracer(program);
-  const result = await runSeeds(stage, program, isExecutable, signal);
+  const result = await runSeeds(stage, program, isExecutable, settings.signal);
   const { first, smallest = first, figures, exceeded } = result;
   if (first !== undefined && smallest !== undefined) {
     say(`\n${describeShrinking(first, smallest)}`);
-    await printFailure(smallest, signal);
+    await printFailure(smallest, settings);
   } else if (figures !== undefined) {
     say(`All ${counted(result.seeds.length, "run")} were valid.`);
     say(`\n${formatFigures(stage, figures, exceeded)}`);
@@ -96,7 +96,7 @@ function describeShrinking(first: Failure, smallest: Failure): string {
 /** Replays a failure to diagnose and store it, and prints its cause. */
 async function printFailure(
   { run, verdict }: Failure,
-  signal: AbortSignal,
+  settings: CheckSettings,
 ): Promise<void> {
   const replay = commandFor(run);
   let replayed: { result: TestResult; advice: RunAdvice } | undefined;
@@ -104,18 +104,23 @@ async function printFailure(
   if (verdict.messages > 0) {
     await simulateCommand(
       wordsFor(run),
-      signal,
+      settings.signal,
       (result, _options, advice) => replayed = { result, advice },
       (options) => new SeedPool({ ...options, showLogs: false }),
     );
   }
   if (replayed !== undefined && replayed.result.valid !== true) {
-    await printFailedRun(replayed.result, replay, replayed.advice.hint);
+    await printFailedRun(
+      replayed.result,
+      replay,
+      settings,
+      replayed.advice.hint,
+    );
     return;
   }
   const warning = run.isExecutable ? REPLAY_DIFFERS : NOT_DETERMINISTIC;
   const sections = [
-    ...formatFindings(verdict.findings),
+    ...formatFindings(verdict.findings, settings),
     ...replayed === undefined ? [] : [warning],
     ...row("replay", replay),
   ];

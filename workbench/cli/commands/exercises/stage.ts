@@ -16,7 +16,7 @@ import { selectStage } from "./select_stage.ts";
 
 const syntax: Command = {
   name: "",
-  synopsis: "STAGE [--real-time]",
+  synopsis: "STAGE [FLAGS]",
   description: "Builds your node for a stage of this project, such as 3c, " +
     "simulates the stage's seeds, and shrinks the first failure. With " +
     "`--bin FILE`, it runs fly.io's test of that challenge on FILE instead, " +
@@ -32,8 +32,11 @@ export const command: CommandModule = {
     const given = new Arguments(args, syntax);
     const project = Project.open();
     const selection = selectStage(given.words, () => project);
-    const { realTime } = given.values(attemptFlags);
-    const passed = await attemptStage(project, selection, { realTime, signal });
+    const options = given.values(attemptFlags);
+    const passed = await attemptStage(project, selection, {
+      ...options,
+      signal,
+    });
     return passed ? 0 : 1;
   },
 };

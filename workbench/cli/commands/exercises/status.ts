@@ -39,12 +39,12 @@ const syntax: Command = {
 export const command: CommandModule = {
   syntax,
   async run(args, signal) {
-    const { check, realTime } = new Arguments(args, syntax).values(flags);
-    if (realTime && !check) {
-      throw new UsageError("--real-time requires --check");
+    const { check, ...options } = new Arguments(args, syntax).values(flags);
+    if (!check && (options.realTime || options.verbose)) {
+      throw new UsageError("--real-time and --verbose require --check");
     }
     const project = Project.open();
-    if (check) return await recheck(project, { realTime, signal });
+    if (check) return await recheck(project, { ...options, signal });
     say(formatStatus(project));
     return 0;
   },

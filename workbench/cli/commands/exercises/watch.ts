@@ -22,7 +22,7 @@ const RULE = "─".repeat(80);
 
 const syntax: Command = {
   name: "workbench watch",
-  synopsis: "[STAGE] [--real-time]",
+  synopsis: "[STAGE] [FLAGS]",
   description: "Checks a stage now, and again whenever you save a source " +
     "file. A save cancels the check in progress. After a pass, the next " +
     "unsolved stage is checked instead. The default is the current stage of " +
@@ -35,12 +35,12 @@ export const command: CommandModule = {
   syntax,
   async run(args, signal) {
     const given = new Arguments(args, syntax);
-    const { realTime } = given.values(attemptFlags);
+    const options = given.values(attemptFlags);
     const project = Project.open();
     project.current = selectStage(given.words, () => project).stage.id;
     await repeatOnChange(
       () => fingerprintSources(project),
-      (signal) => checkCurrentStage(project, { realTime, signal }),
+      (signal) => checkCurrentStage(project, { ...options, signal }),
       signal,
     );
     return 0;
