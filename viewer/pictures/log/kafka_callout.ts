@@ -71,7 +71,7 @@ export function describeClash(
 }
 
 /** What happened to the message that a finding is about, by anomaly. */
-const FATES: ReadonlyMap<string, string> = new Map([
+const OUTCOMES: ReadonlyMap<string, string> = new Map([
   ["poll-skip", "was skipped"],
   ["int-poll-skip", "was skipped"],
   ["start-skip", "was skipped"],
@@ -98,12 +98,12 @@ export function describeSubject(
   const sighting = sightings.find(({ entry }) => entry.text === text);
   if (sighting === undefined) return undefined;
   const { node, position } = sighting;
-  const fate = FATES.get(type) ?? "has an anomaly";
+  const outcome = OUTCOMES.get(type) ?? "has an anomaly";
   return {
     type: "finding",
     node,
     position,
-    title: `Offset ${offsetAt(position)} ${fate}`,
+    title: `Offset ${offsetAt(position)} ${outcome}`,
     text: `${plain(headline)}.`,
   };
 }

@@ -177,7 +177,7 @@ export class ReplicatedLogs {
     if (lost === undefined) return undefined;
     const { node, entry } = lost;
     const current = states.find((state) => state.node === node)?.at(index);
-    const fate = current === undefined
+    const outcome = current === undefined
       ? "No node has it now."
       : `It was overwritten with ${nameOf(current.entry)}.`;
     return {
@@ -185,7 +185,7 @@ export class ReplicatedLogs {
       node,
       position: index,
       title: `The committed entry at index ${index} was lost`,
-      text: `${node} had committed ${nameOf(entry)}. ${fate}`,
+      text: `${node} had committed ${nameOf(entry)}. ${outcome}`,
     };
   }
 }
