@@ -75,7 +75,7 @@ export function LessonStep(props: Props) {
       show(claim, time === undefined ? undefined : parseRoundedTime(time));
     } else if (otherLesson !== undefined) open(otherLesson);
     else if (other !== undefined) open(addressOfStep(lesson, other));
-    else if (/^(\.\.\/)+\w+\.ts$/.test(link)) read();
+    else if (/^(\.\.\/)+[\w/]+\.ts$/.test(link)) read();
     else return false;
     return true;
   };
