@@ -1,6 +1,6 @@
 /**
  * Measures the lab, the project's browser app: its simulation speed, time to
- * first paint, and frame rate.
+ * first paint, frame rate, and the time to check an exercise.
  *
  * @module
  */
@@ -18,6 +18,7 @@ import { parseRun } from "../workbench/run/run_flags.ts";
 import { LiveDocument } from "../workbench/store/live_document.ts";
 import { simulate } from "../workbench/run/run.ts";
 import { catalog } from "../lab/site/lab_page.ts";
+import { checkRows } from "./exercise_check.ts";
 import { openPage, pollPage } from "./page.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 
@@ -202,6 +203,7 @@ export async function* rows(): AsyncGenerator<Row> {
     unit: "x",
     peer: `${page.toFixed(0)} ms in the browser, ${deno.toFixed(0)} ms in Deno`,
   });
+  yield* checkRows(browser, site);
   const large = await open(browser, site.addressOf(run3d));
   await firstPicture(large);
   yield atLeast(50, {
