@@ -67,7 +67,8 @@ const PROGRESS = 100;
  * @throws {RunError} if the lab does not support the run's settings
  */
 export async function perform(job: Job, listener: Listener): Promise<Outcome> {
-  const log = new RunLog();
+  const isDisplayed = job.want === "document" || job.wantsOrigins;
+  const log = new RunLog({ ignoresConsole: !isDisplayed });
   const outcome = await performOnce(job, listener, log);
   if (!job.wantsOrigins || !log.hasUncaught) return outcome;
   // The browser reports an unhandled rejection long after the event that caused

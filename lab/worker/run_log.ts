@@ -32,6 +32,8 @@ const FRAME = /^\s+at |^[^\s@]*@\S+:\d+:\d+$/;
 const FOREIGN_FRAME = /blob:|<anonymous>\)?$/;
 
 interface RunLogOptions {
+  /** Whether to discard console output, which makes a search faster. */
+  readonly ignoresConsole?: boolean;
   /**
    * Whether the run waits for the browser's error reports after each event.
    * Only then are the node and the time of an uncaught error known.
@@ -62,7 +64,7 @@ export class RunLog {
   captureConsole(): void {
     for (const method of CONSOLE_METHODS) {
       console[method] = (...values: unknown[]) => {
-        if (this.#isFull) return;
+        if (this.options.ignoresConsole || this.#isFull) return;
         this.add(this.#node, formatValues(values), method === "error");
       };
     }

@@ -37,7 +37,7 @@ export function Result({ stage, check, isOutdated, showLine }: ResultProps) {
     >
       <div class="scrolled">
         <header>
-          <p class="caption">
+          <p class="small soft">
             {isOutdated && status !== "idle"
               ? "You have edited the code since this check."
               : captionOf(stage, state)}

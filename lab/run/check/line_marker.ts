@@ -4,7 +4,6 @@
  * @module
  */
 import { type Finding } from "../../../checkers/findings/finding.ts";
-import { counted } from "../../../checkers/findings/words.ts";
 import { JournalView } from "../../../viewer/causes/journal_view.ts";
 import { operationsOf } from "../../../viewer/causes/steps.ts";
 import { type RunDocument } from "../../../viewer/run/document.ts";
@@ -14,7 +13,7 @@ import { type Failure, type Outcome } from "../protocol.ts";
 export interface LineMarker {
   /** The line number, starting at 1. */
   readonly line: number;
-  /** A few words to show beside the line, such as `5 messages dropped`. */
+  /** A few words to show beside the line, such as `5 dropped`. */
   readonly label: string;
 }
 
@@ -24,7 +23,7 @@ export interface LineMarker {
  */
 const REPLY_LABELS: ReadonlyMap<string, string> = new Map([
   ["wrong", "wrong reply"],
-  ["duplicated", "duplicate in reply"],
+  ["duplicated", "duplicate"],
 ]);
 
 /**
@@ -46,7 +45,7 @@ export function markerOf(
   };
   const dropped = droppedIn(finding);
   return errorMarker(finding.location, main) ??
-    mark(dropped, `${counted(dropped.length, "message")} dropped`) ??
+    mark(dropped, `${dropped.length} dropped`) ??
     mark(repliesIn(document, finding), REPLY_LABELS.get(finding.type)) ??
     errorMarker(thrown, main);
 }

@@ -40,7 +40,7 @@ export function Performance({ stage, figures, exceeded }: {
   return (
     <section class="performance" aria-label="Performance">
       <h3>Performance</h3>
-      <p class="caption">
+      <p class="small soft">
         {exceeded.length > 0 && "Every run was valid. "}
         {limits === undefined &&
           `Stage ${stage.id} has no performance limits. `}
@@ -54,7 +54,7 @@ export function Performance({ stage, figures, exceeded }: {
         const scale = Math.max(figures[key], reference[key], limit ?? 0) || 1;
         const percent = (value: number) => `${100 * value / scale}%`;
         const row = (label: string, value: number, look: string) => (
-          <div class={`bar ${look}`}>
+          <div class={`measure ${look}`}>
             <span>{label}</span>
             <span>{format(value)}</span>
             <span class="track" aria-hidden="true">

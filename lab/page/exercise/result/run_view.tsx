@@ -59,7 +59,7 @@ export function RunView(props: Props) {
     <div class={isBrief ? "shown-run brief" : "shown-run"}>
       {finding && (
         <div class="finding">
-          <p class="caption">{titleOf(shown)}</p>
+          <p class="small soft">{titleOf(shown)}</p>
           <h3 data-finding={finding.type}>
             <SentenceText text={finding.headline} />
           </h3>
@@ -111,10 +111,9 @@ export function LineLink({ marker: { line }, showLine }: {
 
 function originOf({ role, seed, run, outcome: { verdict } }: ShownRun): string {
   const { nodes, operations } = sizeOf({ run, verdict });
-  const size = `${counted(nodes, "node")} and ${
-    counted(operations, "request")
-  }`;
-  return `Seed ${seed}, ${role === "smallest" ? "shrunk to" : "with"} ${size}`;
+  const origin = role === "smallest" ? "From seed" : "Seed";
+  const size = [counted(nodes, "node"), counted(operations, "request")];
+  return `${origin} ${seed}: ${size.join(", ")}`;
 }
 
 /** Links to the run's report, in a new tab so that the result stays open. */
