@@ -113,6 +113,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/kafka_test.ts": () => import("../../../tests/kafka_test.ts"),
   "tests/lab/browser_only_test.ts": () => import("../../../tests/lab/browser_only_test.ts"),
   "tests/lab/page/app_page_test.ts": () => import("../../../tests/lab/page/app_page_test.ts"),
+  "tests/lab/page/check_page_test.ts": () => import("../../../tests/lab/page/check_page_test.ts"),
   "tests/lab/page/cluster_page_test.ts": () => import("../../../tests/lab/page/cluster_page_test.ts"),
   "tests/lab/page/editor_page_test.ts": () => import("../../../tests/lab/page/editor_page_test.ts"),
   "tests/lab/page/exercise/saved_values_test.ts": () => import("../../../tests/lab/page/exercise/saved_values_test.ts"),
