@@ -22,7 +22,12 @@ const load = "-w txn-rw-register --rate 100 --time-limit " +
 
 const oneNode = `${load} --node-count 1 --concurrency 2n`;
 const twoNodes = `${load} --node-count 2 --concurrency 2n --latency 20`;
-const partitions = "--nemesis partition --nemesis-interval 1";
+/**
+ * Partitions, followed by a comparison of the replicas. Without the comparison,
+ * the solution to stage 6a would pass the later stages unchanged.
+ */
+const partitions =
+  "--nemesis partition --nemesis-interval 1 --check-convergence";
 const readUncommitted = "--consistency-models read-uncommitted";
 const readCommitted = "--consistency-models read-committed";
 
@@ -84,9 +89,10 @@ export const txn: Exercise = {
         "Provide the isolation level read uncommitted. It forbids dirty " +
         "writes (G0): if one transaction overwrites another on one key, the " +
         "two must not be in the opposite order on another key.",
-        "This level allows stale reads, so the check cannot detect missing " +
-        "replication. As on fly.io, it verifies only availability and " +
-        "isolation.",
+        "Reads may be stale, but the nodes must converge: ten seconds after " +
+        "the last partition heals, both must return the same value for every " +
+        "key. fly.io's test omits this comparison, so it accepts even nodes " +
+        "that never communicate.",
       ],
       requests,
       hints: [
@@ -120,8 +126,7 @@ export const txn: Exercise = {
         "(G1a), or a value that its writer overwrote later in the same " +
         "transaction (G1b). Transactions must also not depend on each other " +
         "in a cycle, such as two that each read the other's write (G1c).",
-        "As in stage 6b, stale reads are allowed, so the check cannot " +
-        "detect missing replication.",
+        "As in stage 6b, reads may be stale, but the nodes must converge.",
       ],
       requests,
       hints: [

@@ -68,9 +68,16 @@ export const correctAnswers: readonly Answer[] = [
   },
   { stages: ["5c"], ...await lesson("kafka/2_one_node_for_all") },
   { stages: ["6a"], ...await lesson("txn/your_own") },
-  { stages: ["6b"], ...await lesson("txn/2_each_write_at_once") },
-  { stages: ["6b", "6c"], ...await lesson("txn/3_whole_transactions") },
-  { stages: ["6c"], ...await lesson("txn/4_the_later_write_stays") },
+  {
+    stages: ["6b"],
+    name: "replicate every write",
+    program: small.replicate("every write"),
+  },
+  {
+    stages: ["6b", "6c"],
+    name: "replicate the final writes",
+    program: small.replicate("final writes"),
+  },
 ];
 
 export const wrongAnswers: readonly WrongAnswer[] = [
@@ -183,9 +190,16 @@ export const wrongAnswers: readonly WrongAnswer[] = [
     ...await lesson("txn/1_one_node_decides"),
     anomaly: /unavailable/,
   },
+  { stages: ["6b", "6c"], ...await lesson("txn/your_own"), anomaly: /diverge/ },
+  {
+    stages: ["6b", "6c"],
+    ...await lesson("txn/3_whole_transactions"),
+    anomaly: /diverge/,
+  },
   {
     stages: ["6c"],
-    ...await lesson("txn/2_each_write_at_once"),
+    name: "replicate every write",
+    program: small.replicate("every write"),
     anomaly: /G1b/,
   },
 ];

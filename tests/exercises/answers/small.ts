@@ -1,9 +1,17 @@
 /**
- * Short wrong answers to the exercises on IDs and transactions.
+ * Short answers to the exercises on IDs and transactions.
  *
  * @module
  */
-import { type Node, type Program } from "../../../lib/maelstrom.ts";
+import {
+  array,
+  integer,
+  json,
+  message,
+  type Node,
+  type Program,
+  string,
+} from "../../../lib/maelstrom.ts";
 
 export const nameAndMillisecond: Program = (node) => {
   node.serve("unique-ids", {
@@ -31,3 +39,59 @@ export function storeNothing(node: Node): void {
     txn: ({ txn }) => ({ type: "txn_ok", txn }),
   });
 }
+
+const update = message("update", {
+  clock: integer,
+  origin: string,
+  writes: array(array(json)),
+}, {});
+
+/** Follows the hints of stage 6b or, with "final writes", those of 6c. */
+export const replicate =
+  (unit: "every write" | "final writes"): Program => (node) => {
+    const store = new Map<
+      unknown,
+      { value: unknown; clock: number; origin: string }
+    >();
+    let latest = 0;
+
+    async function deliver(clock: number, writes: unknown[][]): Promise<void> {
+      const request = update({ clock, origin: node.id, writes });
+      let isAcknowledged = false;
+      while (!isAcknowledged) {
+        isAcknowledged = await node.rpc(node.peers[0], request, {
+          timeout: 500,
+        }).then(() => true, () => false);
+      }
+    }
+
+    node.on(update, ({ clock, origin, writes }) => {
+      latest = Math.max(latest, clock);
+      for (const [key, value] of writes) {
+        const old = store.get(key);
+        const isNewer = old === undefined || clock > old.clock ||
+          clock === old.clock && origin >= old.origin;
+        if (isNewer) store.set(key, { value, clock, origin });
+      }
+      return { type: "update_ok" };
+    });
+
+    node.serve("txn-rw-register", {
+      txn({ txn }) {
+        const clock = ++latest;
+        const writes = new Map<unknown, unknown>();
+        for (const op of txn) {
+          const [f, key, value] = op;
+          if (f === "r") {
+            op[2] = store.get(key)?.value ?? null;
+            continue;
+          }
+          store.set(key, { value, clock, origin: node.id });
+          if (unit === "every write") deliver(clock, [[key, value]]);
+          else writes.set(key, value);
+        }
+        if (writes.size > 0) deliver(clock, [...writes]);
+        return { type: "txn_ok", txn };
+      },
+    });
+  };
