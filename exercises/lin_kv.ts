@@ -102,7 +102,8 @@ export const linKv: Exercise = {
         "only for a candidate whose log is at least as up to date as yours, " +
         "and count replicas only for entries of the current term.",
       ],
-      flags: `${threeNodes} --nemesis partition --nemesis-interval 7`,
+      flags: `${threeNodes} --nemesis partition --nemesis-interval 7 ` +
+        "--failover-within 5",
       seeds: 20,
       benchmark: {
         flags: threeNodes,

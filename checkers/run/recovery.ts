@@ -37,7 +37,8 @@ const applicationErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.txnConflict,
 ]);
 
-const isServed = (op: Op): boolean =>
+/** Checks whether a completion shows that the node processed the request. */
+export const isServed = (op: Op): boolean =>
   op.type === "ok" || applicationErrors.has(codeOf(op));
 
 /** How a node handled one type of request after the last fault. */

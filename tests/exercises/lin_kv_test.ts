@@ -27,6 +27,12 @@ Deno.test("lin-kv exercise: the starter fails the first stage", async () => {
   assert.ok(await firstFailure(singleNode, linKv.starter));
 });
 
+Deno.test("lin-kv exercise: a fixed leader passes only the first stage", async () => {
+  const program = "lessons/raft/1_fixed_leader.ts";
+  assert.equal(await firstFailure(singleNode, program), undefined);
+  assert.deepEqual(await firstFailure(replicated, program), ["unavailable"]);
+});
+
 for (const step of ["2_elections", "3_majority_commit"]) {
   Deno.test(`lin-kv exercise: ${step} loses writes`, async () => {
     const kinds = await firstFailure(replicated, `lessons/raft/${step}.ts`);

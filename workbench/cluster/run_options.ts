@@ -60,6 +60,11 @@ export interface RunOptions {
    * after the last fault.
    */
   readonly recoversWithin: number | undefined;
+  /**
+   * The number of seconds within which a majority must serve clients after a
+   * partition has separated it from the other nodes.
+   */
+  readonly failoverWithin: number | undefined;
   /** Whether to report the verdict that Maelstrom would give. */
   readonly asMaelstrom: boolean;
   readonly logStderr: boolean;

@@ -361,6 +361,13 @@ export const workbenchRunFlags = {
     see: "[recovery](#recovery)",
     default: 10,
   })),
+  "failover-within": optional(number("positive", {
+    value: "S",
+    help: "require a majority that a partition separates from the other " +
+      "nodes to serve its clients within S seconds",
+    see: "[recovery](#recovery)",
+    default: 5,
+  })),
   "disk": toggle(
     "give each node a disk, by adding `--data-dir data` to its arguments; " +
       "`data` is a folder inside the run's folder",

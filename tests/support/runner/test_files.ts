@@ -62,6 +62,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/queues/queue_test.ts": () => import("../../../tests/checkers/queues/queue_test.ts"),
   "tests/checkers/result_test.ts": () => import("../../../tests/checkers/result_test.ts"),
   "tests/checkers/run/availability_test.ts": () => import("../../../tests/checkers/run/availability_test.ts"),
+  "tests/checkers/run/failover_test.ts": () => import("../../../tests/checkers/run/failover_test.ts"),
   "tests/checkers/run/failures_test.ts": () => import("../../../tests/checkers/run/failures_test.ts"),
   "tests/checkers/run/faults_test.ts": () => import("../../../tests/checkers/run/faults_test.ts"),
   "tests/checkers/run/recovery_test.ts": () => import("../../../tests/checkers/run/recovery_test.ts"),

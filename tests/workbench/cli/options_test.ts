@@ -42,6 +42,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     nemesisInterval: 10,
     availability: undefined,
     recoversWithin: undefined,
+    failoverWithin: undefined,
     asMaelstrom: false,
     own: {},
     noReport: false,

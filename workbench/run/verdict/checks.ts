@@ -7,6 +7,7 @@
 import { type History, NEMESIS } from "../../../checkers/history.ts";
 import { type CheckResult, combine } from "../../../checkers/result.ts";
 import { checkAvailability } from "../../../checkers/run/availability.ts";
+import { checkFailover } from "../../../checkers/run/failover.ts";
 import { latenciesOf } from "../../../checkers/run/latencies.ts";
 import { checkRecovery } from "../../../checkers/run/recovery.ts";
 import { checkStats } from "../../../checkers/run/stats.ts";
@@ -20,7 +21,8 @@ type Results = Pick<TestResult, "stats" | "availability" | "workload">;
 export type Checks = Results & Pick<TestResult, "latencies" | "operations">;
 
 /**
- * Adds the checks of availability and recovery to a workload's own result.
+ * Adds the checks of availability, recovery and failover to a workload's own
+ * result.
  *
  * @param neverOk the types of operation that are not expected to succeed
  */
@@ -36,6 +38,7 @@ export function checkRun(
     workload: combine(
       checked,
       checkRecovery(history, options.recoversWithin, neverOk),
+      checkFailover(history, options.nodeIds, options.failoverWithin),
     ),
     latencies: latenciesOf(history),
     operations: countOperations(history),
