@@ -1,6 +1,7 @@
 // Package maelstrom is a test double of Maelstrom's library for Go. The tests
 // of the Go template use it when the real module is not in Go's module cache,
-// so they never need the network. It has only the functions that they call.
+// so they never need the network. It has the functions that the template's
+// README lists.
 package maelstrom
 
 import (
@@ -15,10 +16,12 @@ import (
 )
 
 const (
-	NotSupported       = 10
-	Crash              = 13
-	KeyDoesNotExist    = 20
-	PreconditionFailed = 22
+	NotSupported           = 10
+	TemporarilyUnavailable = 11
+	Crash                  = 13
+	KeyDoesNotExist        = 20
+	PreconditionFailed     = 22
+	TxnConflict            = 30
 )
 
 type RPCError struct {
@@ -68,7 +71,7 @@ type Node struct {
 	init      header
 	handlers  map[string]HandlerFunc
 	lastMsgID atomic.Int64
-	// pending maps the msg_id of each waiting request to its reply channel.
+	// pending maps the msg_id of each waiting request to its callback.
 	pending sync.Map
 	running sync.WaitGroup
 }
@@ -95,8 +98,8 @@ func (n *Node) Run() error {
 		}
 		fields := headerOf(msg)
 		if fields.InReplyTo != 0 {
-			if replies, ok := n.pending.LoadAndDelete(fields.InReplyTo); ok {
-				replies.(chan Message) <- msg
+			if callback, ok := n.pending.LoadAndDelete(fields.InReplyTo); ok {
+				go callback.(HandlerFunc)(msg)
 			}
 			continue
 		}
@@ -126,25 +129,41 @@ func (n *Node) serve(kind string, request Message) {
 	}
 }
 
-// sendWithID sends a body, which must be a map, with an additional ID field.
+func (n *Node) Send(dest string, body any) error {
+	return json.NewEncoder(os.Stdout).Encode(map[string]any{"src": n.ID(), "dest": dest, "body": body})
+}
+
+// sendWithID sends a body with an additional ID field.
 func (n *Node) sendWithID(dest string, body any, field string, id int64) error {
-	fields := map[string]any{field: id}
-	for name, value := range body.(map[string]any) {
-		fields[name] = value
+	text, err := json.Marshal(body)
+	if err != nil {
+		return err
 	}
-	return json.NewEncoder(os.Stdout).Encode(map[string]any{"src": n.ID(), "dest": dest, "body": fields})
+	var fields map[string]any
+	if err := json.Unmarshal(text, &fields); err != nil {
+		return err
+	}
+	fields[field] = id
+	return n.Send(dest, fields)
 }
 
 func (n *Node) Reply(request Message, body any) error {
 	return n.sendWithID(request.Src, body, "in_reply_to", headerOf(request).MsgID)
 }
 
-func (n *Node) SyncRPC(ctx context.Context, dest string, body any) (Message, error) {
+func (n *Node) RPC(dest string, body any, callback HandlerFunc) error {
 	msgID := n.lastMsgID.Add(1)
+	n.pending.Store(msgID, callback)
+	return n.sendWithID(dest, body, "msg_id", msgID)
+}
+
+func (n *Node) SyncRPC(ctx context.Context, dest string, body any) (Message, error) {
 	replies := make(chan Message, 1)
-	n.pending.Store(msgID, replies)
-	defer n.pending.Delete(msgID)
-	if err := n.sendWithID(dest, body, "msg_id", msgID); err != nil {
+	err := n.RPC(dest, body, func(reply Message) error {
+		replies <- reply
+		return nil
+	})
+	if err != nil {
 		return Message{}, err
 	}
 	select {
@@ -158,27 +177,37 @@ func (n *Node) SyncRPC(ctx context.Context, dest string, body any) (Message, err
 	}
 }
 
-type KV struct{ node *Node }
+type KV struct {
+	node    *Node
+	service string
+}
 
-func NewSeqKV(node *Node) *KV { return &KV{node} }
+func NewSeqKV(node *Node) *KV { return &KV{node, "seq-kv"} }
 
-func (kv *KV) ReadInt(ctx context.Context, key string) (int, error) {
-	reply, err := kv.node.SyncRPC(ctx, "seq-kv", map[string]any{"type": "read", "key": key})
+func NewLinKV(node *Node) *KV { return &KV{node, "lin-kv"} }
+
+func NewLWWKV(node *Node) *KV { return &KV{node, "lww-kv"} }
+
+func (kv *KV) ReadInto(ctx context.Context, key string, value any) error {
+	reply, err := kv.node.SyncRPC(ctx, kv.service, map[string]any{"type": "read", "key": key})
 	if err != nil {
-		return 0, err
+		return err
 	}
-	var body struct{ Value int }
-	err = json.Unmarshal(reply.Body, &body)
-	return body.Value, err
+	return json.Unmarshal(reply.Body, &struct{ Value any }{value})
+}
+
+func (kv *KV) ReadInt(ctx context.Context, key string) (value int, err error) {
+	err = kv.ReadInto(ctx, key, &value)
+	return value, err
 }
 
 func (kv *KV) Write(ctx context.Context, key string, value any) error {
-	_, err := kv.node.SyncRPC(ctx, "seq-kv", map[string]any{"type": "write", "key": key, "value": value})
+	_, err := kv.node.SyncRPC(ctx, kv.service, map[string]any{"type": "write", "key": key, "value": value})
 	return err
 }
 
 func (kv *KV) CompareAndSwap(ctx context.Context, key string, from, to any, create bool) error {
 	body := map[string]any{"type": "cas", "key": key, "from": from, "to": to, "create_if_not_exists": create}
-	_, err := kv.node.SyncRPC(ctx, "seq-kv", body)
+	_, err := kv.node.SyncRPC(ctx, kv.service, body)
 	return err
 }
