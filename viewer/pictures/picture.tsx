@@ -10,8 +10,12 @@ import { type Player } from "../playback/player.ts";
 import { Recorded } from "../ring/recorded.ts";
 import { Ring, type RingProps } from "../ring/ring.tsx";
 import { type RunDocument } from "../run/document.ts";
+import { CounterPicture } from "./counter/counter_picture.tsx";
+import { pictureKindOf } from "./kinds.ts";
 import { LogPicture } from "./log/log_picture.tsx";
 import { logSourceOf } from "./log/source.ts";
+import { BadgePicture } from "./parts/badge_picture.tsx";
+import { TxnPicture } from "./txn/txn_picture.tsx";
 
 export interface PictureProps extends Omit<RingProps, "now" | "watch"> {
   readonly run: RunDocument;
@@ -41,5 +45,15 @@ export function Picture(props: PictureProps) {
   if (logs !== undefined) {
     return <LogPicture run={run} player={player} source={logs} ring={ring} />;
   }
-  return <Ring {...ring} />;
+  const shown = { run, player, ring, finding: finding ?? run.findings.at(0) };
+  switch (pictureKindOf(run)) {
+    case "counter":
+      return <CounterPicture {...shown} />;
+    case "txn":
+      return <TxnPicture {...shown} />;
+    case "badges":
+      return <BadgePicture {...shown} />;
+    case "ring":
+      return <Ring {...ring} />;
+  }
 }

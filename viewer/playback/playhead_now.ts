@@ -1,9 +1,22 @@
-/** A hook for components that show the playhead's state as text. @module */
+/** Hooks for components that show the playhead's state as text. @module */
 import { useEffect, useState } from "preact/hooks";
 import { type Player } from "./player.ts";
 
 /** The minimum interval between renders during playback, in ms. */
 const THROTTLE_MS = 100;
+
+/** Selects the playhead's time. Pass it to {@linkcode usePlayhead}. */
+export const playheadTime = (player: Player): number => player.time;
+
+/** Returns the playhead's time and rerenders the component on every frame. */
+export function useFrameTime(player: Player): number {
+  const [, draw] = useState<number>();
+  useEffect(() => {
+    draw(player.time);
+    return player.watch(() => draw(player.time));
+  }, [player]);
+  return player.time;
+}
 
 /**
  * Returns `select(player)` and rerenders the component when the result changes.

@@ -39,6 +39,7 @@ import { CauseText } from "./cause.tsx";
 import { pictures, type WorkloadPicture } from "../workloads/mod.tsx";
 import { PlaybackControls } from "../playback/controls.tsx";
 import { type Player } from "../playback/player.ts";
+import { pictureExplains } from "../pictures/kinds.ts";
 import { hasLogPicture } from "../pictures/log/source.ts";
 import { Picture } from "../pictures/picture.tsx";
 import { headlineClass, SentenceText, TokenButton } from "./sentence.tsx";
@@ -105,7 +106,10 @@ export function RunScreen(props: RunScreenProps) {
     scrollToPart("messages");
   };
   const explanation = explanationOf(run);
-  const requests = useMemo(() => requestsOf(run, at), [run, at]);
+  const requests = useMemo(
+    () => pictureExplains(run) ? [] : requestsOf(run, at),
+    [run, at],
+  );
   const isBrief = run.nodes.length === 0 && !route && !explanation &&
     requests.length === 0;
   const view = useMemo(() => whole(run.duration), [run]);
@@ -219,11 +223,11 @@ export function RunScreen(props: RunScreenProps) {
 
 /**
  * Returns the visualization that is specific to the run's workload. Returns
- * undefined if there is none, or if the report shows the routes of values or the
- * nodes' logs in its place.
+ * undefined if there is none, or if the routes of values or the run's picture
+ * take its place.
  */
 export function explanationOf(run: RunDocument): WorkloadPicture | undefined {
-  if (hasLogPicture(run)) return undefined;
+  if (hasLogPicture(run) || pictureExplains(run)) return undefined;
   const hasRoutes = run.nodes.length > 0 && ValuesNow.of(run) !== undefined;
   return !hasRoutes && Object.hasOwn(pictures, run.workload)
     ? pictures[run.workload]

@@ -5,4 +5,7 @@ export const VIEWER_STYLE_SHEETS: readonly string[] = [
   "viewer/report/style.css",
   "viewer/report/stage.css",
   "viewer/pictures/log/log.css",
+  "viewer/pictures/parts/parts.css",
+  "viewer/pictures/counter/counter.css",
+  "viewer/pictures/txn/txn.css",
 ];

@@ -6,47 +6,58 @@
  * @module
  */
 import { countLeading } from "../../checkers/util/count_leading.ts";
+import { stringifyJson } from "../../checkers/util/json.ts";
 import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
 import { type Badge } from "./moment.ts";
 import { lastWritten, tokenText } from "./token_text.ts";
 
 interface BadgeRule {
-  readonly label: string;
+  readonly label: (operation: Operation) => string;
   /**
    * Whether the badge is updated as soon as a request is sent, rather than when
    * the operation succeeds.
    */
   readonly showsRequest?: boolean;
+  /** Returns the value to show, or undefined to keep the previous badge. */
   readonly of: (operation: Operation) => unknown;
 }
 
-/** Returns the value of a `[key, value]` pair. */
-const valueOfPair = (pair: unknown): unknown =>
-  Array.isArray(pair) ? pair[1] : undefined;
+/** Returns the elements of a `[key, value]` pair. */
+const pairOf = (pair: unknown): readonly unknown[] =>
+  Array.isArray(pair) ? pair : [];
 
-const sum: BadgeRule = {
-  label: "last sum",
-  of: ({ f, result }) => f === "read" ? result : undefined,
-};
-const write: BadgeRule = {
-  label: "last write",
-  of: ({ value }) => lastWritten(value),
-};
+/** Returns the value that a register had when an operation took effect. */
+function registerValue({ f, result }: Operation): unknown {
+  const [_key, value] = pairOf(result);
+  return f === "cas" ? pairOf(value)[1] : value;
+}
+
+/** Returns the token for any JSON value, such as an ID that is an array. */
+function badgeText(value: unknown): string | undefined {
+  if (value === undefined) return undefined;
+  if (value === null) return "none";
+  return tokenText(value) || tokenText(stringifyJson(value));
+}
 
 const kinds = new Map<string, BadgeRule>([
   ["echo", {
-    label: "last request",
+    label: () => "last request",
     showsRequest: true,
     of: ({ value }) => value,
   }],
-  ["unique-ids", { label: "last ID", of: ({ result }) => result }],
-  ["g-counter", sum],
-  ["pn-counter", sum],
-  ["kafka", { label: "last entry", of: ({ value }) => lastWritten(value) }],
-  ["lin-kv", { label: "last value", of: ({ result }) => valueOfPair(result) }],
-  ["txn-list-append", write],
-  ["txn-rw-register", write],
+  ["unique-ids", { label: () => "last ID", of: ({ result }) => result }],
+  ["kafka", {
+    label: () => "last entry",
+    of: ({ value }) => lastWritten(value),
+  }],
+  ["lin-kv", {
+    label: ({ value }) => `seen in key ${badgeText(pairOf(value)[0])}`,
+    of: registerValue,
+  }],
 ]);
+
+/** Returns whether the nodes of a workload have badges. */
+export const hasBadges = (workload: string): boolean => kinds.has(workload);
 
 /** Returns a function that looks up a node's badge at a time in ms. */
 export function createBadgeLookup(
@@ -58,9 +69,11 @@ export function createBadgeLookup(
   const badges = run.operations.flatMap((operation) => {
     const { node, type, start, end = start } = operation;
     const token = showsRequest || type === "ok"
-      ? tokenText(of(operation))
+      ? badgeText(of(operation))
       : undefined;
-    return token ? [{ node, token, since: showsRequest ? start : end }] : [];
+    if (token === undefined) return [];
+    const badge: Badge = { token, label: label(operation) };
+    return [{ node, badge, since: showsRequest ? start : end }];
   }).sort((a, b) => a.since - b.since);
   const byNode = Map.groupBy(badges, ({ node }) => node);
   return (node, time) => {
@@ -69,8 +82,6 @@ export function createBadgeLookup(
       nodeBadges.length,
       (i) => nodeBadges[i].since <= time + ROUNDING,
     );
-    return past === 0
-      ? undefined
-      : { label, token: nodeBadges[past - 1].token };
+    return nodeBadges[past - 1]?.badge;
   };
 }

@@ -9,6 +9,7 @@ import {
   clamp,
   endsOfLink,
   type Layout,
+  MIN_FONT_SIZE,
   type Point,
   pointOf,
 } from "./layout.ts";
@@ -21,6 +22,7 @@ import {
   type Target,
 } from "./moment.ts";
 import { drawRole } from "./draw_role.ts";
+import { drawMessageMarks } from "./draw_message_marks.ts";
 import { linkKey } from "./state.ts";
 import { type Colors } from "../ui/colors.ts";
 import { FONT, write } from "../ui/pen.ts";
@@ -63,6 +65,7 @@ export function drawRing(pen: Pen, picture: RingPicture): void {
   for (const isToken of [false, true]) {
     for (const { message, at } of places) {
       if ((message.token !== undefined) !== isToken) continue;
+      drawMessageMarks(pen, layout, picture.colors, message, at);
       drawMessage(pen, picture, message, at);
     }
   }
@@ -209,8 +212,13 @@ function drawService(
 ): void {
   const spot = layout.spots.get(name);
   if (spot === undefined) return;
-  const { x, y } = spot;
-  const size = Math.max(11, layout.radius * 0.36);
+  const { x, y, box } = spot;
+  if (box !== undefined) {
+    // Erase the links that cross the box, which is drawn behind the canvas.
+    pen.clearRect(x - box.width / 2, y - box.height / 2, box.width, box.height);
+    return;
+  }
+  const size = Math.max(MIN_FONT_SIZE, layout.radius * 0.36);
   pen.font = `600 ${size}px ${FONT}`;
   const [wide, high] = [pen.measureText(name).width + size * 1.6, size * 2.2];
   pen.beginPath();
@@ -292,7 +300,10 @@ function drawCircle(
   isOver: boolean,
 ): void {
   const { radius, rimThickness } = layout;
-  const textStyle = { size: Math.max(9, radius * 0.56), weight: 650 };
+  const textStyle = {
+    size: Math.max(MIN_FONT_SIZE, radius * 0.56),
+    weight: 650,
+  };
   // A small circle has room only for the node's number, so omit the "n" prefix.
   const label = radius < 13 ? name.replace(/^n(?=\d)/, "") : name;
   pen.beginPath();

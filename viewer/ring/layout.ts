@@ -22,6 +22,8 @@ export interface Spot extends Point {
   readonly radius: number;
   /** The direction from the center of the ring, in radians. */
   readonly angle: number;
+  /** The size of a service's box, if the picture's backdrop draws the box. */
+  readonly box?: { readonly width: number; readonly height: number };
 }
 
 /** The geometry of the ring, in CSS pixels. */
@@ -45,6 +47,8 @@ export interface Layout {
 
 /** The minimum and maximum radius of a node. */
 const [MIN_RADIUS, MAX_RADIUS] = [8, 44];
+/** The font size of the smallest tokens and labels. */
+export const MIN_FONT_SIZE = 12;
 /** Below this height, the ring uses smaller margins. */
 const COMPACT_HEIGHT = 300;
 /**
@@ -118,7 +122,7 @@ export function layoutOf(
     radius,
     rim: radius + Math.max(isCrowd ? 5 : 7, radius * 0.26),
     rimThickness: Math.max(isCrowd ? 4 : 5, radius * 0.19),
-    size: isCrowd ? 11 : Math.max(10.5, baseRadius * 0.43),
+    size: isCrowd ? MIN_FONT_SIZE : Math.max(MIN_FONT_SIZE, baseRadius * 0.43),
   };
 }
 
@@ -166,7 +170,11 @@ export function between(
 ): Point {
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const length = Math.hypot(dx, dy) || 1;
-  const [start, end] = [a, b].map((spot) => spot.radius - radius + rim + GAP);
+  const [start, end] = [a, b].map(({ box, radius: own }) =>
+    GAP +
+    (box === undefined ? own - radius + rim : length / 2 *
+      Math.min(box.width / Math.abs(dx), box.height / Math.abs(dy)))
+  );
   const distance = (start + share * (length - start - end)) / length;
   return { x: a.x + dx * distance, y: a.y + dy * distance };
 }

@@ -66,6 +66,10 @@ export interface MessageNow {
    * label is drawn as a dot.
    */
   readonly token?: string;
+  /** Text below the token, such as `write sum`. */
+  readonly caption?: string;
+  /** Whether the message is the subject of the picture's callout. */
+  readonly isMarked?: boolean;
   /** Whether the message requests a value instead of carrying one. */
   readonly isQuestion?: boolean;
   /** The progress of a lost message's fade-out, from 0 to 1 (invisible). */

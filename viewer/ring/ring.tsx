@@ -5,8 +5,15 @@
  *
  * @module
  */
+import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import { between, layoutOf, type Point, targetAt } from "./layout.ts";
+import {
+  between,
+  type Layout,
+  layoutOf,
+  type Point,
+  targetAt,
+} from "./layout.ts";
 import { type Moment, type Target } from "./moment.ts";
 import { blank, useSize } from "../ui/canvas.ts";
 import { useColors } from "../ui/colors.ts";
@@ -36,6 +43,10 @@ export interface RingProps {
    * CSS.
    */
   readonly mood?: string;
+  /** Positions the nodes and services, in place of the default circle. */
+  readonly arrange?: (width: number, height: number) => Layout;
+  /** Renders content behind the nodes and messages. */
+  readonly backdrop?: (layout: Layout) => ComponentChildren;
 }
 
 /** How long a touch must be held to open the context menu, in ms. */
@@ -49,17 +60,23 @@ const MAX_NODES_WITH_FREE_CORNERS = 5;
 
 export function Ring(props: RingProps) {
   const { now, watch, label, describeClick, act, menu, invite, mood } = props;
+  const { arrange, backdrop } = props;
   const container = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, height } = useSize(container);
   const colors = useColors(container, mood);
   const { nodes, services, links } = now();
   const names = [...nodes.map(({ name }) => name), "", ...services ?? []];
-  const layout = useMemo(() => layoutOf({ nodes, services }, width, height), [
-    names.join(" "),
-    width,
-    height,
-  ]);
+  const layout = useMemo(
+    () =>
+      arrange?.(width, height) ?? layoutOf({ nodes, services }, width, height),
+    [
+      arrange,
+      names.join(" "),
+      width,
+      height,
+    ],
+  );
   const pointed = useRef<Target>();
   const paint = useRef(() => {});
   const pressed = useRef<ReturnType<typeof setTimeout>>();
@@ -121,6 +138,7 @@ export function Ring(props: RingProps) {
         ? "round full"
         : "round"}
     >
+      {width > 0 && backdrop?.(layout)}
       <canvas
         ref={canvas}
         role="img"

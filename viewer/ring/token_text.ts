@@ -71,6 +71,8 @@ function payloadIn(parsed: unknown): string | number | undefined {
   const entries = new Map<string, unknown>(Object.entries(parsed));
   for (const field of PAYLOAD_FIELDS) {
     const value = entries.get(field);
+    // Other messages may use `to` for a recipient or the end of a range.
+    if (field === "to" && entries.get("type") !== "cas") continue;
     if (field === "delta" && typeof value === "number" && value > 0) {
       return `+${value}`;
     }

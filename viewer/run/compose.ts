@@ -28,7 +28,11 @@ import { type LoggedProblem } from "../../checkers/run/logged.ts";
 import { type History } from "../../checkers/history.ts";
 import { describeEarlyRetries } from "../causes/early_retries.ts";
 import { diagnose } from "../causes/diagnose.ts";
-import { describeLogStop, type LogRecord } from "./log_records.ts";
+import {
+  describeLogStop,
+  describeReplicaStop,
+  type LogRecord,
+} from "./log_records.ts";
 import { isClient, shortened } from "./recording.ts";
 import {
   type BlockedSenders,
@@ -79,7 +83,9 @@ export function compose(results: RunResults): RunDocument {
  * without likely causes.
  */
 export function composeUndiagnosed(results: RunResults): RunDocument {
-  const { history, messages, findings, logs = [] } = results;
+  const { history, messages, findings, logs: records = [] } = results;
+  const logs = records.filter((record) => !("replica" in record));
+  const replicas = records.filter((record) => "replica" in record);
   const operations = operationsOf(history);
   const omitted = omitResults(operations);
   const nodes = results.nodes.length > 0
@@ -109,6 +115,9 @@ export function composeUndiagnosed(results: RunResults): RunDocument {
     notes: [
       ...results.notes,
       ...logs.filter((record) => "stopped" in record).map(describeLogStop),
+      ...replicas.filter(({ event }) => event === "stop").map(
+        describeReplicaStop,
+      ),
       ...messages === undefined
         ? []
         : [describeEarlyRetries(messages, operations.length)]
@@ -133,6 +142,7 @@ export function composeUndiagnosed(results: RunResults): RunDocument {
     faults: faultsOf(history),
     messages,
     ...logs.length > 0 && { logs },
+    ...replicas.length > 0 && { replicas },
     files: results.files,
     evidence: (results.evidence ?? []).map((item) =>
       positioned(item, operations)

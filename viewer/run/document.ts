@@ -10,7 +10,7 @@
 
 import { type Finding } from "../../checkers/findings/finding.ts";
 import { type Evidence, type Validity } from "../../checkers/result.ts";
-import { type LogRecord } from "./log_records.ts";
+import { type LogRecord, type ReplicaRecord } from "./log_records.ts";
 
 /** All the data that a report shows about a run. */
 export interface RunDocument {
@@ -54,6 +54,11 @@ export interface RunDocument {
    * if no node revealed a log.
    */
   readonly logs?: readonly LogRecord[];
+  /**
+   * The changes of the keys and values that nodes revealed, in chronological
+   * order. Absent if no node revealed any.
+   */
+  readonly replicas?: readonly ReplicaRecord[];
   /** The other files in the run's folder, as relative paths. */
   readonly files?: readonly string[];
   /**

@@ -1,11 +1,21 @@
 /**
- * The format in which a simulation records the logs that nodes reveal. A record
- * contains only the entries that changed, so the size of a recording is
- * proportional to the number of entries that the nodes wrote.
+ * The format in which a simulation records the logs and replicas that nodes
+ * reveal. A record contains only the entries that changed, so the size of a
+ * recording is proportional to the number of entries that the nodes wrote.
  *
  * @module
  */
-import { array, natural, object, optional, string } from "../../lib/shapes.ts";
+import {
+  array,
+  either,
+  json,
+  literal,
+  natural,
+  object,
+  optional,
+  string,
+  tuple,
+} from "../../lib/shapes.ts";
 
 /** The length at which an entry's text is truncated, in characters. */
 export const MAX_ENTRY_TEXT = 200;
@@ -45,7 +55,23 @@ export interface LogStop {
   readonly stopped: string;
 }
 
-export type LogRecord = LogChange | LogStop;
+/** A change of the keys and values that a node holds. */
+export interface ReplicaRecord {
+  readonly time: number;
+  /** The node that holds the replica. */
+  readonly replica: string;
+  /**
+   * `start` begins an empty replica, as after a restart. `stop` ends the
+   * recording of all replicas.
+   */
+  readonly event: "start" | "change" | "stop";
+  /** The changed keys. A value that is not a number is abbreviated as text. */
+  readonly values: readonly (readonly [key: string, value: unknown])[];
+  /** The reason for a `stop`, as a clause that can follow "because". */
+  readonly reason?: string;
+}
+
+export type LogRecord = LogChange | LogStop | ReplicaRecord;
 
 const change = object({
   node: string,
@@ -60,6 +86,12 @@ const change = object({
   role: optional(string),
 });
 const stop = object({ stopped: string });
+const replica = object({
+  replica: string,
+  event: either(literal("start"), either(literal("change"), literal("stop"))),
+  values: array(tuple<[string, unknown]>(string, json)),
+  reason: optional(string),
+});
 
 /** Parses a stored record. Returns undefined if the line is damaged. */
 export function parseLogRecord(line: string): LogRecord | undefined {
@@ -70,7 +102,7 @@ export function parseLogRecord(line: string): LogRecord | undefined {
     return undefined; // The caller counts and reports damaged lines.
   }
   const isValid = typeof record?.time === "number" &&
-    (change.test(record) || stop.test(record));
+    (change.test(record) || stop.test(record) || replica.test(record));
   return isValid ? record as LogRecord : undefined;
 }
 
@@ -78,4 +110,10 @@ export function parseLogRecord(line: string): LogRecord | undefined {
 export function describeLogStop({ time, stopped }: LogStop): string {
   const seconds = (time / 1000).toFixed(3);
   return `The logs are shown only up to ${seconds} s, because ${stopped}.`;
+}
+
+/** Explains why the recording of replicas ended early. */
+export function describeReplicaStop({ time, reason }: ReplicaRecord): string {
+  const seconds = (time / 1000).toFixed(3);
+  return `The nodes' own values are shown only up to ${seconds} s, because ${reason}.`;
 }

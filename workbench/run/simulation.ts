@@ -27,6 +27,7 @@ import { print } from "../cluster/terminal.ts";
 import { limitedLog, LogBudget } from "../cluster/nodes/log_limit.ts";
 import { type Launcher } from "../cluster/nodes/launcher.ts";
 import { LogRecorder } from "../cluster/revealed_logs/recorder.ts";
+import { ReplicaRecorder } from "../cluster/revealed_logs/replica_recorder.ts";
 import { type LogRecord } from "../../viewer/run/log_records.ts";
 import { LogScanner } from "../cluster/nodes/log_scanner.ts";
 import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
@@ -53,7 +54,7 @@ export interface SimulationSettings {
   /** Called for each journal event. */
   readonly onMessage?: JournalSink;
   /**
-   * Called for each change of a log that a node has revealed. Logs are compared
+   * Called for each change of a revealed log or replica. Their state is read
    * after every event, so set this only for a run that will be displayed.
    */
   readonly onLogRecord?: (record: LogRecord) => void;
@@ -115,17 +116,21 @@ export async function simulateLoaded(
   scheduler.betweenEvents = settings.betweenEvents ?? scheduler.betweenEvents;
   const random = new Random(options.seed);
   const invariants = new Invariants(() => scheduler.now());
-  const recorder = settings.onLogRecord &&
-    new LogRecorder(() => scheduler.now(), settings.onLogRecord);
-  const observerOf = (id: string) => {
-    const observer = invariants.observe(id);
-    return recorder?.observe(id, observer) ?? observer;
-  };
+  const { onLogRecord } = settings;
+  const recorders = onLogRecord === undefined ? [] : [
+    new LogRecorder(() => scheduler.now(), onLogRecord),
+    new ReplicaRecorder(() => scheduler.now(), onLogRecord),
+  ];
+  const observerOf = (id: string) =>
+    recorders.reduce(
+      (next, recorder) => recorder.observe(id, next),
+      invariants.observe(id),
+    );
   const logBudget = new LogBudget(() => scheduler.now());
   const memoryBudget = new MemoryBudget();
   scheduler.afterEach = () => {
     invariants.check();
-    recorder?.check();
+    for (const recorder of recorders) recorder.check();
     onEvent?.(scheduler.now());
   };
   const outcome = await scheduler.run(executeRun(workload, options, {

@@ -100,10 +100,8 @@ Deno.test("recorded: in workloads without rims, a badge shows each node's last v
     const [workload, fields] of Object.entries({
       "echo": { value: "Please echo 7" },
       "unique-ids": { result: 7 },
-      "g-counter": { result: 7 },
       "kafka": { value: [["send", "9", 7]] },
       "lin-kv": { result: [0, 7] },
-      "txn-rw-register": { value: [["w", 1, 7], ["r", 2, null]] },
     })
   ) {
     const operations = [

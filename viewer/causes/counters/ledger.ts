@@ -54,7 +54,7 @@ const MAX_CANDIDATES = 100;
  * @param locations the keys that make up the counter
  */
 export function ledgerOf(
-  { run, adds, end }: WrongRead,
+  { run, adds, end }: Pick<WrongRead, "run" | "adds" | "end">,
   locations: ReadonlySet<string>,
 ): Ledger | undefined {
   const requests = StoreLog.of(run).requests.filter(({ location, reply }) =>
