@@ -43,12 +43,15 @@ export async function printFailedRun(
   const report = storePath && reports.enqueue(storePath, replay);
   const logFolder = storePath && relative("", join(storePath, "node-logs"));
   const logs = logFolder === "" ? [] : formatLogs(logFolder);
+  const causes = formatFindings(findings, { verbose });
+  // The findings quote the errors that the nodes logged or crashed with.
+  const isQuoted = Boolean(result.logged?.length) ||
+    logs.some((log) => endIsQuoted(log, causes));
   const sections = [
     warning,
-    ...formatFindings(findings, { verbose }),
+    ...causes,
     formatNotes(notesOf(result)).join("\n"),
-    // The findings already quote any errors that the nodes logged.
-    ...result.logged?.length ? [] : logs.slice(0, LOGGED_NODES),
+    ...isQuoted ? [] : logs.slice(0, LOGGED_NODES),
     [
       ...row("report", report),
       ...logs.length > 0 ? row("node logs", logFolder) : [],
@@ -57,6 +60,12 @@ export async function printFailedRun(
   ];
   say(`\n${sections.filter(Boolean).join("\n\n")}`);
   await reports.writeAll();
+}
+
+/** Returns whether the last line of a log is also a line of a finding. */
+function endIsQuoted(log: string, causes: readonly string[]): boolean {
+  const lastLine = log.slice(log.lastIndexOf("\n")).trim();
+  return causes.join("\n").split("\n").some((line) => line.trim() === lastLine);
 }
 
 /** Returns the last lines of each log that is not empty. */

@@ -87,8 +87,9 @@ function describeShrinking(first: Failure, smallest: Failure): string {
   const faults = run.keepFaults?.length ?? verdict.faults;
   const size = new Intl.ListFormat("en").format([
     counted(run.nodeIds.length, "node"),
-    counted(operations, "operation"),
-    counted(faults, "fault"),
+    // The count excludes the final operations, so 0 would be misleading.
+    ...operations > 0 ? [counted(operations, "operation")] : [],
+    faults > 0 ? counted(faults, "fault") : "no faults",
   ]);
   return `Seed ${first.run.seed} failed. The smallest failing run has ${size}.`;
 }
