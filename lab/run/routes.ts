@@ -5,6 +5,8 @@
  *
  * @module
  */
+import { canonicalJson } from "../../checkers/util/json.ts";
+import { type FaultStep } from "../../workbench/cluster/nemeses/fault_script.ts";
 import { type Exercise, type Stage } from "../../exercises/exercise.ts";
 import { exercises, findStage } from "../../exercises/exercises.ts";
 import { type Claim, type Lesson, type Step } from "../../lessons/lesson.ts";
@@ -159,6 +161,20 @@ export function claimShown(plan: Plan): number {
   return found.step.claims.findIndex((claim) =>
     isSamePlan(planOfClaim(found, claim), plan)
   );
+}
+
+/**
+ * Returns the faults of a plan that the user injected, as opposed to those that
+ * belong to a run of the open lesson.
+ */
+export function injectedFaults(plan: Plan): readonly FaultStep[] {
+  const claims = findStep(plan.lesson ?? "")?.step.claims ?? [];
+  const scripted = new Set(
+    claims.flatMap(({ faults }) => faults?.steps ?? []).map((step) =>
+      canonicalJson(step)
+    ),
+  );
+  return plan.steps.filter((step) => !scripted.has(canonicalJson(step)));
 }
 
 /**

@@ -27,7 +27,8 @@ import {
   menuOf,
   type Offer,
 } from "../../run/fault_actions.ts";
-import { type Plan } from "../../run/plan.ts";
+import { type Plan, runOf } from "../../run/plan.ts";
+import { injectedFaults } from "../../run/routes.ts";
 import {
   describeFaultSettings,
   describeLatency,
@@ -87,6 +88,7 @@ export function Cluster(props: Props) {
       readonly y: number;
     }
   >();
+  const injected = injectedFaults(plan);
   const tokens = useMemo(() => tokensOf(run), [run]);
   const shape = useMemo(() => shapeOf(run), [run]);
   // If the program cannot run, do not color the panel according to the previous
@@ -112,9 +114,9 @@ export function Cluster(props: Props) {
         {failure === undefined
           ? <Verdict plan={plan} run={run} explain={explain} />
           : <p class="failure" role="alert">{failure}</p>}
-        {plan.steps.length > 0 && (
+        {injected.length > 0 && (
           <ul class="by-hand" aria-label="Faults you injected">
-            {plan.steps.map((fault) => (
+            {injected.map((fault) => (
               <li
                 key={JSON.stringify(fault)}
                 data-fault={fault.do}
@@ -173,7 +175,7 @@ export function Cluster(props: Props) {
             {describeLatency(plan.run)}
           </button>,{" "}
           <button type="button" class="dial" onClick={openSettings}>
-            {describeFaultSettings(plan.run)}
+            {describeFaultSettings(runOf(plan))}
           </button>
         </span>
         <span>

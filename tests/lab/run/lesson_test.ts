@@ -10,6 +10,12 @@ import {
   lessonHtml,
   linkTimes,
 } from "../../../lab/site/lesson_html.ts";
+import { withStep } from "../../../lab/run/plan.ts";
+import {
+  findStep,
+  injectedFaults,
+  planOfClaim,
+} from "../../../lab/run/routes.ts";
 import { catalog } from "../../../lab/site/lab_page.ts";
 import { glossaryIn, withGlossary } from "../../../lab/site/glossary.ts";
 
@@ -135,4 +141,12 @@ Deno.test("lesson: every code excerpt fits the text column", () => {
       .map((line) => `${text}: ${line}`);
   });
   assert.deepEqual(tooWide, []);
+});
+
+Deno.test("lesson: a run's scripted faults are not attributed to the user", () => {
+  const found = findStep("raft/4_election_restriction")!;
+  const plan = planOfClaim(found, found.step.claims[0]);
+  assert.ok(plan.steps.length > 0);
+  const kill = { at: 100, do: "kill", node: "n0" } as const;
+  assert.deepEqual(injectedFaults(withStep(plan, kill)), [kill]);
 });

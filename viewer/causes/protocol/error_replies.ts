@@ -86,7 +86,7 @@ export function rejectionBugs(
       draft: {
         type: isUnhandled ? "no-handler" : "error-reply",
         headline: isUnhandled
-          ? say`${request.to} has no handler for ${typeOf(request)}`
+          ? say`${request.to} does not support ${typeOf(request)}`
           : say`${request.to} ${answer}`,
         ...isUnhandled && {
           cause: {
