@@ -121,7 +121,8 @@ Deno.test("lesson: the time of a partition links to the run with that partition"
 Deno.test("lesson: no page refers to a picture or timeline that the reader may not see", () => {
   for (const { text } of lessons.flatMap(({ steps }) => steps)) {
     assert.doesNotMatch(
-      pageOf(text),
+      // On GitHub, a page has no picture, so the text must say where it is.
+      pageOf(text).replaceAll(/lab&#39;s\spicture/g, ""),
       /\b(picture|band|slanted|slope|zigzag|(n\d&#39;s|its|long)\slines?)\b/,
       text,
     );
