@@ -54,7 +54,7 @@ export function Performance({ stage, figures, exceeded }: {
         const scale = Math.max(figures[key], reference[key], limit ?? 0) || 1;
         const percent = (value: number) => `${100 * value / scale}%`;
         const row = (label: string, value: number, look: string) => (
-          <div class={`measure ${look}`}>
+          <div class={`figure-row ${look}`}>
             <span>{label}</span>
             <span>{format(value)}</span>
             <span class="track" aria-hidden="true">
