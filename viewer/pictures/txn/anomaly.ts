@@ -16,7 +16,7 @@ import {
   type Story,
   type Transaction,
 } from "../../workloads/transactions/transactions.ts";
-import { keyText } from "../parts/value_text.ts";
+import { keyText, valueText } from "../parts/value_text.ts";
 
 export interface Anomaly extends Story {
   /** The anomaly's name for display. */
@@ -80,7 +80,11 @@ export function anomalyOf(
  * Explains a dependency with the names that the picture uses. The checker's own
  * explanation may number the transactions of a longer proof.
  */
-function reasonOf({ kind, key, why }: CycleStep, a: string, b: string): string {
+function reasonOf(
+  { kind, key, value, next, why }: CycleStep,
+  a: string,
+  b: string,
+): string {
   const write = `write to key ${keyText(key)}`;
   switch (kind) {
     case "rw":
@@ -88,7 +92,11 @@ function reasonOf({ kind, key, why }: CycleStep, a: string, b: string): string {
     case "wr":
       return `${b} saw ${a}'s ${write}.`;
     case "ww":
-      return `${b}'s ${write} took effect after ${a}'s.`;
+      return value === undefined || next === undefined
+        ? `${b}'s ${write} took effect after ${a}'s.`
+        : `In key ${keyText(key)}, ${b}'s ${valueText(next)} followed ${a}'s ${
+          valueText(value)
+        }.`;
     case "process":
       return `The same client ran ${a} and then ${b}.`;
     case "realtime":

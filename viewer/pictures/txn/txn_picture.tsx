@@ -5,10 +5,13 @@
  * @module
  */
 import { type ComponentChildren } from "preact";
-import { useMemo, useRef } from "preact/hooks";
+import { useCallback, useMemo, useRef } from "preact/hooks";
 import { counted } from "../../../checkers/findings/words.ts";
+import { JournalView } from "../../causes/journal_view.ts";
 import { playheadTime, usePlayhead } from "../../playback/playhead_now.ts";
+import { type Moment } from "../../ring/moment.ts";
 import { Ring } from "../../ring/ring.tsx";
+import { type RunDocument } from "../../run/document.ts";
 import { useSize } from "../../ui/canvas.ts";
 import { type WorkloadPictureProps } from "../parts/props.ts";
 import { Value, type ValueStyle } from "../parts/value.tsx";
@@ -24,12 +27,26 @@ const MAX_KEYS = { withAnomaly: 3, alone: 5 };
 /** The number of partitioned peers that a replica lists by name. */
 const MAX_NAMED_PEERS = 2;
 
+/** Removes the links that carry no message during the whole run. */
+function withUsedLinks(run: RunDocument, moment: Moment): Moment {
+  const journal = JournalView.of(run);
+  if (!journal.isComplete) return moment;
+  const links = moment.links.filter(({ between: [a, b] }) =>
+    journal.between(a, b).length + journal.between(b, a).length > 0
+  );
+  return { ...moment, links };
+}
+
 export function TxnPicture(props: WorkloadPictureProps) {
   const { run, player, finding, ring } = props;
   const container = useRef<HTMLDivElement>(null);
   const { width } = useSize(container);
   const time = usePlayhead(player, playheadTime);
   const anomaly = useMemo(() => anomalyOf(run, finding), [run, finding]);
+  const now = useCallback(() => withUsedLinks(run, ring.now()), [
+    run,
+    ring.now,
+  ]);
   const hasRing = width >= MIN_WIDTH_WITH_RING;
   const keys = anomaly?.keys ?? [finding?.key].filter((k) => k !== undefined);
   const hasTwoRows = hasRing && anomaly === undefined;
@@ -60,7 +77,7 @@ export function TxnPicture(props: WorkloadPictureProps) {
       tabIndex={0}
     >
       <div class="txn-cluster">
-        {hasRing && <Ring {...ring} />}
+        {hasRing && <Ring {...ring} now={now} />}
         <div class="txn-replicas">
           <div style={{ "--columns": Math.min(MAX_COLUMNS, replicas.length) }}>
             {replicas.map((replica) => (
