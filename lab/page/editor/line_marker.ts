@@ -16,6 +16,9 @@ export interface Marker {
 /** An effect that replaces or removes the marker. */
 export const showMarker = StateEffect.define<Marker | undefined>();
 
+/** The number of columns that a line and a label beside it can share. */
+const MAX_COLUMNS = 78;
+
 const markerField = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update(decorations, { changes, effects, state: { doc } }) {
@@ -23,33 +26,33 @@ const markerField = StateField.define<DecorationSet>({
     if (effect === undefined) return decorations.map(changes);
     const marker: Marker | undefined = effect.value;
     if (marker === undefined || marker.line > doc.lines) return Decoration.none;
+    const { from, length } = doc.line(marker.line);
+    const hasRoom = length + marker.label.length <= MAX_COLUMNS;
     const decoration = Decoration.line({
-      class: "marked",
+      class: hasRoom ? "marked has-room" : "marked",
       attributes: { "data-label": marker.label },
     });
-    return Decoration.set(decoration.range(doc.line(marker.line).from));
+    return Decoration.set(decoration.range(from));
   },
   provide: (field) => EditorView.decorations.from(field),
 });
 
 const markerTheme = EditorView.theme({
   ".cm-line.marked": {
-    display: "flow-root",
     backgroundColor: "var(--bad-stage)",
     boxShadow: "inset 3px 0 var(--bad)",
   },
-  // The label moves below the code if the line has no room for it, and stays in
-  // view when the text is scrolled horizontally.
+  // The label appears below the code, unless there is room beside it.
   ".cm-line.marked::after": {
     content: "attr(data-label)",
-    float: "right",
-    position: "sticky",
-    right: "0",
+    display: "block",
     padding: "0 12px",
-    backgroundColor: "var(--bad-stage)",
     color: "var(--bad)",
     fontWeight: "600",
     textIndent: "0",
+  },
+  "@media (min-width: 1260px)": {
+    ".cm-line.marked.has-room::after": { float: "right" },
   },
 });
 

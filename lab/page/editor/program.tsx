@@ -18,8 +18,8 @@ import { ApiReference } from "./api_reference.tsx";
 import { Drafts } from "./drafts.ts";
 import { KEYS } from "./editor_keys.ts";
 import { Editor } from "./editor.tsx";
+import { markOf } from "./error_mark.ts";
 import { isModuleFile, ModuleButton, ModulePanel } from "./module_file.tsx";
-import { type EditorProps } from "./text_editor.ts";
 
 /** Hints that suggest a first edit to new users, keyed by program path. */
 const hints: Readonly<Record<string, string>> = {
@@ -197,17 +197,4 @@ function nameOf(path: string): string {
 function formatError({ message, file, line }: Failure, path: string): string {
   if (line === undefined) return message;
   return `${file === path ? "Line" : `${file}, line`} ${line}: ${message}`;
-}
-
-/**
- * Returns the position and message of a failure for the editor to highlight, if
- * the failure is in the file at `path`.
- */
-function markOf(
-  failure: Failure | undefined,
-  path: string,
-): EditorProps["mark"] {
-  if (failure?.line === undefined || failure.file !== path) return undefined;
-  const { line, column, message } = failure;
-  return { line, column, message };
 }

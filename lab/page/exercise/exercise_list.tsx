@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { exercises } from "../../../exercises/exercises.ts";
+import { allStages, exercises } from "../../../exercises/exercises.ts";
 import { addressOfStage } from "../../run/routes.ts";
 import { useSavedValues } from "../storage/use_saved_values.ts";
 import { SavedWork } from "./saved_work.ts";
@@ -11,9 +11,12 @@ import { Tick } from "./tick.tsx";
 
 export function ExerciseList() {
   const work = new SavedWork(useSavedValues());
-  const stages = exercises.flatMap((exercise) => exercise.stages);
+  const stages = allStages.map(({ stage }) => stage);
   const passed = stages.filter((stage) => work.hasPassed(stage)).length;
-  const next = stages.find((stage) => !work.hasPassed(stage));
+  // Continue after the furthest passed stage, or else with a skipped stage.
+  const furthest = stages.findLastIndex((stage) => work.hasPassed(stage));
+  const next = stages.at(furthest + 1) ??
+    stages.find((stage) => !work.hasPassed(stage));
   return (
     <main class="contents exercise-list">
       <h1>Exercises</h1>

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type Exercise, type Stage } from "../../../exercises/exercise.ts";
 import { nextStage } from "../../../exercises/exercises.ts";
 import { type Catalog } from "../../run/catalog.ts";
@@ -12,6 +12,7 @@ import { withPortableImports } from "../../run/portable_imports.ts";
 import { addressOfStage } from "../../run/routes.ts";
 import { ApiReference } from "../editor/api_reference.tsx";
 import { Editor } from "../editor/editor.tsx";
+import { markOf } from "../editor/error_mark.ts";
 import { type EditorProps } from "../editor/text_editor.ts";
 import { useSavedValues } from "../storage/use_saved_values.ts";
 import { Console } from "./console.tsx";
@@ -50,7 +51,8 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const setCode = (text: string) =>
     work.setCode(exercise, text === starter ? undefined : text);
 
-  const { status, source, marker } = check.state;
+  const { status, source, marker, error } = check.state;
+  const mark = useMemo(() => markOf(error, file), [error, file]);
   const checkedCode = source?.files[file];
   const isOutdated = checkedCode !== undefined && checkedCode !== code;
   const isSolved = status === "passed" && !isOutdated;
@@ -99,6 +101,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           name={file}
           text={code}
           original={failedCode.current}
+          mark={isOutdated ? undefined : mark}
           marker={isOutdated ? undefined : marker}
           cursor={cursor}
           isUnwrapped

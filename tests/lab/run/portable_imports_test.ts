@@ -21,3 +21,10 @@ Deno.test("portable imports: other imports and strings are unchanged", () => {
   const text = 'import "./mine.ts";\nexport const path = "./lib/maelstrom.ts";';
   assert.equal(withPortableImports(text), text);
 });
+
+Deno.test("portable imports: the shebang line lets Deno read the import map", () => {
+  assert.equal(
+    withPortableImports("#!/usr/bin/env -S deno run --no-config --no-prompt\n"),
+    "#!/usr/bin/env -S deno run --no-prompt\n",
+  );
+});

@@ -117,6 +117,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/lab/page/check_page_test.ts": () => import("../../../tests/lab/page/check_page_test.ts"),
   "tests/lab/page/cluster_page_test.ts": () => import("../../../tests/lab/page/cluster_page_test.ts"),
   "tests/lab/page/editor_page_test.ts": () => import("../../../tests/lab/page/editor_page_test.ts"),
+  "tests/lab/page/exercise/exercise_page_test.ts": () => import("../../../tests/lab/page/exercise/exercise_page_test.ts"),
   "tests/lab/page/exercise/saved_values_test.ts": () => import("../../../tests/lab/page/exercise/saved_values_test.ts"),
   "tests/lab/page/hunt_page_test.ts": () => import("../../../tests/lab/page/hunt_page_test.ts"),
   "tests/lab/page/lesson_page_test.ts": () => import("../../../tests/lab/page/lesson_page_test.ts"),
