@@ -291,6 +291,9 @@ const RIM_STEPS = 120;
 /** The origin around which cached images are drawn. */
 const MIDDLE: Point = { x: 0, y: 0 };
 
+/** The radius of the smallest circle that has room for two digits. */
+const MIN_LABELED_RADIUS = 10;
+
 /** Draws a node without its rim, centered on the origin. */
 function drawCircle(
   pen: Pen,
@@ -307,7 +310,7 @@ function drawCircle(
   // A small circle has room only for the node's number, so omit the "n" prefix.
   const label = radius < 13 ? name.replace(/^n(?=\d)/, "") : name;
   pen.beginPath();
-  pen.arc(0, 0, radius, 0, 2 * Math.PI);
+  pen.arc(0, 0, Math.max(radius, MIN_LABELED_RADIUS), 0, 2 * Math.PI);
   if (is !== "up") {
     const color = byHand ? colors.manual : colors.soft;
     pen.fillStyle = colors.stage;

@@ -1,7 +1,6 @@
 /** Selects and describes the anomaly that the transaction picture shows. @module */
 import { type Finding } from "../../../checkers/findings/finding.ts";
 import { plain } from "../../../checkers/findings/sentence.ts";
-import { capital } from "../../../checkers/findings/words.ts";
 import { type CycleStep, type Evidence } from "../../../checkers/result.ts";
 import { sameJson } from "../../../checkers/util/json.ts";
 import {
@@ -19,8 +18,6 @@ import {
 import { keyText, valueText } from "../parts/value_text.ts";
 
 export interface Anomaly extends Story {
-  /** The anomaly's name for display. */
-  readonly title: string;
   /** Whether the finding's proof involves more than this cycle. */
   readonly isPartial: boolean;
   /** The keys that are involved. */
@@ -66,11 +63,10 @@ export function anomalyOf(
   ).sort((a, b) => overlap(b.story) - overlap(a.story));
   if (best === undefined) return undefined;
   const { story, evidence } = best;
-  const { called = finding.type, meaning, remarks = [] } = finding;
+  const { meaning, remarks = [] } = finding;
   return {
     ...story,
     ...detailsOf(story, evidence),
-    title: capital(called),
     why: meaning === undefined ? story.why : plain(meaning),
     isPartial: remarks.length > 0 || involved.size > story.transactions.length,
   };

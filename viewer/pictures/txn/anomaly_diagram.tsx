@@ -36,8 +36,7 @@ function shapeOf(count: number, width: number): "pair" | "row" | "column" {
 }
 
 export function AnomalyDiagram(props: Props & { readonly width: number }) {
-  const { transactions, edges, why, anomaly: type, title, isPartial } =
-    props.anomaly;
+  const { transactions, edges, why, anomaly: type, isPartial } = props.anomaly;
   if (edges.length === 0) {
     return (
       <section class="txn-anomaly" aria-label={`Anomaly ${type}`}>
@@ -47,7 +46,6 @@ export function AnomalyDiagram(props: Props & { readonly width: number }) {
           ))}
         </div>
         <div class="picture-callout" data-callout={type}>
-          <strong>{title}</strong>
           <p>{why}</p>
         </div>
       </section>
