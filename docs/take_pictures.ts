@@ -12,6 +12,8 @@ import {
   open,
   skipped,
 } from "../tests/support/browser/chromium.ts";
+import { wrongAnswer } from "../tests/lab/page/exercise/answers.ts";
+import { write } from "../tests/support/browser/lab.ts";
 import { simulateAndStore } from "../tests/support/browser/reports.ts";
 import { Site } from "../tests/support/browser/site.ts";
 import listAppend from "../beyond/list_append.ts";
@@ -105,6 +107,18 @@ async function captureLab(): Promise<void> {
   await take(page, "lab");
 }
 
+/** Takes a screenshot of stage 3c after the check of a wrong answer. */
+async function captureExercise(): Promise<void> {
+  await using site = new Site();
+  await using shown = await open(browser, site.address("#exercise/3c"));
+  const { page } = shown;
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await write(page, wrongAnswer);
+  await page.getByRole("button", { name: "Check", exact: true }).click();
+  await page.locator(".cm-line.marked").waitFor();
+  await take(page, "exercise");
+}
+
 /**
  * Regenerates each anomaly picture in docs/data/ladder.md by running the
  * command that appears below the picture.
@@ -126,5 +140,6 @@ async function captureAnomalies(): Promise<void> {
 }
 
 await captureLab();
+await captureExercise();
 await captureAnomalies();
 await browser.close();
