@@ -95,10 +95,8 @@ test("an error that the program throws is shown at its line", async (page) => {
   const alert = page.getByRole("alert").filter({ hasText: "every" });
   assert.match(await alert.innerText(), new RegExp(`\\b${line}\\b`));
   assert.doesNotMatch(await page.locator("main").innerText(), /blob:/);
-  await page.locator("details", { hasText: "node.every(ms, task)" }).locator(
-    "summary",
-  ).click();
-  await page.getByText("node.every(ms, task)", { exact: true }).waitFor();
+  await page.locator("summary", { hasText: "API reference" }).click();
+  await page.locator(".api-reference").getByText("node.every(").waitFor();
 });
 
 test("a forbidden call at startup is reported at its line and below the editor", async (page) => {
