@@ -34,7 +34,9 @@ const fiveNodes = "-w broadcast --node-count 5 --latency 20";
 
 const largeCluster = "-w broadcast --node-count 25 --latency 100";
 
-const lightLoad = `${fiveNodes} --rate 10 --time-limit 5`;
+/** A run in which reads are frequent enough to measure the stable latency. */
+const lightLoad =
+  "-w broadcast --node-count 5 --latency 100 --rate 100 --time-limit 3";
 
 /** The run to which fly.io's limits for stages 3d and 3e apply. */
 const heavyLoad = `${largeCluster} --rate 100 --time-limit 20`;
@@ -105,7 +107,7 @@ export const broadcast: Exercise = {
       benchmark: {
         flags: lightLoad,
         seeds: 1,
-        reference: { msgsPerOp: 2.8, median: 0, max: 0 },
+        reference: { msgsPerOp: 0.9, median: 34, max: 128 },
       },
     },
     {
@@ -136,7 +138,7 @@ export const broadcast: Exercise = {
       benchmark: {
         flags: lightLoad,
         seeds: 1,
-        reference: { msgsPerOp: 2.8, median: 0, max: 0 },
+        reference: { msgsPerOp: 0.9, median: 34, max: 128 },
       },
     },
     {
