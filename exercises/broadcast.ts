@@ -118,10 +118,9 @@ export const broadcast: Exercise = {
         "between some of the five nodes, without notifying the sender. A " +
         "partition can last for most of a run. Nodes do not crash, and " +
         "clients can always reach them.",
-        "Keep replying to clients during a partition, and make sure that " +
-        "every acknowledged value eventually reaches every node. At the end " +
-        "of a run, the network heals. The final reads follow ten seconds " +
-        "later, and they must contain every acknowledged value.",
+        "Make sure that a value eventually reaches every node, once any node " +
+        "has acknowledged it or returned it from a read. At the end of a run, " +
+        "the network heals, and the final reads follow ten seconds later.",
       ],
       requests,
       hints: [

@@ -87,6 +87,7 @@ export function composeUndiagnosed(results: RunResults): RunDocument {
   const logs = records.filter((record) => !("replica" in record));
   const replicas = records.filter((record) => "replica" in record);
   const operations = operationsOf(history);
+  if (SET_WORKLOADS.has(results.workload)) fillEmptyReads(operations);
   const omitted = omitResults(operations);
   const nodes = results.nodes.length > 0
     ? results.nodes
@@ -185,6 +186,20 @@ function operationsOf(history: History): Mutable<Unassigned>[] {
     if (op.committed !== undefined) begun.committed = op.committed;
   }
   return operations;
+}
+
+const SET_WORKLOADS: ReadonlySet<string> = new Set(["broadcast", "g-set"]);
+
+/**
+ * Replaces a read of `null` with an empty list, as the checker does. Go encodes
+ * a slice without elements as `null`.
+ */
+function fillEmptyReads(operations: readonly Mutable<Unassigned>[]): void {
+  for (const operation of operations) {
+    if (operation.f === "read" && operation.type === "ok") {
+      operation.result ??= [];
+    }
+  }
 }
 
 /** Returns a copy of a value with its long strings truncated. */

@@ -34,6 +34,11 @@ export interface CheckOptions {
   readonly stopAtFirstFailure?: boolean;
 }
 
+/** Returns the number of seeds that the check of a stage runs. */
+export function seedCount({ seeds }: Stage, isExecutable = false): number {
+  return isExecutable ? Math.min(seeds, MAX_TRACED_SEEDS) : seeds;
+}
+
 /** Returns the run of a stage with one seed. */
 export function stageRun(
   stage: Stage,
@@ -74,11 +79,7 @@ class StageCheck {
     private readonly stage: Stage,
     private readonly options: CheckOptions,
   ) {
-    const seeds = numberedSeeds(
-      options.isExecutable
-        ? Math.min(stage.seeds, MAX_TRACED_SEEDS)
-        : stage.seeds,
-    );
+    const seeds = numberedSeeds(seedCount(stage, options.isExecutable));
     this.#result = {
       status: "running",
       seeds: seeds.map((seed) => ({ seed, status: "pending" })),

@@ -75,7 +75,12 @@ export function judge(
     ...reported([
       ...aborted,
       ...replies.leading,
-      ...isUnfinished ? [] : findingsOf(combined),
+      // An aborted run has no final reads, so their absence is not a finding.
+      ...isUnfinished
+        ? []
+        : findingsOf(combined).filter(({ type }) =>
+          error === undefined || type !== "nothing-read"
+        ),
       ...replies.trailing,
     ]),
     failures: summarizeFailures(history, spec.neverOk),

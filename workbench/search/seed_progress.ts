@@ -129,8 +129,8 @@ export function explainTimeout(
     : silence > MAX_SILENCE
     ? `Then virtual time stopped advancing: ${loops}`
     : isMessageStorm(reach, silence)
-    ? "This is a message storm; check whether nodes reply to each other's replies. " +
-      "Replay the run with --log-net-send."
+    ? "This is a message storm. Check whether nodes forward messages that they " +
+      "have already seen, or reply to each other's replies. A replay with --log-net-send prints the messages."
     : "It was still making progress. Raise --seed-timeout or lower --time-limit.";
   const n = (count: number) => count.toLocaleString("en");
   return `The run reached ${(time / 1000).toFixed(3)} s of virtual time and ` +

@@ -3,6 +3,12 @@ import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
 import { type Finding } from "../../../checkers/findings/finding.ts";
 import { formatFindings } from "../../../checkers/findings/text.ts";
+import {
+  json,
+  message,
+  type Program,
+  workloads,
+} from "../../../lib/maelstrom.ts";
 import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
 import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";
 import {
@@ -52,6 +58,28 @@ Deno.test("lost values: a partition is blamed based on the messages that it drop
     );
   }
   wording.assert(t, text);
+});
+
+Deno.test("lost values: a read of null is traced like an empty read", async () => {
+  const nullIfEmpty: Program = (node) => {
+    const values: unknown[] = [];
+    const read = message("read", {}, { messages: json });
+    node.on(workloads.broadcast.topology, () => ({ type: "topology_ok" }));
+    node.on(
+      read,
+      () => ({ type: "read_ok", messages: values.length > 0 ? values : null }),
+    );
+    node.on(workloads.broadcast.broadcast, ({ message }) => {
+      values.push(message);
+      return { type: "broadcast_ok" };
+    });
+  };
+  const { run, verify } = await diagnosed(
+    nullIfEmpty,
+    "-w broadcast --node-count 2 --concurrency 2 --rate 10 --time-limit 1 --keep-ops 1 --seed lesson/1",
+  );
+  assert(run.findings[0].cause !== undefined);
+  verify(run.findings);
 });
 
 Deno.test("lost values: a correct node gets no findings", async () => {

@@ -297,7 +297,8 @@ function notRepeated(trace: Trace): Cause | undefined {
     const each = links.size > 1 ? " each" : "";
     return {
       type: "given-up",
-      text: say`${sent} ${range} times${each}. ${loss}${ending}.${advice}`,
+      text:
+        say`${sent} a total of ${range} times${each}. ${loss}${ending}.${advice}`,
       facts,
     };
   }

@@ -3,10 +3,12 @@
  *
  * @module
  */
-import { spawn } from "node:child_process";
-import { join } from "node:path";
+import { spawn, spawnSync } from "node:child_process";
+import { basename, delimiter, dirname, join } from "node:path";
+import process from "node:process";
 import { RunError } from "../../cluster/nodes/node_host.ts";
 import { isFile } from "../given_file.ts";
+import { type Toolchain } from "./languages.ts";
 import { type Project } from "./project.ts";
 
 /**
@@ -51,5 +53,30 @@ export async function buildNode(
     });
   });
   signal.throwIfAborted();
-  return code === 0 ? program : undefined;
+  if (code !== 0) return undefined;
+  skipLauncher(language.toolchain, root);
+  return program;
+}
+
+/**
+ * Puts the folder of the real interpreter first on PATH. A version manager such
+ * as pyenv otherwise runs several shell scripts for each node of each run, which
+ * doubles the duration of a check.
+ */
+function skipLauncher(
+  { command, pathArguments }: Toolchain,
+  cwd: string,
+): void {
+  if (pathArguments === undefined) return;
+  const { stdout } = spawnSync(command, pathArguments, {
+    cwd,
+    encoding: "utf8",
+  });
+  const interpreter = stdout.trim();
+  if (basename(interpreter) !== command) return;
+  const folders = [
+    dirname(interpreter),
+    ...process.env.PATH?.split(delimiter) ?? [],
+  ];
+  process.env.PATH = [...new Set(folders)].join(delimiter);
 }

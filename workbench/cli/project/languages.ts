@@ -29,6 +29,8 @@ export interface Toolchain {
   readonly command: string;
   /** The address of the installation instructions. */
   readonly homepage: string;
+  /** The arguments that make an interpreter print the path of its executable. */
+  readonly pathArguments?: readonly string[];
   /** Returns the arguments that build the program of an exercise. */
   buildArguments(exercise: string): readonly string[];
 }
@@ -51,6 +53,7 @@ export const languages: readonly Language[] = [
     toolchain: {
       command: "python3",
       homepage: "https://www.python.org/downloads/",
+      pathArguments: ["-c", "import sys; print(sys.executable)"],
       // Report a syntax error once, instead of as a crash of every node.
       buildArguments: (exercise) => ["-m", "py_compile", `${exercise}.py`],
     },

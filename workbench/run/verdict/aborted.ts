@@ -48,5 +48,10 @@ export function abortDraft(error: RunError, fatal?: LoggedProblem): Draft {
     ...crash,
     headline: say`${node} crashed: ${reason}`,
     ...location && { location },
+    ...kind === "no-handler" && messageType.endsWith("_ok") && {
+      remarks: [
+        say`A reply reaches a handler if no request is waiting for it. Send the request as an RPC, or do not reply to it.`,
+      ],
+    },
   };
 }

@@ -25,6 +25,12 @@ import { StageProgress } from "./stage_progress.ts";
 import { formatFigures } from "./stage_text.ts";
 
 /**
+ * The CPU time limit of a run, in seconds, in a stage without a large benchmark.
+ * It bounds the wait for the diagnosis of a message storm.
+ */
+const SMALL_RUN_TIMEOUT = 20;
+
+/**
  * Simulates the seeds of a stage, and returns whether the stage passed.
  *
  * @throws {UnsupportedError} if the program cannot be simulated here
@@ -40,7 +46,7 @@ export async function checkBySimulation(
   const result = await runSeeds(stage, program, isExecutable, settings.signal);
   const { first, smallest = first, figures, exceeded } = result;
   if (first !== undefined && smallest !== undefined) {
-    say(`\n${describeShrinking(first, smallest)}`);
+    if (smallest.run !== first.run) say(describeSize(smallest));
     await printFailure(smallest, settings);
   } else if (figures !== undefined) {
     say(`All ${counted(result.seeds.length, "run")} were valid.`);
@@ -58,7 +64,7 @@ async function runSeeds(
   await using pool = new SeedPool({
     programs: isExecutable ? [] : [program],
     tracesExecutables: isExecutable,
-    timeout: SEED_TIMEOUT,
+    timeout: stage.benchmark.limits ? SEED_TIMEOUT : SMALL_RUN_TIMEOUT,
     signal,
   });
   using progress = new StageProgress();
@@ -80,9 +86,7 @@ async function runSeeds(
   return result;
 }
 
-function describeShrinking(first: Failure, smallest: Failure): string {
-  if (first.run === smallest.run) return `Seed ${first.run.seed} failed.`;
-  const { run, verdict } = smallest;
+function describeSize({ run, verdict }: Failure): string {
   const operations = run.keepOps?.length ?? verdict.mainOperations;
   const faults = run.keepFaults?.length ?? verdict.faults;
   const size = new Intl.ListFormat("en").format([
@@ -91,7 +95,7 @@ function describeShrinking(first: Failure, smallest: Failure): string {
     ...operations > 0 ? [counted(operations, "operation")] : [],
     faults > 0 ? counted(faults, "fault") : "no faults",
   ]);
-  return `Seed ${first.run.seed} failed. The smallest failing run has ${size}.`;
+  return `The smallest failing run has ${size}.`;
 }
 
 /** Replays a failure to diagnose and store it, and prints its cause. */
@@ -99,7 +103,7 @@ async function printFailure(
   { run, verdict }: Failure,
   settings: CheckSettings,
 ): Promise<void> {
-  const replay = commandFor(run);
+  const replay = commandFor({ ...run, logStderr: true });
   let replayed: { result: TestResult; advice: RunAdvice } | undefined;
   // A run without messages exceeded a limit, and would exceed it again.
   if (verdict.messages > 0) {

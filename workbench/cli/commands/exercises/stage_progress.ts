@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { plain } from "../../../../checkers/findings/sentence.ts";
 import { counted } from "../../../../checkers/findings/words.ts";
 import { say } from "../../../cluster/terminal.ts";
 import { type StageResult } from "../../../exercises/stage_result.ts";
@@ -16,18 +17,27 @@ import { StatusLine } from "../../terminal/status_line.ts";
 export class StageProgress implements Disposable {
   readonly #line = new StatusLine();
   #printedAt = performance.now();
+  #hasShownFailure = false;
 
   constructor() {
     this.#line.draw("Starting the simulator");
   }
 
-  show({ status, seeds }: StageResult): void {
+  show({ status, seeds, first }: StageResult): void {
+    if (first !== undefined && !this.#hasShownFailure) {
+      // Shrinking can take a while, so show the problem first.
+      this.#hasShownFailure = true;
+      this.#line.erase();
+      const [finding] = first.verdict.findings;
+      const problem = finding ? `: ${plain(finding.headline)}` : ".";
+      say(`\nSeed ${first.run.seed} failed${problem}`);
+    }
     const passed = seeds.filter((seed) => seed.status === "passed").length;
     const activities: Partial<Record<StageResult["status"], string>> = {
       running: `${formatBar(passed / seeds.length)} ${passed} of ${
         counted(seeds.length, "seed")
       } passed`,
-      shrinking: "A seed failed. Searching for a smaller run that fails",
+      shrinking: "Searching for a smaller run that fails",
       measuring: "All seeds passed. Measuring performance",
     };
     const text = activities[status];

@@ -9,6 +9,7 @@ import {
   type Request,
   type Stage,
 } from "../../../../exercises/exercise.ts";
+import { seedCount } from "../../../exercises/check_stage.ts";
 import { calledAs } from "../../../run/called_as.ts";
 import { indent } from "../../../search/describe.ts";
 import { aligned } from "../../../store/table.ts";
@@ -69,7 +70,7 @@ export function formatTask(
     ...stage.task.map((paragraph) => wrap(paragraph)),
     formatRequests("Requests that your node receives:", stage.requests),
     formatRequests("Requests that your node can send:", stage.services ?? []),
-    formatCriterion(stage),
+    formatCriterion(stage, seedCount(stage, project?.language.isTraced)),
     project && formatSuggestions([
       [stage.id, `Edit ${project.sourceOf(exercise.id)}, then check it`],
     ]),
@@ -86,11 +87,15 @@ function formatRequests(heading: string, requests: readonly Request[]): string {
   return [heading, ...entries].join("\n");
 }
 
-function formatCriterion({ seeds, flags, benchmark }: Stage): string {
+function formatCriterion({ flags, benchmark }: Stage, seeds: number): string {
   const lines = [
-    `To pass, your node must be valid in each of up to ${
-      counted(seeds, "simulated run")
-    } with these settings:`,
+    wrap(
+      `To pass, your node must behave correctly in ${
+        counted(seeds, "simulated run")
+      }. ` +
+        "Each run has its own random seed, which determines the timing of the " +
+        "requests and faults. The runs use these simulator flags:",
+    ),
     `  ${flags}`,
   ];
   const limits = figureKeys.flatMap((key) => {
@@ -127,5 +132,12 @@ export function formatFigures(
   });
   const head = ["", "your node", "our solution", "limit", ""];
   const table = aligned([head, ...rows], (column) => column === 0);
-  return `Performance with ${flags}:\n${indent(table.join("\n"))}`;
+  const latency = flags.startsWith("-w broadcast ")
+    ? "the time until a value appears in every read"
+    : "the time until a client receives the reply";
+  return [
+    `Performance in a separate run without faults (${flags}):`,
+    indent(table.join("\n")),
+    `Latency is ${latency}.`,
+  ].join("\n");
 }
