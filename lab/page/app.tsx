@@ -111,7 +111,8 @@ const labKeys: readonly Key[] = [
 function screenOf(place: Place | undefined): Screen {
   if (place?.screen === "exercise") return "exercises";
   if (place?.screen !== "plan") return place?.screen ?? "start";
-  const { view, lesson } = place.plan;
+  const { view, lesson, stage } = place.plan;
+  if (view === "story" && stage !== undefined) return "exercises";
   return view === "hunt"
     ? "hunt"
     : lesson === undefined
@@ -152,9 +153,17 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
     return (
       <div class="explained">
         <p class="back">
-          <button type="button" class="link" onClick={() => showView("play")}>
-            Back to the {isLesson ? "lesson" : "program"}
-          </button>
+          {plan.stage === undefined
+            ? (
+              <button
+                type="button"
+                class="link"
+                onClick={() => showView("play")}
+              >
+                Back to the {isLesson ? "lesson" : "program"}
+              </button>
+            )
+            : `This report shows a run of stage ${plan.stage}. The exercise is still open in its own tab.`}
         </p>
         <Report key={shown.series} run={run} host={{ player }} />
       </div>

@@ -28,6 +28,8 @@ export interface Plan {
   readonly view: View;
   /** The open lesson step, such as `broadcast/1_tell_all`. */
   readonly lesson?: string;
+  /** The exercise stage whose check produced the run, such as `3c`. */
+  readonly stage?: string;
 }
 
 /** The way that a run is displayed. `story` is the run's report. */
@@ -121,12 +123,14 @@ export function withFlags(plan: Plan, flags: URLSearchParams): Plan {
 
 const views: readonly View[] = ["play", "story", "hunt", "compare"];
 const [STEPS, CODE, LESSON] = ["steps", "code", "lesson"];
+const STAGE = "stage";
 
 /** Encodes a plan as a URL hash. */
 export async function addressOf(plan: Plan): Promise<string> {
-  const { run, steps, edits, view, lesson } = plan;
+  const { run, steps, edits, view, lesson, stage } = plan;
   const parts = [wordsFor(run).map(encodeURIComponent).join("+")];
   if (lesson !== undefined) parts.push(`${LESSON}=${lesson}`);
+  if (stage !== undefined) parts.push(`${STAGE}=${stage}`);
   if (steps.length > 0) {
     parts.push(`${STEPS}=${await deflated(formatFaultScript(steps))}`);
   }
@@ -153,6 +157,7 @@ export async function planIn(hash: string): Promise<Plan | undefined> {
   }));
   const steps = given.get(STEPS);
   const code = given.get(CODE);
+  const stage = given.get(STAGE);
   if (words === "") return undefined;
   return {
     run: parseRun(words.split("+").map(decodeURIComponent)),
@@ -160,6 +165,7 @@ export async function planIn(hash: string): Promise<Plan | undefined> {
     edits: code === undefined ? {} : editsIn(JSON.parse(await inflated(code))),
     view,
     lesson: given.get(LESSON),
+    ...stage !== undefined && { stage },
   };
 }
 

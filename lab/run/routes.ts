@@ -99,10 +99,9 @@ export async function placeIn(hash: string, before?: Plan): Promise<Place> {
   }
   const view = Object.hasOwn(views, name) ? views[name] : undefined;
   if (view !== undefined) {
-    const plan = before === undefined
-      ? firstPlan(view)
-      : { ...before, view, lesson: undefined };
-    return { screen: "plan", plan };
+    if (before === undefined) return { screen: "plan", plan: firstPlan(view) };
+    const { stage: _, ...plan } = before;
+    return { screen: "plan", plan: { ...plan, view, lesson: undefined } };
   }
   const [, address, claim = "1"] =
     /^lesson\/([^&]+)(?:&claim=(\d+))?$/.exec(name) ?? [];

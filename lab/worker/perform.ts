@@ -36,6 +36,7 @@ import * as guard from "./guard.ts";
 import { loadProgram, withProgramPaths } from "./program.ts";
 import { RunLog } from "./run_log.ts";
 import { SendLines } from "./send_lines.ts";
+import { StartupErrors } from "./startup_errors.ts";
 import { StormDetector } from "./storm_detector.ts";
 import { afterUncaughtReports, listenForUncaught } from "./uncaught.ts";
 
@@ -62,8 +63,8 @@ const PROGRESS = 100;
 /**
  * Runs a job.
  *
- * @throws {ProgramError} if the program cannot be loaded or sends more messages
- * than the job allows
+ * @throws {ProgramError} if the program cannot be loaded, is refused at startup
+ * or sends more messages than the job allows
  * @throws {RunError} if the lab does not support the run's settings
  */
 export async function perform(job: Job, listener: Listener): Promise<Outcome> {
@@ -95,7 +96,9 @@ async function performOnce(
   // still fire after its run has ended.
   guard.start();
   log.captureConsole();
-  const program = compiledIn(source) ?? await loadProgram(source, library);
+  const startup = new StartupErrors();
+  const program = compiledIn(source) ??
+    startup.watch(await loadProgram(source, library));
   const document = want === "document" ? new LiveDocument() : undefined;
   const sha = want === "hash" ? sha256.create() : undefined;
   const sendLines = job.wantsOrigins && new SendLines(source);
@@ -122,7 +125,7 @@ async function performOnce(
   const uncaught: string[] = [];
   const stopListening = listenForUncaught((text) => {
     log.addUncaught(text);
-    if (uncaught.length < MAX_LOG) uncaught.push(text);
+    if (uncaught.length < MAX_LOG) uncaught.push(guard.withoutClassName(text));
   });
   let simulation: Simulation;
   try {
@@ -135,12 +138,14 @@ async function performOnce(
       onNodeRun: (node, now) => log.enter(node, now),
       betweenEvents: log.betweenEvents,
       log: (node, text) => log.add(node, text),
-      mapPaths: withProgramPaths,
+      mapPaths: (trace) => guard.withoutClassName(withProgramPaths(trace)),
       async uncaught() {
         await afterUncaughtReports();
         return uncaught;
       },
     });
+  } catch (error) {
+    throw startup.locate(error);
   } finally {
     stopListening();
   }

@@ -18,8 +18,8 @@ import { useSavedValues } from "../storage/use_saved_values.ts";
 import { Console } from "./console.tsx";
 import { Result } from "./result.tsx";
 import { SavedWork } from "./saved_work.ts";
-import { Spoilers } from "./task/spoilers.tsx";
 import { Task } from "./task/task.tsx";
+import { TaskFooter } from "./task/task_footer.tsx";
 import { Toolbar } from "./toolbar.tsx";
 import { useCheck } from "./use_check.ts";
 
@@ -41,6 +41,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const [cursor, setCursor] = useState<EditorProps["cursor"]>();
   const [isReferenceOpen, setReferenceOpen] = useState(false);
   const [isConsoleOpen, setConsoleOpen] = useState(false);
+  const [hintRequests, setHintRequests] = useState(0);
 
   const file = `${exercise.id}.ts`;
   const starter = withPortableImports(catalog.exerciseFiles[exercise.starter]);
@@ -66,9 +67,16 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
 
   const startCheck = () => {
     check.check({ main: file, files: { [file]: currentCode() } });
+    // The API reference would cover the console.
+    setReferenceOpen(false);
     setTab("Result");
   };
   useCheckShortcut(startCheck);
+
+  const showHint = () => {
+    work.openNextHint(stage);
+    setHintRequests((count) => count + 1);
+  };
 
   return (
     <main class="exercise" data-tab={tab} data-solved={isSolved}>
@@ -84,11 +92,18 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           </button>
         ))}
       </nav>
-      <Task exercise={exercise} stage={stage} work={work} />
-      <Spoilers
+      <Task
+        exercise={exercise}
+        stage={stage}
+        work={work}
+        hintRequests={hintRequests}
+        showHint={showHint}
+      />
+      <TaskFooter
         exercise={exercise}
         solution={catalog.exerciseFiles[exercise.solution]}
         hasPassed={work.hasPassed(stage)}
+        showHint={showHint}
       />
       <section class="exercise-code" aria-label="Code">
         <Toolbar
@@ -161,6 +176,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
         <Result
           stage={stage}
           check={check}
+          hasPassed={work.hasPassed(stage)}
           isOutdated={isOutdated}
           showLine={(line) => {
             setCursor({ line });

@@ -6,6 +6,7 @@
 import { type Stage } from "../../../exercises/exercise.ts";
 import { counted } from "../../../checkers/findings/words.ts";
 import { SentenceText } from "../../../viewer/report/sentence.tsx";
+import { headlineOf } from "../../run/check/headline.ts";
 import { type CheckState } from "../../run/check/stage_check.ts";
 import { Performance } from "./result/performance.tsx";
 import { LineLink, RunView } from "./result/run_view.tsx";
@@ -15,16 +16,21 @@ import { type Check } from "./use_check.ts";
 export interface ResultProps {
   readonly stage: Stage;
   readonly check: Check;
+  /** Whether the learner has ever passed the stage. */
+  readonly hasPassed: boolean;
   /** Whether the editor's text differs from the program that was checked. */
   readonly isOutdated: boolean;
   /** Moves the editor's cursor to a line. */
   readonly showLine: (line: number) => void;
 }
 
-export function Result({ stage, check, isOutdated, showLine }: ResultProps) {
+export function Result(
+  { stage, check, hasPassed, isOutdated, showLine }: ResultProps,
+) {
   const { state, player } = check;
   const { status, result, error, shown, source, marker } = state;
   const mood = moodOf(state);
+  const headline = headlineOf(state, hasPassed);
   // After an edit, the line number may refer to different code.
   const lineLink = marker && !isOutdated && (
     <LineLink marker={marker} showLine={showLine} />
@@ -42,9 +48,9 @@ export function Result({ stage, check, isOutdated, showLine }: ResultProps) {
               ? "You have edited the code since this check."
               : captionOf(stage, state)}
           </p>
-          <h2>{headlineOf(state)}</h2>
+          <h2>{headline}</h2>
           <p class="unseen" role="status">
-            {status === "checking" ? "Checking" : headlineOf(state)}
+            {status === "checking" ? "Checking" : headline}
           </p>
           <SeedDots
             count={stage.seeds}
@@ -68,6 +74,7 @@ export function Result({ stage, check, isOutdated, showLine }: ResultProps) {
         )}
         {shown?.outcome.document && source && (
           <RunView
+            stage={stage}
             shown={shown}
             document={shown.outcome.document}
             source={source}
@@ -104,21 +111,4 @@ function captionOf(stage: Stage, { status, result }: CheckState): string {
     return "Measuring performance …";
   }
   return `Stage ${stage.id}, one run per seed`;
-}
-
-function headlineOf({ status, result, error }: CheckState): string {
-  if (status === "idle") return "Not checked yet";
-  const seeds = result?.seeds ?? [];
-  const failed = seeds.filter(({ status }) => status === "failed").length;
-  const passed = seeds.filter(({ status }) => status === "passed").length;
-  if (failed > 0) {
-    return `${failed} of ${counted(failed + passed, "run")} failed`;
-  }
-  if (error !== undefined) return "A run could not finish";
-  if (result?.first !== undefined) return "A benchmark run failed";
-  if (result !== undefined && result.exceeded.length > 0) {
-    return `${counted(result.exceeded.length, "limit")} exceeded`;
-  }
-  if (passed > 0) return `${passed} of ${counted(seeds.length, "run")} passed`;
-  return status === "checking" ? "Checking …" : "No run finished";
 }

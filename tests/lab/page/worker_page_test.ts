@@ -98,7 +98,7 @@ test("every way to access the machine, the page or the network is rejected", asy
   const texts = log.map(({ text }) => text);
   for (const [i, [name, code]] of forbidden.entries()) {
     assert.ok(
-      texts[i].startsWith("MachineAccess: ") && texts[i].includes(name),
+      texts[i].startsWith("Error: ") && texts[i].includes(name),
       `${code}: ${texts[i]}`,
     );
   }

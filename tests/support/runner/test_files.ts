@@ -131,6 +131,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/lab/run/changed_lines_test.ts": () => import("../../../tests/lab/run/changed_lines_test.ts"),
   "tests/lab/run/failure_search_test.ts": () => import("../../../tests/lab/run/failure_search_test.ts"),
   "tests/lab/run/fault_actions_test.ts": () => import("../../../tests/lab/run/fault_actions_test.ts"),
+  "tests/lab/run/headline_test.ts": () => import("../../../tests/lab/run/headline_test.ts"),
   "tests/lab/run/lesson_test.ts": () => import("../../../tests/lab/run/lesson_test.ts"),
   "tests/lab/run/live_cluster_test.ts": () => import("../../../tests/lab/run/live_cluster_test.ts"),
   "tests/lab/run/plan_test.ts": () => import("../../../tests/lab/run/plan_test.ts"),

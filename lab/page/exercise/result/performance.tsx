@@ -6,7 +6,7 @@
 import { type Figures, type Stage } from "../../../../exercises/exercise.ts";
 import { counted } from "../../../../checkers/findings/words.ts";
 import { count } from "../../../../viewer/ui/number_format.ts";
-import { parseRun } from "../../../../workbench/run/run_flags.ts";
+import { benchmarkRun, latencyDefinition } from "../benchmark.ts";
 
 interface Figure {
   readonly key: keyof Figures;
@@ -31,12 +31,8 @@ export function Performance({ stage, figures, exceeded }: {
   readonly figures: Figures;
   readonly exceeded: readonly (keyof Figures)[];
 }) {
-  const { limits, reference, flags } = stage.benchmark;
-  const { nodeIds, latency } = parseRun([
-    ...flags.split(" "),
-    "--program",
-    "-",
-  ]);
+  const { limits, reference } = stage.benchmark;
+  const { nodeIds, latency } = benchmarkRun(stage);
   return (
     <section class="performance" aria-label="Performance">
       <h3>Performance</h3>
@@ -44,9 +40,10 @@ export function Performance({ stage, figures, exceeded }: {
         {exceeded.length > 0 && "Every run was valid. "}
         {limits === undefined &&
           `Stage ${stage.id} has no performance limits. `}
-        These figures were measured with {counted(nodeIds.length, "node")} and
-        {" "}
-        {latency === 0 ? "no" : `a ${latency} ms`} network delay.
+        These figures were measured in a separate run without faults, with{" "}
+        {counted(nodeIds.length, "node")} and{" "}
+        {latency === 0 ? "no" : `a ${latency} ms`} network delay.{" "}
+        {latencyDefinition(stage)}
       </p>
       {FIGURES.map(({ key, name, format }) => {
         const limit = limits?.[key];

@@ -7,6 +7,7 @@
 import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { counted } from "../../../../checkers/findings/words.ts";
+import { type Stage } from "../../../../exercises/exercise.ts";
 import { Picture } from "../../../../viewer/pictures/picture.tsx";
 import { PlaybackControls } from "../../../../viewer/playback/controls.tsx";
 import { momentsOf, step } from "../../../../viewer/playback/moments.ts";
@@ -26,6 +27,7 @@ import { play } from "../../cluster/play.ts";
 import { titleOf } from "./run_titles.ts";
 
 interface Props {
+  readonly stage: Stage;
   readonly shown: ShownRun;
   readonly document: RunDocument;
   readonly source: ProgramSource;
@@ -87,7 +89,7 @@ export function RunView(props: Props) {
           />
           <p class="terms">
             <span>{originOf(shown)}</span>
-            <DetailsLink shown={shown} source={source} />
+            <DetailsLink stage={props.stage} shown={shown} source={source} />
           </p>
         </footer>
       )}
@@ -118,14 +120,21 @@ function originOf({ role, seed, run, outcome: { verdict } }: ShownRun): string {
 
 /** Links to the run's report, in a new tab so that the result stays open. */
 function DetailsLink(
-  { shown: { run }, source: { main, files } }: Pick<Props, "shown" | "source">,
+  { stage, shown: { run }, source: { main, files } }: Pick<
+    Props,
+    "stage" | "shown" | "source"
+  >,
 ) {
   const [address, setAddress] = useState<string>();
   useEffect(() => {
     const edits = { [main]: files[main] };
-    addressOf({ run, steps: [], edits, view: "story" }).then(setAddress);
-  }, [run, main, files]);
+    addressOf({ run, steps: [], edits, view: "story", stage: stage.id }).then(
+      setAddress,
+    );
+  }, [stage, run, main, files]);
   return (
-    <a class="dial" href={address} target="_blank" rel="noopener">Details</a>
+    <a class="dial" href={address} target="_blank" rel="noopener">
+      Details (new tab)
+    </a>
   );
 }

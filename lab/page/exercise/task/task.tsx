@@ -11,6 +11,7 @@ import {
 } from "../../../../exercises/exercise.ts";
 import { addressOfStage } from "../../../run/routes.ts";
 import { renderInlineCode } from "../../inline_code.tsx";
+import { latencyDefinition } from "../benchmark.ts";
 import { type SavedWork } from "../saved_work.ts";
 import { Tick } from "../tick.tsx";
 
@@ -18,6 +19,10 @@ interface Props {
   readonly exercise: Exercise;
   readonly stage: Stage;
   readonly work: SavedWork;
+  /** The number of times that the learner has asked for a hint on this screen. */
+  readonly hintRequests: number;
+  /** Opens the next hint and scrolls to it. */
+  readonly showHint: () => void;
 }
 
 export function Task(props: Props) {
@@ -98,7 +103,11 @@ function Criterion({ stage }: { readonly stage: Stage }) {
     <>
       <h2>To pass</h2>
       <ul class="criterion">
-        <li>All {stage.seeds} runs are valid, each with a different seed.</li>
+        <li>
+          All {stage.seeds}{" "}
+          runs, each with a different seed, are valid: the checker finds no
+          reply or behavior that violates the task.
+        </li>
         {msgsPerOp !== undefined && (
           <li>Nodes send fewer than {msgsPerOp} messages per operation.</li>
         )}
@@ -106,24 +115,24 @@ function Criterion({ stage }: { readonly stage: Stage }) {
           <li>The median latency is below {median} ms.</li>
         )}
         {max !== undefined && <li>The maximum latency is below {max} ms.</li>}
+        {(median ?? max) !== undefined && <li>{latencyDefinition(stage)}</li>}
       </ul>
     </>
   );
 }
 
 /** Renders the opened hints and a button that opens the next hint. */
-function Hints({ stage, work }: Props) {
+function Hints({ stage, work, hintRequests, showHint }: Props) {
   const { hints } = stage;
   const opened = work.openedHints(stage);
-  // Scroll to a hint that has just been opened, because the hints are at the
-  // end of the column.
+  // Scroll to the last hint on each request, even if all hints are already
+  // open, because the hints are at the end of the column.
   const end = useRef<HTMLDivElement>(null);
-  const openedAtFirst = useRef(opened);
   useLayoutEffect(() => {
-    if (opened > openedAtFirst.current) {
+    if (hintRequests > 0) {
       end.current?.scrollIntoView({ block: "nearest" });
     }
-  }, [opened]);
+  }, [hintRequests]);
   return (
     <>
       <h2>Hints</h2>
@@ -139,7 +148,7 @@ function Hints({ stage, work }: Props) {
         <button
           type="button"
           class="next-hint"
-          onClick={() => work.openNextHint(stage)}
+          onClick={showHint}
         >
           Show hint {opened + 1} of {hints.length}
         </button>

@@ -33,8 +33,45 @@ testPage(
     const { page, problems } = shown;
     const result = page.getByRole("region", { name: "Result" });
 
-    await t.step("a wrong answer shows its cause and its line", async () => {
+    const checkSetup = async (statement: string) => {
+      await write(page, `export default function (node) {\n${statement}\n}`);
+      await button(page, "Check").click();
+    };
+
+    await t.step("a check uncovers the console", async () => {
+      await page.setViewportSize({ width: 1280, height: 720 });
       await link(page, /^3c:/).click();
+      await button(page, "API reference").click();
+      await checkSetup("node.id;");
+      await page.getByRole("region", { name: "Console" }).waitFor();
+    });
+
+    await t.step("a refused start shows its line", async () => {
+      await result.getByText("node.id is not known").waitFor();
+      await button(page, "line 2").waitFor();
+    });
+
+    await t.step("errors omit the guard's class name", async () => {
+      const assertPlain = async (call: string) => {
+        await page.getByText(`${call} is not available`).filter({
+          visible: true,
+        }).first().waitFor();
+        assert.doesNotMatch(
+          await page.locator("main").innerText(),
+          /MachineAccess/,
+        );
+      };
+      await checkSetup("Date.now();");
+      await assertPlain("Date.now()");
+      await write(
+        page,
+        rightAnswer.replace("seen.add(message)", "Math.random()"),
+      );
+      await button(page, "Check").click();
+      await assertPlain("Math.random()");
+    });
+
+    await t.step("a wrong answer shows its cause and its line", async () => {
       await write(page, wrongAnswer);
       await button(page, "Check").click();
       await result.getByText(`line ${SENDING_LINE}`).waitFor();
@@ -45,8 +82,31 @@ testPage(
       assert.equal(await link(page, /^Next/).count(), 0);
     });
 
+    await t.step(
+      "the report in a new tab belongs to the exercises",
+      async () => {
+        const [report] = await Promise.all([
+          page.waitForEvent("popup"),
+          link(page, "Details (new tab)").click(),
+        ]);
+        await report.getByText("a run of stage 3c").waitFor();
+        assert.equal(
+          await link(report, "Exercises").getAttribute("aria-current"),
+          "page",
+        );
+        assert.equal(await button(report, "Back to the program").count(), 0);
+        await report.close();
+      },
+    );
+
+    await t.step("Hint opens a hint and scrolls to it", async () => {
+      await button(page, "Hint").click();
+      const hint = await page.locator(".stage-hint").boundingBox();
+      const footer = await page.locator(".task-footer").boundingBox();
+      assert.ok(hint && footer && hint.y + hint.height <= footer.y);
+    });
+
     await t.step("the code and the opened hints survive a reload", async () => {
-      await button(page, "Show hint 1 of 3").click();
       await page.reload();
       await seeCode(page, "attempt <= 5");
       assert.equal(await page.locator(".stage-hint").count(), 1);
@@ -55,6 +115,11 @@ testPage(
     await t.step("a right answer passes, and Next keeps the code", async () => {
       await write(page, rightAnswer);
       await page.keyboard.press("ControlOrMeta+Enter");
+      await result.getByText("appears in every read").waitFor();
+      await page.reload();
+      await result.getByRole("heading", { name: "passed this stage earlier" })
+        .waitFor();
+      await button(page, "Check").click();
       await link(page, /^Next/).click();
       await page.locator("[aria-current=step]", { hasText: "3d" }).waitFor();
       await seeCode(page, "attempt <= Infinity");

@@ -1,6 +1,7 @@
 /**
- * Links to an exercise's reference solution and its lesson. Both reveal the
- * answer, so they open only after a confirmation.
+ * The help that stays visible below the task: the next hint, the reference
+ * solution and the lesson. The solution and the lesson reveal the answer, so
+ * they open only after a confirmation.
  *
  * @module
  */
@@ -15,18 +16,22 @@ interface Props {
   readonly solution: string;
   /** Whether the learner has passed the current stage. */
   readonly hasPassed: boolean;
+  /** Opens the next hint and scrolls to it. */
+  readonly showHint: () => void;
 }
 
 type OpenDialog = "confirm solution" | "confirm lesson" | "solution";
 
-export function Spoilers({ exercise, solution, hasPassed }: Props) {
+export function TaskFooter({ exercise, solution, hasPassed, showHint }: Props) {
   const [dialog, setDialog] = useState<OpenDialog>();
   const close = () => setDialog(undefined);
   const scope = exercise.stages.length > 1
     ? "every stage of this challenge"
     : "this challenge";
   return (
-    <footer class="exercise-spoilers">
+    <footer class="task-footer">
+      <button type="button" class="link" onClick={showHint}>Hint</button>
+      <p class="soft">The links below are spoilers.</p>
       <button
         type="button"
         class="link"
@@ -43,7 +48,6 @@ export function Spoilers({ exercise, solution, hasPassed }: Props) {
       >
         Lesson
       </button>
-      <p class="soft">Spoilers: both reveal the full answer.</p>
       {dialog === "confirm solution" && (
         <Confirmation
           title="Show the reference solution?"
