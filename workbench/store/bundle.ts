@@ -39,6 +39,7 @@ const entries = {
       "checkers",
       "lib",
       "lessons",
+      "exercises",
     ],
   },
   editor: { file: "lab/page/editor/text_editor.ts", folders: ["lab"] },

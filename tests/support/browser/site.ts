@@ -15,12 +15,13 @@ let files: Map<string, string> | undefined;
 
 /** A static file server for the lab on a free port. */
 export class Site implements AsyncDisposable {
+  // Build the files now, because a request could time out during the build.
+  readonly #files = files ??= new Map(Object.entries(playgroundFiles("files")));
   readonly #server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen: () => {} },
     (request) => {
-      files ??= new Map(Object.entries(playgroundFiles("files")));
       const name = new URL(request.url).pathname.slice(1) || "index.html";
-      const text = files.get(name);
+      const text = this.#files.get(name);
       const type = types[name.split(".").at(-1) ?? ""] ?? "text/plain";
       return new Response(text ?? "", {
         status: text === undefined ? 404 : 200,
