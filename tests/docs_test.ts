@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { formatFindings } from "../checkers/findings/text.ts";
 import { modelFlags } from "../workbench/cli/commands/check/options.ts";
+import { languages } from "../workbench/cli/project/languages.ts";
 import {
   ErrorCode,
   errorName,
@@ -267,7 +268,7 @@ Deno.test("docs: the README creates each file in mine/ before it uses the file",
   for (const [program, ...args] of commandsOn("README.md")) {
     if (program === "cp") {
       created.add(`${args[1]}${basename(args[0])}`);
-    } else if (program !== "mkdir") {
+    } else if (program !== "mkdir" && args[0] !== "new") {
       for (const path of args.filter((arg) => arg.startsWith("mine/"))) {
         assert.ok(created.has(path), `${path} has not been created yet`);
       }
@@ -524,6 +525,9 @@ function checkCommand(page: string, line: readonly string[]): void {
     assert.ok(syntax, verb);
     if (verb === "merge" || verb === "doc") new Arguments(flags, syntax);
     return;
+  }
+  if (command === "new") {
+    return assert.ok(languages.some(({ id }) => id === args[0]), args[0]);
   }
   if (command === "mutants") {
     const { names } = parseMutantsOptions(args);

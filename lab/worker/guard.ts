@@ -10,7 +10,6 @@ import {
   guardFunctions,
   guardValues,
   guardWeb,
-  MachineAccess,
   MESSAGES,
   navigatorPrototype,
   subtleCrypto,
@@ -49,10 +48,6 @@ const values: Values = [
   ],
 ];
 
-/** Replaces the class name of the guard's errors in a stack trace. */
-export const withoutClassName = (trace: string): string =>
-  trace.replaceAll(/\bMachineAccess(?=: )/g, "Error");
-
 /**
  * Installs the guard. Call this once, after the worker has saved references to
  * the globals that it needs, because the guard replaces them.
@@ -61,10 +56,4 @@ export function install(): void {
   guardWeb();
   guardFunctions(functions);
   guardValues(values);
-  // The class name means nothing to a learner, so print the guard's errors as
-  // ordinary errors. Stack traces do not use this method, so they need
-  // `withoutClassName`.
-  MachineAccess.prototype.toString = function (this: Error): string {
-    return `Error: ${this.message}`;
-  };
 }

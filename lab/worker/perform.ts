@@ -125,7 +125,7 @@ async function performOnce(
   const uncaught: string[] = [];
   const stopListening = listenForUncaught((text) => {
     log.addUncaught(text);
-    if (uncaught.length < MAX_LOG) uncaught.push(guard.withoutClassName(text));
+    if (uncaught.length < MAX_LOG) uncaught.push(text);
   });
   let simulation: Simulation;
   try {
@@ -138,7 +138,7 @@ async function performOnce(
       onNodeRun: (node, now) => log.enter(node, now),
       betweenEvents: log.betweenEvents,
       log: (node, text) => log.add(node, text),
-      mapPaths: (trace) => guard.withoutClassName(withProgramPaths(trace)),
+      mapPaths: withProgramPaths,
       async uncaught() {
         await afterUncaughtReports();
         return uncaught;

@@ -6,7 +6,6 @@
 import { afterPromiseJobs } from "../../workbench/cluster/clock/promise_jobs.ts";
 import { type LogLine, MAX_LOG } from "../run/protocol.ts";
 import { formatValues } from "./format_values.ts";
-import { withoutClassName } from "./guard.ts";
 import { withProgramPaths } from "./program.ts";
 import { afterUncaughtReports } from "./uncaught.ts";
 
@@ -87,7 +86,7 @@ export class RunLog {
   add(node: string, text: string, isError = false): void {
     if (this.#isFull) return;
     // An untyped program may log any value.
-    const lines = withoutClassName(withProgramPaths(`${text}`)).split("\n");
+    const lines = withProgramPaths(`${text}`).split("\n");
     const hasTrace = lines.some((line) => FRAME.test(line));
     const kept = lines
       .filter((line) => !(FRAME.test(line) && FOREIGN_FRAME.test(line)))

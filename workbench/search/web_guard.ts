@@ -14,9 +14,7 @@ import { type Draft } from "../../checkers/findings/finding.ts";
 /**
  * The error thrown when a program uses a host API instead of its node's API.
  */
-export class MachineAccess extends Error {
-  override readonly name = "MachineAccess";
-}
+export class MachineAccess extends Error {}
 
 /** The alternative to a guarded API, or undefined if there is none. */
 export type Alternative = string | undefined;

@@ -25,6 +25,8 @@ Deno.test("program defaults: selecting a program sets its workload and clears th
     counter: "g-counter",
     kafka: "kafka",
     txn: "txn-rw-register",
+    raft: "lin-kv",
+    "beyond/lin_kv": "lin-kv",
   };
   for (const [path, text] of Object.entries(programs)) {
     const name = /^lessons\/(\w+)\//.exec(path)?.[1] ?? path.slice(0, -3);

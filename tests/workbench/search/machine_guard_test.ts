@@ -214,7 +214,7 @@ Deno.test("machine guard: real clocks, timers and randomness are blocked, howeve
         wrong.push(name + " is allowed");
       } catch (error) {
         const { message } = error;
-        const isRefused = error.name === "MachineAccess" &&
+        const isRefused = error.constructor.name === "MachineAccess" &&
           message.includes(name);
         if (!isRefused) wrong.push(name + ": " + message);
       }

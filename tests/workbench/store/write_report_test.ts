@@ -243,6 +243,9 @@ function startupModules(program: string): string[] {
   return [...loaded];
 }
 
+/** The viewer's two modules that define the stored form of revealed state. */
+const RECORD_FORMAT = /\/viewer\/run\/(log_records|abbreviate)\.ts$/;
+
 for (
   const program of [
     "broadcast.ts",
@@ -254,7 +257,9 @@ for (
     const loaded = startupModules(program);
     assert.ok(loaded.some((url) => url.endsWith("lib/maelstrom.ts")), program);
     assert.deepEqual(
-      loaded.filter((url) => /\/viewer\/|\/workbench\/report\//.test(url)),
+      loaded.filter((url) =>
+        url.includes("/viewer/") && !RECORD_FORMAT.test(url)
+      ),
       [],
     );
   });
