@@ -112,7 +112,7 @@ async function captureExercise(): Promise<void> {
   await using site = new Site();
   await using shown = await open(browser, site.address("#exercise/3c"));
   const { page } = shown;
-  await page.setViewportSize({ width: 1440, height: 900 });
+  await page.setViewportSize(SIZE);
   await write(page, wrongAnswer);
   await page.getByRole("button", { name: "Check", exact: true }).click();
   await page.locator(".cm-line.marked").waitFor();
