@@ -115,7 +115,10 @@ async function captureExercise(): Promise<void> {
   await page.setViewportSize(SIZE);
   await write(page, wrongAnswer);
   await page.getByRole("button", { name: "Check", exact: true }).click();
+  await page.getByText("Smallest failing run").first().waitFor();
+  await page.getByRole("button", { name: "Stop" }).waitFor({ state: "hidden" });
   await page.locator(".cm-line.marked").waitFor();
+  await page.keyboard.press("ControlOrMeta+Home");
   await take(page, "exercise");
 }
 

@@ -294,11 +294,12 @@ function notRepeated(trace: Trace): Cause | undefined {
     : " Keep resending a value until the recipient confirms it.";
   if (attempts > 1) {
     const range = fewest === attempts ? attempts : `${fewest} to ${attempts}`;
-    const each = links.size > 1 ? " each" : "";
+    const frequency = links.size > 1
+      ? `${range} times each`
+      : `a total of ${range} times`;
     return {
       type: "given-up",
-      text:
-        say`${sent} a total of ${range} times${each}. ${loss}${ending}.${advice}`,
+      text: say`${sent} ${frequency}. ${loss}${ending}.${advice}`,
       facts,
     };
   }
