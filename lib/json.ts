@@ -53,23 +53,22 @@ function parseWith(
   );
 }
 
-/**
- * The distance between the characters that `hasLongNumber` samples. It is half
- * of 16, the number of digits at which a double may start to lose precision.
- */
-const SAMPLE_STEP = 8;
+/** The number of digits at which a double may start to lose precision. */
+const LONG_NUMBER = 16;
 
 /**
  * Checks for 16 consecutive characters that are digits or a decimal point. The
- * function first samples every eighth character. Any run of 16 characters
- * includes two consecutive samples, so a full scan is needed only if two
- * consecutive samples both match.
+ * function scans each window of 16 characters backward. When it finds another
+ * character, the next window starts after that character, so most of the text
+ * is never read.
  */
 function hasLongNumber(text: string): boolean {
-  let hits = 0;
-  for (let i = SAMPLE_STEP - 1; i < text.length; i += SAMPLE_STEP) {
-    hits = isDigitOrPoint(text.charCodeAt(i)) ? hits + 1 : 0;
-    if (hits === 2) return /[\d.]{16}/.test(text);
+  let start = 0;
+  while (start + LONG_NUMBER <= text.length) {
+    let i = start + LONG_NUMBER - 1;
+    while (i >= start && isDigitOrPoint(text.charCodeAt(i))) i--;
+    if (i < start) return true;
+    start = i + 1;
   }
   return false;
 }

@@ -48,8 +48,9 @@ function isWritable(value: unknown, depth: number): boolean {
   if (typeof value !== "object" || value === null) return true;
   if (depth === 0) return false;
   if (Array.isArray(value)) return value.every((x) => isWritable(x, depth - 1));
-  return Object.entries(value).every(([key, x]) =>
-    key.isWellFormed() && isWritable(x, depth - 1)
+  const fields = value as Record<string, unknown>;
+  return Object.keys(fields).every((key) =>
+    key.isWellFormed() && isWritable(fields[key], depth - 1)
   );
 }
 
@@ -280,7 +281,7 @@ export function record<T>(value: Shape<T>): Shape<Record<string, T>> {
     expected: `{string: ${value.expected}}`,
     test: (v): v is Record<string, T> =>
       isObject(v) &&
-      Object.entries(v).every(([key, x]) => string.test(key) && value.test(x)),
+      Object.keys(v).every((key) => key.isWellFormed() && value.test(v[key])),
   };
 }
 

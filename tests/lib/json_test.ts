@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import assert from "node:assert/strict";
 import echo from "../../echo.ts";
-import { parse, stringify } from "../../lib/json.ts";
+import { mayBeInexact, parse, stringify } from "../../lib/json.ts";
 import { ErrorCode, json, parseMessage } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/testing.ts";
 
@@ -117,4 +117,13 @@ Deno.test("json: strings that resemble inexact numbers are unchanged", () => {
 
 Deno.test("json: the parser for other programs' output rounds numbers", () => {
   for (const number of refused) assert.equal(parse(number), Number(number));
+});
+
+Deno.test("json: a long number is detected at every position in a text", () => {
+  for (let padding = 0; padding < 40; padding++) {
+    const prefix = "1,".repeat(padding >> 1) + " ".repeat(padding % 2);
+    assert.ok(mayBeInexact(`${prefix}${"9".repeat(16)}`));
+    assert.ok(mayBeInexact(`[${prefix}0.${"9".repeat(14)}]`));
+    assert.ok(!mayBeInexact(`[${prefix}${"9".repeat(15)},${"9".repeat(15)}]`));
+  }
 });
