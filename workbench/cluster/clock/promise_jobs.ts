@@ -4,7 +4,7 @@
  *
  * In Deno and Node.js, a `process.nextTick` callback that is scheduled from a
  * microtask runs after all other microtasks. Waiting in this way takes about
- * 0.1 µs. In browsers and web workers, the module uses a `MessageChannel`
+ * 0.3 µs. In browsers and web workers, the module uses a `MessageChannel`
  * instead, which takes a few microseconds.
  *
  * The module saves references to the global scheduling functions at import
@@ -27,7 +27,6 @@ type Defer = (callback: () => void) => void;
 
 /** The scheduling globals, some of which exist only in Deno and Node.js. */
 interface SchedulingGlobals {
-  readonly queueMicrotask: Defer;
   readonly setImmediate?: Defer;
   readonly process?: { readonly nextTick?: Defer };
 }
@@ -36,7 +35,9 @@ function deferWithNextTick(): Defer | undefined {
   const { process }: SchedulingGlobals = globalThis;
   const nextTick = process?.nextTick;
   if (nextTick === undefined) return undefined;
-  return (callback) => queueMicrotask(() => nextTick(callback));
+  // A promise reaction is cheaper than `queueMicrotask`, which Deno wraps.
+  const resolved = Promise.resolve();
+  return (callback) => void resolved.then(() => nextTick(callback));
 }
 
 function deferWithMessageListeners(): Defer {

@@ -35,6 +35,11 @@ export interface Timed {
  */
 export class TimeQueue<T extends Timed> {
   readonly #heap: T[] = [];
+  /**
+   * The time of the item at each heap index. Comparisons read this array of
+   * unboxed numbers instead of the items, which are scattered in memory.
+   */
+  readonly #times: number[] = [];
   /** The insertion sequence number of the item at each heap index. */
   readonly #orders: number[] = [];
   #order = 0;
@@ -44,18 +49,20 @@ export class TimeQueue<T extends Timed> {
   }
 
   peek(): T | undefined {
-    return this.#heap[0];
+    // Reading beyond the end of an array makes V8 discard its optimized code.
+    return this.#heap.length > 0 ? this.#heap[0] : undefined;
   }
 
   add(item: T): void {
     const index = this.#heap.length;
     this.#heap.push(item);
+    this.#times.push(item.time);
     this.#orders.push(0);
     this.#siftUp(index, item, this.#order++);
   }
 
   pop(): T | undefined {
-    const first = this.#heap[0];
+    const first = this.peek();
     if (first !== undefined) this.remove(first);
     return first;
   }
@@ -64,6 +71,7 @@ export class TimeQueue<T extends Timed> {
     const index = item.position;
     item.position = -1;
     const last = this.#heap.pop();
+    this.#times.pop();
     const order = this.#orders.pop();
     if (last === undefined || order === undefined || last === item) return;
     this.#siftDown(index, last, order);
@@ -76,16 +84,18 @@ export class TimeQueue<T extends Timed> {
   }
 
   #siftUp(index: number, item: T, order: number): void {
+    const { time } = item;
     while (index > 0) {
       const parent = (index - 1) >> 1;
-      if (!this.#isBefore(item.time, order, parent)) break;
+      if (!this.#isBefore(time, order, parent)) break;
       this.#move(parent, index);
       index = parent;
     }
-    this.#put(index, item, order);
+    this.#put(index, item, time, order);
   }
 
   #siftDown(index: number, item: T, order: number): void {
+    const { time } = item;
     const size = this.#heap.length;
     for (;;) {
       let child = 2 * index + 1;
@@ -93,26 +103,27 @@ export class TimeQueue<T extends Timed> {
       const right = child + 1;
       if (
         right < size &&
-        this.#isBefore(this.#heap[right].time, this.#orders[right], child)
+        this.#isBefore(this.#times[right], this.#orders[right], child)
       ) child = right;
-      if (this.#isBefore(item.time, order, child)) break;
+      if (this.#isBefore(time, order, child)) break;
       this.#move(child, index);
       index = child;
     }
-    this.#put(index, item, order);
+    this.#put(index, item, time, order);
   }
 
   #isBefore(time: number, order: number, index: number): boolean {
-    const other = this.#heap[index].time;
+    const other = this.#times[index];
     return time < other || (time === other && order < this.#orders[index]);
   }
 
   #move(from: number, to: number): void {
-    this.#put(to, this.#heap[from], this.#orders[from]);
+    this.#put(to, this.#heap[from], this.#times[from], this.#orders[from]);
   }
 
-  #put(index: number, item: T, order: number): void {
+  #put(index: number, item: T, time: number, order: number): void {
     this.#heap[index] = item;
+    this.#times[index] = time;
     this.#orders[index] = order;
     item.position = index;
   }
@@ -238,8 +249,10 @@ export class VirtualScheduler implements Scheduler {
       const event = this.#immediate[this.#nextImmediate++];
       if (!event.cancelled) return event;
     }
-    this.#immediate = [];
-    this.#nextImmediate = 0;
+    if (this.#nextImmediate > 0) {
+      this.#immediate = [];
+      this.#nextImmediate = 0;
+    }
     return this.#queue.pop();
   }
 

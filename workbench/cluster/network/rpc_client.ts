@@ -97,7 +97,7 @@ export class RpcClient {
     const timer = this.scheduler.after(timeout, () => {
       this.#timedOut.add(msgId);
       this.#settle({
-        error: new RpcError(
+        error: tracelessError(
           ErrorCode.timeout,
           `${dest} did not answer ${body.type} within ${timeout} ms`,
         ),
@@ -176,7 +176,19 @@ function errorIn(body: Body): RpcError {
     const message = typeof text === "string" || text === undefined
       ? text
       : stringifyJson(text);
-    return new RpcError(code, message ?? "");
+    return tracelessError(code, message ?? "");
   }
-  return new RpcError(NaN, stringifyJson(body));
+  return tracelessError(NaN, stringifyJson(body));
+}
+
+/**
+ * Creates an error without a stack trace. The trace would show only the
+ * scheduler, and capturing it takes longer than delivering a message.
+ */
+function tracelessError(code: number, text: string): RpcError {
+  const limit: unknown = Reflect.get(Error, "stackTraceLimit");
+  Reflect.set(Error, "stackTraceLimit", 0);
+  const error = new RpcError(code, text);
+  Reflect.set(Error, "stackTraceLimit", limit);
+  return error;
 }
