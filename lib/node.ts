@@ -25,6 +25,7 @@ import {
   type RequestType,
 } from "./messages.ts";
 import { outgoing, outgoingRequest, resolveMessageType } from "./legacy.ts";
+import { plainCopy } from "./plain_copy.ts";
 import { Retry } from "./retry.ts";
 import { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
 import { type Runtime, type Timer } from "./runtime.ts";
@@ -46,6 +47,9 @@ interface Handler {
   // deno-lint-ignore no-explicit-any -- one table for handlers of all shapes
   readonly handle: (body: any, message: Message) => Awaitable<Body | void>;
 }
+
+/** The body of an outgoing message, as JSON text or as a private copy. */
+type Payload = string | Body;
 
 interface PendingRpc {
   readonly resolve: (body: Body) => void;
@@ -719,13 +723,13 @@ export class Node implements RpcClient {
   #reply(request: Message, reply: Body | void): void {
     const { src, dest, body: { msg_id } } = request;
     if (reply === undefined || msg_id === undefined) return;
-    let text: string;
+    let payload: Payload;
     try {
-      text = stringify({ ...reply, in_reply_to: msg_id });
+      payload = this.#capture({ ...reply, in_reply_to: msg_id });
     } catch (error) {
       return this.#fail(request, error);
     }
-    this.#runtime.send(this.id || dest, src, text);
+    this.#transmit(this.id || dest, src, payload);
   }
 
   #fail(request: Message, error: unknown): void {
@@ -823,7 +827,26 @@ export class Node implements RpcClient {
   send(dest: string, message: Outgoing | Body): void {
     const { body } = outgoing(message);
     checkDestination(dest, body);
-    this.#runtime.send(this.#id, dest, stringify(body));
+    this.#transmit(this.#id, dest, this.#capture(body));
+  }
+
+  /**
+   * Captures the current content of a body, so that later changes to the body
+   * do not affect the message.
+   *
+   * @throws {TypeError} if the body has no JSON form
+   */
+  #capture(body: Body): Payload {
+    const copy = this.#runtime.sendCopy ? plainCopy(body) : undefined;
+    return copy ?? stringify(body);
+  }
+
+  #transmit(src: string, dest: string, payload: Payload): void {
+    if (typeof payload === "object") {
+      this.#runtime.sendCopy?.(src, dest, payload);
+    } else {
+      this.#runtime.send(src, dest, payload);
+    }
   }
 
   /**
@@ -874,7 +897,7 @@ export class Node implements RpcClient {
       checkDestination(dest, body);
       signal?.throwIfAborted();
       const id = ++this.#lastMsgId;
-      const text = stringify({ ...body, msg_id: id });
+      const payload = this.#capture({ ...body, msg_id: id });
       const timer = this.#runtime.setTimer(() => {
         const problem = `no reply from ${dest} to ${body.type}`;
         const error = `${problem} within ${timeout} ms`;
@@ -899,7 +922,7 @@ export class Node implements RpcClient {
         signal,
         abort,
       });
-      this.#runtime.send(this.id, dest, text);
+      this.#transmit(this.id, dest, payload);
     });
   }
 

@@ -5,6 +5,7 @@
  */
 
 import { type Disk } from "./disk.ts";
+import { type Body } from "./messages.ts";
 
 /**
  * The clock, randomness, network and disk of a node. {@linkcode run} supplies
@@ -34,6 +35,14 @@ export interface Runtime {
   setTimer(callback: () => void, ms: number): Timer;
   /** Sends a message. Its body is already JSON text. */
   send(src: string, dest: string, body: string): void;
+  /**
+   * Sends a message without serializing it. The body is a copy that only the
+   * runtime refers to, and it equals the result of parsing its own JSON text.
+   * A body for which the node cannot make such a copy goes to {@linkcode send}.
+   *
+   * @default every message is serialized and passed to {@linkcode send}
+   */
+  sendCopy?(src: string, dest: string, body: Body): void;
   /** Writes to the node's log. */
   log(text: string): void;
   /**

@@ -168,17 +168,23 @@ export async function executeRun(
   if (signal?.aborted) interrupt();
   signal?.addEventListener("abort", interrupt);
   const failed = (text: string) => fail(new RunError(text));
+  const sending = (send: () => void) => {
+    try {
+      send();
+    } catch (error) {
+      // End the run instead of throwing, because the exception would reach the
+      // node that sent the message, which is not at fault.
+      if (error instanceof UnusableError) fail(error);
+      else throw error;
+    }
+  };
   const events: NodeEvents = {
-    sent(src, dest, body?: Body, text?: string) {
-      try {
-        network.send(src, dest, body, text);
-      } catch (error) {
-        // End the run instead of throwing, because the exception would reach
-        // the node that sent the message, which is not at fault.
-        if (error instanceof UnusableError) fail(error);
-        else throw error;
-      }
-    },
+    sent: (src, dest, body?: Body, text?: string) =>
+      sending(() => network.send(src, dest, body, text)),
+    // A journal that keeps its messages needs them as text, which is compact.
+    sentCopy: keepJournal
+      ? undefined
+      : (src, dest, body) => sending(() => network.sendCopy(src, dest, body)),
     failed,
     refused: (text) => fail(new UnusableError(text)),
     unsupported: (text) => fail(new UnsupportedError(text)),

@@ -5,6 +5,7 @@
  */
 import { type Body } from "../../../lib/maelstrom.ts";
 import { mayBeInexact, parseExact } from "../../../lib/json.ts";
+import { plainCopy } from "../../../lib/plain_copy.ts";
 import { isClient } from "../../../checkers/history.ts";
 import {
   copyJson,
@@ -30,6 +31,11 @@ import {
 export class Packet {
   #text: string | undefined;
   #body: Body | undefined;
+  /**
+   * Whether the recipient is the only user of the body, which can therefore be
+   * handed over without a copy.
+   */
+  #isExclusive = false;
 
   /**
    * Creates a packet from a body, its JSON text, or both.
@@ -69,14 +75,36 @@ export class Packet {
 
   /**
    * @internal Returns a copy of the body that the caller may modify. Its
-   * numbers
-   * have the values that a real node process would get by parsing the JSON
-   * text.
+   * numbers have the values that a real node process would get by parsing the
+   * JSON text.
    */
   copyBody(): Body {
     const mayBeRounded = this.#text !== undefined && mayBeInexact(this.#text);
-    if (this.#body && !mayBeRounded) return copyJson(this.#body);
+    if (this.#body && !mayBeRounded) {
+      return plainCopy(this.#body) ?? copyJson(this.#body);
+    }
     return parseExact(this.text) as Body;
+  }
+
+  /**
+   * @internal Returns a body that the recipient may modify, like
+   * {@linkcode copyBody}, but skips the copy if the packet is exclusive.
+   */
+  takeBody(): Body {
+    return this.#isExclusive ? this.body : this.copyBody();
+  }
+
+  /**
+   * @internal Declares that the body is a result of `plainCopy`, and that
+   * nothing will read it except for one delivery.
+   */
+  markExclusive(): void {
+    this.#isExclusive = true;
+  }
+
+  /** @internal Undoes {@linkcode markExclusive} before the delivery. */
+  markShared(): void {
+    this.#isExclusive = false;
   }
 
   /** The message as a line of JSON, without a newline. */
@@ -191,12 +219,17 @@ export class Journal {
     this.#sinks = sinks;
   }
 
+  /** @internal Whether the journal keeps packets or passes them to a sink. */
+  get isObserved(): boolean {
+    return this.keep || this.#sinks.length > 0;
+  }
+
   /** @internal Records that a message was sent or received. */
   add(time: number, type: "send" | "recv", packet: Packet): void {
     const count = involvesClient(packet) ? this.#clients : this.#servers;
     if (type === "send") count.sent++;
     else count.received++;
-    if (!this.keep && this.#sinks.length === 0) return;
+    if (!this.isObserved) return;
     const event = { time, type, packet };
     for (const sink of this.#sinks) sink(event);
     if (this.keep) this.#events.push(event);

@@ -186,7 +186,10 @@ export class Network {
   }
 
   #isPartitioned(id: string, src: string): boolean {
-    return this.#grudges.values().some((grudge) => grudge.get(id)?.has(src));
+    for (const grudge of this.#grudges.values()) {
+      if (grudge.get(id)?.has(src)) return true;
+    }
+    return false;
   }
 
   /** Cuts a link in both directions, independently of any partition. */
@@ -250,6 +253,7 @@ export class Network {
       if (act === "duplicate" && involvesClient(packet)) {
         return skipped("client messages are never duplicated");
       }
+      packet.markShared();
       done(packet);
       if (act === "drop") endpoint.dropMessage(message);
       else if (act === "duplicate") endpoint.duplicate(message);
@@ -271,8 +275,25 @@ export class Network {
 
   /** Sends a message whose body is given as an object, as JSON, or both. */
   send(src: string, dest: string, body?: Body, text?: string): void {
+    this.#post(new Packet(this.#nextId, src, dest, body, text));
+  }
+
+  /**
+   * Sends a message whose body is a result of `plainCopy` that the sender no
+   * longer refers to. The recipient gets that same object, unless the journal,
+   * a scripted fault or a duplicate also needs it.
+   */
+  sendCopy(src: string, dest: string, body: Body): void {
+    const packet = new Packet(this.#nextId, src, dest, body, undefined);
+    if (!this.journal.isObserved) packet.markExclusive();
+    this.#post(packet);
+  }
+
+  /** Sends a packet that has the next message ID. */
+  #post(packet: Packet): void {
+    const { dest } = packet;
     const endpoint = this.#endpoints.get(dest);
-    const dropped = this.#gone.get(dest);
+    const dropped = endpoint ? undefined : this.#gone.get(dest);
     if (endpoint === undefined && dropped === undefined) {
       const names = [...this.#endpoints.keys()].filter((id) => !isClient(id));
       throw new TypeError(
@@ -281,13 +302,7 @@ export class Network {
         }`,
       );
     }
-    const packet = new Packet(
-      this.#nextId++,
-      src,
-      dest,
-      body,
-      text,
-    );
+    this.#nextId++;
     const now = this.scheduler.now();
     this.journal.add(now, "send", packet);
     if (endpoint === undefined) {
@@ -314,6 +329,7 @@ export class Network {
     if (this.random.chance(pLoss)) this.journal.drop(now, packet, "lost");
     else endpoint.enqueue(packet, now + delay + this.#drawLatency());
     if (this.random.chance(pDuplicate)) {
+      packet.markShared();
       endpoint.enqueue(packet, now + delay + this.#drawLatency());
     }
   }
@@ -391,9 +407,10 @@ class Endpoint {
 
   #add(delivery: Delivery): void {
     if (this.inOrder || this.#isDown) {
+      // Most messages find their receiver idle, so they can skip the queue.
+      if (this.#isIdle && this.#queue.size === 0) return this.#await(delivery);
       this.#queue.add(delivery);
-      if (this.#awaited === undefined && !this.#isDown) this.#take();
-      return;
+      return this.#takeNext();
     }
     const { time, packet } = delivery;
     const timer = this.scheduler.at(time, () => {
@@ -404,23 +421,29 @@ class Endpoint {
     this.#inFlight.set(delivery, timer);
   }
 
-  /**
-   * Takes the first message and waits until it is due. Like Maelstrom, it
-   * checks for a partition when it takes the message, and drops a blocked
-   * message without waiting.
-   */
+  /** Whether the receiver is up and is not waiting for a message. */
+  get #isIdle(): boolean {
+    return this.#awaited === undefined && !this.#isDown;
+  }
+
+  /** Takes messages from the queue until it finds one to wait for. */
   #take(): void {
-    for (;;) {
+    while (this.#awaited === undefined) {
       const head = this.#queue.pop();
       if (head === undefined) return;
-      if (this.isCutFrom(head.packet.src)) {
-        this.drop(head.packet, "cut off");
-        continue;
-      }
-      this.#awaited = head;
-      this.#timer = this.scheduler.at(head.time, this.#arrived);
-      return;
+      this.#await(head);
     }
+  }
+
+  /**
+   * Waits until a message is due. Like Maelstrom, this method checks for a
+   * partition first, and drops a blocked message without waiting.
+   */
+  #await(delivery: Delivery): void {
+    const { time, packet } = delivery;
+    if (this.isCutFrom(packet.src)) return this.drop(packet, "cut off");
+    this.#awaited = delivery;
+    this.#timer = this.scheduler.at(time, this.#arrived);
   }
 
   readonly #arrived = () => {
@@ -476,7 +499,7 @@ class Endpoint {
   }
 
   #takeNext(): void {
-    if (this.#awaited === undefined && !this.#isDown) this.#take();
+    if (this.#isIdle) this.#take();
   }
 
   dropMessage(id: number): void {

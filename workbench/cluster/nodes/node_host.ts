@@ -45,6 +45,12 @@ export interface NodeEvents {
    */
   sent(src: string, dest: string, body?: Body, text?: string): void;
   /**
+   * The node sent a message whose body is a result of `plainCopy` that the node
+   * no longer refers to. If this callback is absent, the node serializes its
+   * messages and `sent` is called instead.
+   */
+  sentCopy?(src: string, dest: string, body: Body): void;
+  /**
    * The node violated the protocol or exited. The text is shown to the user.
    */
   failed(text: string): void;

@@ -4,6 +4,7 @@
  * @module
  */
 import { Node, type Program, type Runtime } from "../../../lib/maelstrom.ts";
+import { stringifyJson } from "../../../checkers/util/json.ts";
 import { type Packet } from "../network/journal.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "./node_host.ts";
@@ -112,6 +113,7 @@ export class SimulatedNode implements NodeHost {
     const { scheduler } = this;
     const clock = this.#clock;
     const { args, log, warn } = this.options;
+    const { sentCopy } = this.events;
     const random = this.options.random.fork(`${incarnation}`);
     const isAlive = () => this.#incarnation === incarnation && !!this.#node;
     const after = (ms: number, callback: () => void) =>
@@ -134,11 +136,17 @@ export class SimulatedNode implements NodeHost {
         try {
           this.events.sent(src, dest, undefined, text);
         } catch (error) {
-          this.events.failed(
-            `Node ${src} sent a message that can't be delivered: ${error}\n  ${text}`,
-          );
+          this.#reportUndeliverable(src, text, error);
         }
       },
+      sendCopy: sentCopy && ((src, dest, body) => {
+        if (!isAlive()) return;
+        try {
+          sentCopy(src, dest, body);
+        } catch (error) {
+          this.#reportUndeliverable(src, stringifyJson(body), error);
+        }
+      }),
       log,
       warn,
       reveal: (kind, state) => {
@@ -154,6 +162,12 @@ export class SimulatedNode implements NodeHost {
         stopped(why);
       },
     };
+  }
+
+  #reportUndeliverable(src: string, text: string, error: unknown): void {
+    this.events.failed(
+      `Node ${src} sent a message that can't be delivered: ${error}\n  ${text}`,
+    );
   }
 
   #unlessFrozen(action: () => void): void {
@@ -175,7 +189,7 @@ export class SimulatedNode implements NodeHost {
       node.receive({
         src: packet.src,
         dest: packet.dest,
-        body: packet.copyBody(),
+        body: packet.takeBody(),
       });
     });
   }
