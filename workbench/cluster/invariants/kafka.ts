@@ -13,9 +13,14 @@ import {
 } from "../../../lib/shapes.ts";
 import { sameJson } from "../../../checkers/util/json.ts";
 import { type History } from "../../../checkers/history.ts";
+import { Checksums } from "./checksums.ts";
 import { type Invariant } from "./invariant.ts";
+import { MapWatcher } from "./map_watcher.ts";
 
-/** A node's copy of all logs. */
+/**
+ * A node's copy of all logs. A program must look up a log in `logs` whenever it
+ * changes the log, because only the keys that it has accessed are checked.
+ */
 export interface RevealedKafka {
   readonly logs: ReadonlyMap<string, readonly unknown[]>;
   readonly committed: ReadonlyMap<string, number>;
@@ -30,21 +35,11 @@ export interface RevealedKafka {
   };
 }
 
-interface Message {
-  readonly by: string;
-  readonly message: unknown;
-}
-
-/**
- * A node's log for one key, and the number of its messages that have been
- * checked.
- */
-interface Log {
-  readonly key: string;
-  readonly messages: readonly unknown[];
-  /** The message at each offset, with the first node that stored it. */
-  readonly first: Message[];
-  seen: number;
+/** The first message that any node stored at each offset of one key. */
+interface FirstMessages {
+  readonly messages: unknown[];
+  /** The node that stored each message. */
+  readonly nodes: string[];
 }
 
 interface Copy {
@@ -57,22 +52,18 @@ interface Copy {
   before: RevealedKafka | undefined;
   position: number;
   isReady: boolean;
-  readonly logs: Log[];
+  readonly logWatcher: MapWatcher<string, readonly unknown[]>;
+  readonly commitWatcher: MapWatcher<string, number>;
+  /** The length of each key's log at the previous check. */
+  readonly lengths: Map<string, number>;
+  /** The committed offset of each key at the previous check. */
+  readonly offsets: Map<string, number>;
   /**
-   * The committed offset of each key at the previous check, in the order in
-   * which the keys first appeared.
+   * The sums of `lengths` and `offsets`. They serve as a checksum for comparing
+   * copies at the same position.
    */
-  readonly offsets: number[];
-}
-
-/**
- * The total log length and the sum of the committed offsets of a node's copy.
- * They serve as a checksum for comparing copies at the same position.
- */
-interface Sums {
-  readonly by: string;
-  readonly messages: number;
-  readonly offsets: number;
+  totalLength: number;
+  totalOffset: number;
 }
 
 /**
@@ -90,8 +81,8 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
    * ID.
    */
   readonly #before = new Map<string, RevealedKafka>();
-  readonly #first = new Map<string, Message[]>();
-  readonly #sums = new Map<number, Sums>();
+  readonly #first = new Map<string, FirstMessages>();
+  readonly #checksums = new Checksums();
 
   revealed(id: string, state: RevealedKafka): void {
     this.#copies.set(id, {
@@ -99,8 +90,12 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
       before: this.#before.get(id),
       position: 0,
       isReady: false,
-      logs: [],
-      offsets: [],
+      logWatcher: new MapWatcher(state.logs),
+      commitWatcher: new MapWatcher(state.committed),
+      lengths: new Map(),
+      offsets: new Map(),
+      totalLength: 0,
+      totalOffset: 0,
     });
   }
 
@@ -118,7 +113,8 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
     if (position === copy.position && isReady === copy.isReady) {
       return undefined;
     }
-    Object.assign(copy, { position, isReady });
+    copy.position = position;
+    copy.isReady = isReady;
     const text = this.#findLogChange(id, copy) ?? findLoweredOffset(copy) ??
       this.#findDivergence(id, copy);
     if (text !== undefined) return `${id} ${text}`;
@@ -128,45 +124,41 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
     return lost && `${id} restarted with ${lost}`;
   }
 
-  #findLogChange(id: string, { state, logs }: Copy): string | undefined {
-    if (state.logs.size > logs.length) {
-      for (const [key, messages] of state.logs.entries().drop(logs.length)) {
-        const first = this.#first.getOrInsertComputed(key, () => []);
-        logs.push({ key, messages, first, seen: 0 });
-      }
-    }
-    for (const log of logs) {
-      const { key, messages, first, seen } = log;
+  #findLogChange(id: string, copy: Copy): string | undefined {
+    for (const [key, messages] of copy.logWatcher.take()) {
+      const seen = copy.lengths.get(key) ?? 0;
       if (messages.length === seen) continue;
       if (messages.length < seen) {
         return `shortened the log of key ${key} from length ${seen} to ${messages.length}`;
       }
+      const first = this.#first.getOrInsertComputed(
+        key,
+        () => ({ messages: [], nodes: [] }),
+      );
       for (let i = seen; i < messages.length; i++) {
-        const { by, message } = first[i] ??= { by: id, message: messages[i] };
-        if (sameJson(message, messages[i])) continue;
-        return `has a different message than ${by} at offset ${i} of key ${key}`;
+        if (i === first.messages.length) {
+          first.messages.push(messages[i]);
+          first.nodes.push(id);
+        } else if (!sameJson(first.messages[i], messages[i])) {
+          const by = first.nodes[i];
+          return `has a different message than ${by} at offset ${i} of key ${key}`;
+        }
       }
-      log.seen = messages.length;
+      copy.lengths.set(key, messages.length);
+      copy.totalLength += messages.length - seen;
     }
     return undefined;
   }
 
   #findDivergence(id: string, copy: Copy): string | undefined {
-    let messages = 0;
-    for (const { seen } of copy.logs) messages += seen;
-    let offsets = 0;
-    for (const offset of copy.offsets) offsets += offset;
-    const { position } = copy;
-    const first = this.#sums.getOrInsert(
-      position,
-      { by: id, messages, offsets },
-    );
-    if (messages === first.messages && offsets === first.offsets) {
-      return undefined;
-    }
+    const { position, totalLength, totalOffset } = copy;
+    const sums = [totalLength, totalOffset];
+    const first = this.#checksums.findConflict(position, id, sums);
+    if (first === undefined) return undefined;
+    const [firstLength, firstOffset] = first.sums;
     return `differs from ${first.by} after ${position} slots: the total length ` +
-      `of its logs is ${messages} (${first.by}: ${first.messages}), and the sum of ` +
-      `its committed offsets is ${offsets} (${first.by}: ${first.offsets})`;
+      `of its logs is ${totalLength} (${first.by}: ${firstLength}), and the sum of ` +
+      `its committed offsets is ${totalOffset} (${first.by}: ${firstOffset})`;
   }
 
   end(history: History): string | undefined {
@@ -190,16 +182,14 @@ export class KafkaInvariant implements Invariant<RevealedKafka> {
   }
 }
 
-function findLoweredOffset({ state, offsets }: Copy): string | undefined {
-  let i = 0;
-  for (const offset of state.committed.values()) {
-    if (offset < offsets[i]) {
-      const [key] = state.committed.keys().drop(i);
-      return `lowered the committed offset of key ${key} from ${
-        offsets[i]
-      } to ${offset}`;
+function findLoweredOffset(copy: Copy): string | undefined {
+  for (const [key, offset] of copy.commitWatcher.take()) {
+    const before = copy.offsets.get(key);
+    if (before !== undefined && offset < before) {
+      return `lowered the committed offset of key ${key} from ${before} to ${offset}`;
     }
-    offsets[i++] = offset;
+    copy.offsets.set(key, offset);
+    copy.totalOffset += offset - (before ?? 0);
   }
   return undefined;
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { Checksums } from "./checksums.ts";
 import { type Invariant } from "./invariant.ts";
 
 /** A node's `StateMachine`. */
@@ -40,8 +41,7 @@ const PRIME = 2 ** 31 - 1;
  */
 export class StateMachineInvariant implements Invariant<RevealedMachine> {
   readonly #copies = new Map<string, Copy>();
-  /** The checksum at each position, with the first node that reached it. */
-  readonly #sums = new Map<number, { by: string; sum: number }>();
+  readonly #checksums = new Checksums();
 
   revealed(id: string, state: RevealedMachine): void {
     this.#copies.set(id, { state, position: 0, lanes: new Map() });
@@ -66,8 +66,8 @@ export class StateMachineInvariant implements Invariant<RevealedMachine> {
       copy.lanes.set(lane, number);
       sum += number % PRIME;
     }
-    const first = this.#sums.getOrInsert(position, { by: id, sum });
-    if (first.sum === sum) return undefined;
+    const first = this.#checksums.findConflict(position, id, [sum]);
+    if (first === undefined) return undefined;
     return `${id} and ${first.by} have applied different batches after ${position} slots`;
   }
 }

@@ -8,6 +8,7 @@ import { isObject, natural, type Shape, string } from "../../../lib/shapes.ts";
 import { type Raft } from "../../../lib/maelstrom.ts";
 import { type LogEntry } from "../../../viewer/run/log_records.ts";
 import { type RevealedKafka } from "../invariants/kafka.ts";
+import { MapWatcher } from "../invariants/map_watcher.ts";
 import {
   describeCommand,
   describeMessage,
@@ -95,12 +96,13 @@ function raftView({ log, commit, role }: Raft<unknown, unknown>): LogView {
 }
 
 function kafkaReader({ logs, machine }: RevealedKafka): LogReader {
+  const watcher = new MapWatcher(logs);
   let position: number | undefined;
   return function* () {
     // The logs change only when the state machine applies a slot.
     if (machine.position === position) return;
     position = machine.position;
-    for (const [key, messages] of logs) {
+    for (const [key, messages] of watcher.take()) {
       yield {
         key,
         first: 0,

@@ -105,3 +105,23 @@ Deno.test("kafka invariant: every acknowledged send and commit must be on some n
   n0.machine.isReady = false; // Both nodes are still recovering from lin-kv.
   assert.equal(invariant.end([send]), undefined);
 });
+
+Deno.test("kafka invariant: a check does not read the logs that the node has not accessed", () => {
+  const { invariant, n0 } = twoCopies();
+  let reads = 0;
+  const idle = new Proxy(["a"], {
+    get(target, property) {
+      reads++;
+      return Reflect.get(target, property);
+    },
+  });
+  n0.logs.set("idle", idle);
+  assert.equal(invariant.check("n0"), undefined);
+  n0.take("a");
+  assert.equal(invariant.check("n0"), undefined);
+  const readsOfFirstCheck = reads;
+  assert.ok(readsOfFirstCheck > 0);
+  n0.take("b");
+  assert.equal(invariant.check("n0"), undefined);
+  assert.equal(reads, readsOfFirstCheck);
+});
