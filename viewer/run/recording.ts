@@ -19,6 +19,15 @@ import {
  * stored messages are between servers.
  */
 const MAX_MESSAGES = 300_000;
+/**
+ * The number of stored messages above which a recording discards all messages.
+ * Client messages cannot be sampled, so a very long run would otherwise exhaust
+ * the memory.
+ */
+const MAX_ROWS = 1_000_000;
+/** The note about a run whose recording has overflowed. */
+export const TOO_MANY_MESSAGES = "The run has too many messages to analyze " +
+  "or show them. Use a shorter --time-limit to get likely causes and diagrams.";
 /** The maximum length of a stored text, in characters. */
 const MAX_TEXT = 10_000;
 /**
@@ -66,6 +75,14 @@ export class Recording {
   #sampling = 1;
   #characters = 0;
   #last = 0;
+  #hasOverflowed = false;
+
+  constructor(private readonly maxRows: number = MAX_ROWS) {}
+
+  /** Whether all messages were discarded because there were too many. */
+  get hasOverflowed(): boolean {
+    return this.#hasOverflowed;
+  }
 
   /** Whether no messages have been recorded. */
   get isEmpty(): boolean {
@@ -80,6 +97,7 @@ export class Recording {
   add(event: NetworkEvent): void {
     const { time, type, id, src, dest, text } = event;
     this.#last = Math.max(this.#last, time);
+    if (this.#hasOverflowed) return;
     if (type === "send") {
       const isInner = !isClient(src) && !isClient(dest);
       if (isInner && !this.#isSampled(id)) return;
@@ -101,6 +119,7 @@ export class Recording {
       if (isInner) this.#inner++;
       const { size } = this.#rows;
       if (size > MAX_MESSAGES && this.#inner > size / 2) this.#thinOut();
+      if (this.#rows.size > this.maxRows) this.#overflow();
       return;
     }
     const row = this.#rows.get(id);
@@ -112,6 +131,12 @@ export class Recording {
       row.ended = time;
       row.fate = fates.indexOf(event.fate ?? "lost");
     }
+  }
+
+  #overflow(): void {
+    this.#hasOverflowed = true;
+    this.#rows = new Map();
+    this.#duplicates = [];
   }
 
   #isSampled(id: number): boolean {

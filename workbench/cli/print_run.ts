@@ -3,13 +3,21 @@
  *
  * @module
  */
-import { basename, dirname } from "node:path";
+import { basename, dirname, relative } from "node:path";
 import { verdictName } from "../../checkers/result.ts";
+import { warn } from "../cluster/terminal.ts";
+import { calledAs } from "../run/called_as.ts";
 import { type TestResult } from "../store/test_result.ts";
 import { ReportQueue } from "./report_queue.ts";
 import { summarizeRun } from "./run_summary.ts";
 import { printResult, type ReportOptions } from "./terminal/output.ts";
 import { formatRun, type RunTextOptions } from "./terminal/run_text.ts";
+
+/**
+ * The number of operations above which a run's report is written only on
+ * request, because rendering it needs several gigabytes of memory.
+ */
+const MAX_REPORTED_OPERATIONS = 500_000;
 
 /** The advice and follow-up commands to show with a run's result. */
 export interface RunAdvice extends Pick<RunTextOptions, "hint" | "next"> {
@@ -30,9 +38,11 @@ export function printRun(
 ): ReportQueue {
   const { storePath, valid, findings } = result;
   const pages = new ReportQueue();
-  const report = options.noReport || storePath === ""
-    ? undefined
-    : pages.enqueue(storePath, replay);
+  const isWanted = !options.noReport && storePath !== "";
+  const isTooLong = result.operations > MAX_REPORTED_OPERATIONS;
+  const report = isWanted && !isTooLong
+    ? pages.enqueue(storePath, replay)
+    : undefined;
   const name = storePath === "" ? "run" : basename(dirname(storePath));
   printResult(options, {
     title: `${name}: ${verdictName(valid)}`,
@@ -40,5 +50,12 @@ export function printRun(
     text: formatRun(result, { verbose: options.verbose, hint, report, next }),
     findings,
   });
+  if (isWanted && isTooLong) {
+    warn(
+      "No report was written, because the report of such a long run needs " +
+        "several gigabytes of memory. To write it anyway, run: " +
+        `${calledAs("workbench report")} ${relative("", storePath)}`,
+    );
+  }
   return pages;
 }

@@ -13,7 +13,11 @@ import {
   type RunResults,
 } from "../../viewer/run/compose.ts";
 import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
-import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
+import {
+  type NetworkEvent,
+  Recording,
+  TOO_MANY_MESSAGES,
+} from "../../viewer/run/recording.ts";
 import { type LogRecord } from "../../viewer/run/log_records.ts";
 import { describeEarlyRetries } from "../../viewer/causes/early_retries.ts";
 import { slowestStory } from "../../viewer/causes/slowest.ts";
@@ -59,6 +63,13 @@ export class LiveDocument {
     result: TestResult,
     history: History,
   ): Partial<Reported> & Pick<TestResult, "notes"> {
+    const { hasOverflowed } = this.#recording;
+    const limits = hasOverflowed ? [TOO_MANY_MESSAGES] : [];
+    // The analysis copies the history, which is not worth the memory if there
+    // are neither messages nor logged problems to analyze.
+    if (hasOverflowed && result.logged === undefined) {
+      return { notes: [...result.notes, ...limits] };
+    }
     const run = composeUndiagnosed(this.#runData(options, result, history));
     const { findings, notes } = diagnose(run, result.logged);
     const isSlow = figuresOf(measured(result), options).some((
@@ -74,6 +85,7 @@ export class LiveDocument {
       notes: [
         ...notes,
         ...result.notes,
+        ...limits,
         slowest?.cause &&
         `${plainText(slowest.headline)}. ${plainText(slowest.cause.text)}`,
         describeEarlyRetries(this.#recording.messages(), result.operations),

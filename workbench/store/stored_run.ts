@@ -9,7 +9,11 @@ import { basename } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { compose } from "../../viewer/run/compose.ts";
 import { type Fate, type RunDocument } from "../../viewer/run/document.ts";
-import { type NetworkEvent, Recording } from "../../viewer/run/recording.ts";
+import {
+  type NetworkEvent,
+  Recording,
+  TOO_MANY_MESSAGES,
+} from "../../viewer/run/recording.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
 import { abridge } from "../../checkers/findings/abridge.ts";
 import { type Anomaly, type Evidence } from "../../checkers/result.ts";
@@ -120,6 +124,9 @@ async function readRun(
       return event !== undefined;
     });
     if (lost > 0) notes.push(damage("journal", lost));
+    if (recording.hasOverflowed && !notes.includes(TOO_MANY_MESSAGES)) {
+      notes.push(TOO_MANY_MESSAGES);
+    }
   } else {
     notes.push("There is no journal, so no messages are shown.");
   }

@@ -226,3 +226,25 @@ Deno.test("pack: growing results and bodies compress well and survive a round tr
     run.operations.map(({ result }) => result),
   );
 });
+
+Deno.test("recording: all messages are discarded once there are too many", () => {
+  const recording = new Recording(2);
+  const send = (id: number) =>
+    recording.add({
+      time: id,
+      type: "send",
+      id,
+      src: "c1",
+      dest: "n1",
+      text: "{}",
+    });
+  send(0);
+  send(1);
+  assert.equal(recording.hasOverflowed, false);
+  assert.equal(recording.messages().count, 2);
+  send(2);
+  send(3);
+  assert.equal(recording.hasOverflowed, true);
+  assert.equal(recording.isEmpty, true);
+  assert.equal(recording.end, 3);
+});
