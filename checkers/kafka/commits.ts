@@ -85,8 +85,10 @@ export function findCommitAnomalies(
         }
       }
     } else if (isOk) {
-      if (isAssign) judge(call, known.get(call));
-      else {
+      if (isAssign) {
+        judge(call, known.get(call));
+        known.delete(call);
+      } else {
         for (const [key, offset] of committedBy(call)) {
           raise(acknowledged, key, offset, call);
           raise(at(acknowledgedAt, call.op), key, offset, call);
@@ -170,7 +172,8 @@ export function findCommitAnomalies(
       if (!isInteger(offset)) continue;
       const number = logs.find(key);
       if (number !== NONE) raise(here, number, offset, call);
-      const description = `${capital(format.whoAndWhen(op))}, got ` +
+      const description = () =>
+        `${capital(format.whoAndWhen(op))}, got ` +
         (offset === NONE ? "no committed offset" : `offset ${offset}`) +
         ` for key "${key}"`;
       const due = dueOf(call, number);
@@ -184,7 +187,7 @@ export function findCommitAnomalies(
           committed: least,
           ops: [commit.call.op.index, op.index],
           describe: () => describeOffsets(key, commit, { call, offset }),
-          explanation: `${description} in the final phase, although ` +
+          explanation: `${description()} in the final phase, although ` +
             `${format.whoAndWhen(commit.call.op)}, had committed ` +
             `${commit.offset}` +
             (checkConvergence
@@ -199,7 +202,7 @@ export function findCommitAnomalies(
           ops: [mine.call.op.index, op.index],
           describe: () => describeOffsets(key, mine, { call, offset }),
           explanation:
-            `${description}, although ${format.whoAndWhen(mine.call.op)}, ` +
+            `${description()}, although ${format.whoAndWhen(mine.call.op)}, ` +
             (assigns(mine.call.op.f) ? "had received " : "had committed ") +
             `${mine.offset} at the same node.`,
         }));
@@ -210,7 +213,7 @@ export function findCommitAnomalies(
           committed: earlier.offset,
           ops: [earlier.call.op.index, op.index],
           describe: () => describeOffsets(key, earlier, { call, offset }),
-          explanation: `${description}, although ` +
+          explanation: `${description()}, although ` +
             `${format.whoAndWhen(earlier.call.op)}, had ` +
             `committed ${earlier.offset}.`,
         }));
@@ -229,7 +232,7 @@ export function findCommitAnomalies(
           } is ${`${offset}`}, but no client had committed such a high offset`,
           steps: [offsetStep(call, key, offset)],
         }),
-        explanation: `${description}, although ` +
+        explanation: `${description()}, although ` +
           (highest === NONE
             ? "no client had committed an offset"
             : `the highest committed offset was ${highest}`) +

@@ -59,7 +59,7 @@ export function worstLag(logs: Logs): Lag {
     if (event >= 0) continue;
     const call = logs.calls[~event];
     if (call.status !== Status.ok) continue;
-    const { process, f, value } = call.op;
+    const { process, f } = call.op;
     if (f === "send") continue;
     const consumer = consumers.getOrInsertComputed(process, () => ({
       places: new Map(),
@@ -67,6 +67,7 @@ export function worstLag(logs: Logs): Lag {
     }));
     const { places } = consumer;
     if (assigns(f)) {
+      const { value } = call.op;
       const assigned = new Set(
         (Array.isArray(value) ? value : []).map((key) => logs.find(`${key}`)),
       );

@@ -78,7 +78,8 @@ type Pair = readonly [offset: Integer | null, message: unknown];
  * for each message. Messages and entries have numeric IDs that are unique
  * across all keys. An operation consists of micro-operations, each of which is
  * a send or a poll. A *run* is the part of a micro-operation that concerns one
- * key. It consists of either one sent message or a sequence of polled messages.
+ * key. It consists of either one sent message or a nonempty sequence of polled
+ * messages.
  */
 export class Logs {
   /** The calls in order of invocation. */
@@ -204,6 +205,7 @@ export class Logs {
           const key = this.#keyNumber(name);
           const pairs: unknown = mop[1][name] ?? [];
           if (!Array.isArray(pairs)) throw malformed(op);
+          if (pairs.length === 0) continue;
           for (const pair of pairs) {
             if (!isPair(pair)) throw malformed(op);
             const m = this.#messageNumber(key, pair[1]);
