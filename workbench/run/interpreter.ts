@@ -8,6 +8,7 @@
  * @module
  */
 import { type History, NEMESIS, type Op } from "../../checkers/history.ts";
+import { type EventPacker } from "../../checkers/util/packed_events.ts";
 import { type KillKind } from "../cluster/nemeses/kill_kind.ts";
 import { type Ending } from "../cluster/nemeses/nemesis.ts";
 import { type Random } from "../cluster/clock/random.ts";
@@ -91,6 +92,7 @@ export class Interpreter {
     concurrency: number,
     private readonly open: (thread: number) => Thread["client"],
     private readonly reusable: boolean,
+    private readonly packer?: EventPacker,
   ) {
     this.#threads = Array.from({ length: concurrency }, (_, index) => ({
       index,
@@ -110,7 +112,7 @@ export class Interpreter {
   }
 
   #record(op: Op): Op {
-    this.#history.push(op);
+    this.#history.push(this.packer?.pack(op) ?? op);
     return op;
   }
 

@@ -7,6 +7,7 @@
 import { type Body } from "../../lib/maelstrom.ts";
 import { Cluster } from "../cluster/cluster.ts";
 import { type History } from "../../checkers/history.ts";
+import { EventPacker } from "../../checkers/util/packed_events.ts";
 import { FaultScriptRunner } from "../cluster/nemeses/run_fault_script.ts";
 import { Interpreter } from "./interpreter.ts";
 import { type Broken } from "../cluster/invariants/invariants.ts";
@@ -251,6 +252,7 @@ export async function executeRun(
         };
       },
       spec.reusable,
+      spec.packsValues ? new EventPacker() : undefined,
     );
     world.watch?.(interpreter.history);
     cycles = faultCycles(options.nemesis, cluster, faultRandom);

@@ -178,6 +178,7 @@ function create(
     finalTimeLimit: FINAL_TIME_LIMIT,
     openClient: (context) => new KafkaClient(context),
     reusable: false,
+    packsValues: true,
     neverOk: ["crash"],
     check: (history) => checkKafka(history, own),
   };

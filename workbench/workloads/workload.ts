@@ -153,6 +153,13 @@ export interface WorkloadSpec {
    * indeterminate operation. Otherwise a new client replaces it.
    */
   readonly reusable: boolean;
+  /**
+   * Whether a long history stores the values of its events as text. This saves
+   * memory if the values are small nested lists, but every read of a value then
+   * parses it.
+   * @default false
+   */
+  readonly packsValues?: boolean;
   /** The types of operation that are not expected to succeed. */
   readonly neverOk?: readonly string[];
   /**

@@ -234,8 +234,10 @@ const sent = tuple(literal("send"), string, entry);
 
 /** Yields the acknowledged sends and commits, ignoring operations of other forms. */
 function* acknowledged(history: History): Iterable<Acknowledged> {
-  for (const { type, f, value } of history) {
-    if (type !== "ok" || !Array.isArray(value)) continue;
+  for (const op of history) {
+    if (op.type !== "ok") continue;
+    const { f, value } = op;
+    if (!Array.isArray(value)) continue;
     const [first]: unknown[] = value;
     if (f === "send" && sent.test(first)) {
       const [, key, [offset, message]] = first;

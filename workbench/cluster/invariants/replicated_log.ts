@@ -4,6 +4,7 @@
  * @module
  */
 import { sameJson } from "../../../checkers/util/json.ts";
+import { packJson } from "../../../checkers/util/packed_json.ts";
 import { type Invariant } from "./invariant.ts";
 
 /** A node's copy of a `ReplicatedLog`. */
@@ -22,15 +23,21 @@ export interface RevealedLog {
   readonly unsaved: ReadonlyMap<number, readonly unknown[]>;
 }
 
+/** An entry, with the ID of the first node that applied it. */
+type FirstEntry = readonly [by: string, entry: unknown];
+
+/**
+ * The number of recent segments whose entries are kept as objects. Nodes rarely
+ * apply an older segment, so it is stored as text to save memory.
+ */
+const UNPACKED_SEGMENTS = 16;
+
 /** The combined state of all copies of a log. */
 interface Known {
   /** The highest number of slots that any copy has applied. */
   length: number;
-  /**
-   * The entries of each segment. Each entry is stored with the ID of the first
-   * node that applied it.
-   */
-  readonly segments: Map<number, { by: string; entry: unknown }[]>;
+  /** The entries of each segment, or their JSON text. */
+  readonly segments: Map<number, FirstEntry[] | string>;
 }
 
 interface Copy {
@@ -105,13 +112,27 @@ function findForgotten(copy: Copy): string | undefined {
 function findChanged(id: string, copy: Copy): string | undefined {
   const { state: { unsaved }, known, seen } = copy;
   for (const [segment, entries] of unsaved) {
-    const first = known.segments.getOrInsertComputed(segment, () => []);
-    for (let i = seen.get(segment) ?? 0; i < entries.length; i++) {
-      const { by, entry } = first[i] ??= { by: id, entry: entries[i] };
+    const checked = seen.get(segment) ?? 0;
+    if (checked === entries.length) continue;
+    const first = entriesOf(known, segment);
+    for (let i = checked; i < entries.length; i++) {
+      const [by, entry] = first[i] ??= [id, entries[i]];
       if (sameJson(entry, entries[i])) continue;
       return `differs from that of ${by} at entry ${i} of segment ${segment}`;
     }
     seen.set(segment, entries.length);
   }
   return undefined;
+}
+
+/** Returns the known entries of a segment, as a list that may be extended. */
+function entriesOf({ segments }: Known, segment: number): FirstEntry[] {
+  const stored = segments.get(segment);
+  if (Array.isArray(stored)) return stored;
+  const entries: FirstEntry[] = stored === undefined ? [] : JSON.parse(stored);
+  segments.set(segment, entries);
+  const oldSegment = segment - UNPACKED_SEGMENTS;
+  const old = segments.get(oldSegment);
+  if (Array.isArray(old)) segments.set(oldSegment, packJson(old) ?? old);
+  return entries;
 }

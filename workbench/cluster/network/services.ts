@@ -10,6 +10,7 @@
 import { type Body, ErrorCode } from "../../../lib/maelstrom.ts";
 import { sameJson, stringifyJson } from "../../../checkers/util/json.ts";
 import { type Random } from "../clock/random.ts";
+import { StoredValues } from "./stored_values.ts";
 
 /** A service that replies to each request synchronously. */
 export interface Service {
@@ -87,7 +88,7 @@ const keyOf = (request: Body): string => stringifyJson(request.key ?? null);
  * state.
  */
 class LinearizableKV implements Service {
-  readonly #values = new Map<string, unknown>();
+  readonly #values = new StoredValues();
 
   handle(request: Body): Body {
     const key = keyOf(request);

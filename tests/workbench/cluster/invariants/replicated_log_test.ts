@@ -80,3 +80,14 @@ Deno.test("state machine invariant: copies at the same position must have applie
   assert.equal(invariant.check("n1"), undefined);
   wording.assert(t, invariant.check("n2"));
 });
+
+Deno.test("replicated log invariant: a node that lags far behind is still compared with the others", () => {
+  const invariant = new ReplicatedLogInvariant();
+  const entries = Array.from({ length: 100 }, (_, slot) => [slot]);
+  invariant.revealed("n0", copy(entries));
+  invariant.revealed("n1", copy(entries.slice(0, 3)));
+  invariant.revealed("n2", copy(entries.slice(0, 6).with(5, [-1])));
+  assert.equal(invariant.check("n0"), undefined);
+  assert.equal(invariant.check("n1"), undefined);
+  assert.notEqual(invariant.check("n2"), undefined);
+});
