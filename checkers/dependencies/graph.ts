@@ -7,8 +7,13 @@
 
 /** A growable list of integers. */
 export class IntList {
-  #items = new Int32Array(256);
+  #items: Int32Array;
   length = 0;
+
+  /** @param capacity the number of items that fit before the list must grow */
+  constructor(capacity = 256) {
+    this.#items = new Int32Array(Math.max(1, capacity));
+  }
 
   push(item: number): void {
     if (this.length === this.#items.length) {

@@ -11,6 +11,7 @@ import { Status, UncheckableError } from "../findings/anomalies.ts";
 import { countLeading } from "../util/count_leading.ts";
 import { IntList } from "../dependencies/graph.ts";
 import { shorten } from "../findings/words.ts";
+import { Numbering } from "./numbering.ts";
 
 /** The placeholder for the initial state, or for an unknown version. */
 export const NIL = -1;
@@ -72,24 +73,6 @@ export function transactionOf(starts: Int32Array, item: number): number {
   return countLeading(starts.length - 1, (t) => starts[t + 1] <= item);
 }
 
-/** Assigns the same number to equal JSON values. */
-class Interner {
-  readonly #numbers = new Map<unknown, number>();
-  constructor(private readonly add: (value: unknown) => number) {}
-
-  get(value: unknown): number {
-    const name = typeof value === "object" && value !== null
-      ? `\u0000${canonicalJson(value)}`
-      : value;
-    let number = this.#numbers.get(name);
-    if (number === undefined) {
-      number = this.add(value);
-      this.#numbers.set(name, number);
-    }
-    return number;
-  }
-}
-
 /**
  * Converts a history to the compact form. The micro-operations must be reads,
  * named `r`, or writes, whose name is given by `write`.
@@ -101,101 +84,133 @@ export function transactions(
   history: History,
   write: "w" | "append",
 ): Transactions {
-  const ops: Op[] = [];
-  const invocations: Op[] = [];
-  const events = new IntList();
-  const open = new Map<Op["process"], number>();
-  for (const op of history) {
-    if (op.process === NEMESIS) continue;
-    let txn = open.get(op.process);
-    if (op.type === "invoke" || txn === undefined) {
-      txn = ops.length;
-      ops.push(op);
-      invocations.push(op);
-      open.set(op.process, txn);
-      events.push(txn);
-    }
-    if (op.type !== "invoke") {
-      ops[txn] = op;
-      open.delete(op.process);
-      events.push(~txn);
-    }
-  }
-
+  const { ops, invocations, events } = pairEvents(history);
   const count = ops.length;
   const status = new Uint8Array(count).fill(Status.info);
   const start = new Int32Array(count + 1);
-  const isWrite = new IntList();
-  const key = new IntList();
-  const version = new IntList();
-  const list = new IntList();
-  const elements = new IntList();
-  const keys: unknown[] = [];
-  const versions: Interner[] = [];
-  const keyOf = new IntList();
-  const values: unknown[] = [];
-  const keyNumbers = new Interner((value) => {
-    const k = keys.push(value) - 1;
-    versions.push(
-      new Interner((value) => {
-        keyOf.push(k);
-        return values.push(value) - 1;
-      }),
-    );
-    return k;
-  });
   for (let t = 0; t < count; t++) {
-    const op = ops[t];
-    if (op.type === "ok") status[t] = Status.ok;
-    if (op.type === "fail") status[t] = Status.fail;
-    const isOk = op.type === "ok";
-    const shown = isOk ? op : invocations[t];
-    if (!Array.isArray(shown.value)) throw malformed(shown, write);
-    if (isOk) checkKeyTypes(invocations[t], op);
-    for (const mop of shown.value) {
-      if (!Array.isArray(mop)) throw malformed(shown, write);
-      const f: unknown = mop[0];
-      if (f !== "r" && f !== write) throw malformed(shown, write);
-      const k = keyNumbers.get(mop[1]);
-      list.push(elements.length);
-      isWrite.push(f === "r" ? 0 : 1);
-      key.push(k);
-      const value: unknown = mop[2];
-      if (f === "r" && (!isOk || value === null || value === undefined)) {
-        version.push(NIL);
-      } else if (f === "r" && write === "append") {
-        if (!Array.isArray(value)) throw malformed(shown, write);
-        for (const element of value) {
-          elements.push(versions[k].get(element));
-        }
-        version.push(value.length > 0 ? elements.at(elements.length - 1) : NIL);
-      } else {
-        // In a register, null is indistinguishable from the initial state. In a
-        // list, it is an ordinary element.
-        const isInitial = write === "w" && value === null;
-        version.push(isInitial ? NIL : versions[k].get(value));
-      }
-    }
-    start[t + 1] = key.length;
+    const { type } = ops[t];
+    if (type === "ok") status[t] = Status.ok;
+    if (type === "fail") status[t] = Status.fail;
+    const { value } = type === "ok" ? ops[t] : invocations[t];
+    start[t + 1] = start[t] + (Array.isArray(value) ? value.length : 0);
   }
-  list.push(elements.length);
+  const columns = new Columns(start[count], write);
+  for (let t = 0; t < count; t++) {
+    const isOk = status[t] === Status.ok;
+    if (isOk) checkKeyTypes(invocations[t], ops[t]);
+    columns.add(isOk ? ops[t] : invocations[t], start[t], isOk);
+  }
+  const { isWrite, key, version, list, elements, numbering } = columns;
   return {
     history,
     count,
     ops,
     invocations,
     status,
-    events: events.view(),
+    events,
     start,
-    isWrite: Uint8Array.from(isWrite.view()),
-    key: key.view(),
-    version: version.view(),
-    list: list.view(),
+    isWrite,
+    key,
+    version,
+    list,
     elements: elements.view(),
-    keys,
-    keyOf: keyOf.view(),
-    values,
+    keys: numbering.keys,
+    keyOf: numbering.keyOf.view(),
+    values: numbering.values,
   };
+}
+
+/** Numbers the transactions, and finds the events of each one. */
+function pairEvents(
+  history: History,
+): Pick<Transactions, "ops" | "invocations" | "events"> {
+  const ops: Op[] = [];
+  const invocations: Op[] = [];
+  const events = new IntList(history.length);
+  // Entries are overwritten instead of deleted, because a map that keeps
+  // growing and shrinking reallocates its table.
+  const open = new Map<Op["process"], number | undefined>();
+  for (let i = 0; i < history.length; i++) {
+    const op = history[i];
+    if (op.process === NEMESIS) continue;
+    const isInvocation = op.type === "invoke";
+    let txn = isInvocation ? undefined : open.get(op.process);
+    if (txn === undefined) {
+      txn = ops.length;
+      ops.push(op);
+      invocations.push(op);
+      events.push(txn);
+    }
+    open.set(op.process, isInvocation ? txn : undefined);
+    if (!isInvocation) {
+      ops[txn] = op;
+      events.push(~txn);
+    }
+  }
+  return { ops, invocations, events: events.view() };
+}
+
+/** The arrays of {@linkcode Transactions} that describe micro-operations. */
+class Columns {
+  readonly isWrite: Uint8Array;
+  readonly key: Int32Array;
+  readonly version: Int32Array;
+  readonly list: Int32Array;
+  readonly elements: IntList;
+  readonly numbering = new Numbering();
+
+  constructor(size: number, private readonly write: "w" | "append") {
+    this.isWrite = new Uint8Array(size);
+    this.key = new Int32Array(size);
+    this.version = new Int32Array(size);
+    this.list = new Int32Array(size + 1);
+    this.elements = new IntList(write === "append" ? size : 0);
+  }
+
+  /**
+   * Stores the micro-operations of an event, starting at the index `first`.
+   *
+   * @param hasResults whether the event contains the results of its reads
+   */
+  add(op: Op, first: number, hasResults: boolean): void {
+    const { write, numbering } = this;
+    const mops: unknown = op.value;
+    if (!Array.isArray(mops)) throw malformed(op, write);
+    for (let i = 0; i < mops.length; i++) {
+      const mop: unknown = mops[i];
+      if (!Array.isArray(mop)) throw malformed(op, write);
+      const isRead = mop[0] === "r";
+      if (!isRead && mop[0] !== write) throw malformed(op, write);
+      const k = numbering.keyNumber(mop[1]);
+      const value: unknown = mop[2];
+      const m = first + i;
+      this.isWrite[m] = isRead ? 0 : 1;
+      this.key[m] = k;
+      if (isRead && (!hasResults || value === null || value === undefined)) {
+        this.version[m] = NIL;
+      } else if (isRead && write === "append") {
+        if (!Array.isArray(value)) throw malformed(op, write);
+        this.version[m] = this.#addList(k, value);
+      } else {
+        // In a register, null is indistinguishable from the initial state. In a
+        // list, it is an ordinary element.
+        const isInitial = write === "w" && value === null;
+        this.version[m] = isInitial ? NIL : numbering.versionNumber(k, value);
+      }
+      this.list[m + 1] = this.elements.length;
+    }
+  }
+
+  /** Stores the elements of a read, and returns the last one or `NIL`. */
+  #addList(k: number, list: readonly unknown[]): number {
+    let version = NIL;
+    for (let i = 0; i < list.length; i++) {
+      version = this.numbering.elementNumber(k, version, list[i]);
+      this.elements.push(version);
+    }
+    return version;
+  }
 }
 
 function malformed(op: Op, write: string): UncheckableError {
@@ -207,6 +222,12 @@ function malformed(op: Op, write: string): UncheckableError {
   );
 }
 
+const keyIn = (mop: unknown): unknown =>
+  Array.isArray(mop) ? mop[1] : undefined;
+
+const asText = (key: unknown): string =>
+  typeof key === "string" ? key : stringifyJson(key ?? null);
+
 /**
  * Rejects a reply in which a key has a different type than in the request. The
  * keys 1 and "1" are distinct, so it would be unclear which of them the node
@@ -214,12 +235,9 @@ function malformed(op: Op, write: string): UncheckableError {
  */
 function checkKeyTypes(request: Op, reply: Op): void {
   if (!Array.isArray(request.value) || !Array.isArray(reply.value)) return;
-  const keyIn = (value: unknown): unknown =>
-    Array.isArray(value) ? value[1] : undefined;
-  const asText = (key: unknown) =>
-    typeof key === "string" ? key : stringifyJson(key ?? null);
   for (let i = 0; i < reply.value.length; i++) {
-    const [key, other] = [keyIn(request.value[i]), keyIn(reply.value[i])];
+    const key = keyIn(request.value[i]);
+    const other = keyIn(reply.value[i]);
     if (key === other || key === undefined) continue;
     const isSame = asText(key) === asText(other) ||
       (asText(key) !== "" && Number(asText(key)) === Number(asText(other)));
