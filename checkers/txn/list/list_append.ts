@@ -59,6 +59,7 @@ import {
   needsSearch,
   visibilityAnomalies,
 } from "../visibility.ts";
+import { hasListWitness } from "../witness/witness.ts";
 
 /** Anomalies that Elle does not look for. */
 const beyondElle = {
@@ -73,6 +74,21 @@ const beyondElle = {
  * micro-operations. A read of a missing list may return `null` or `[]`.
  */
 export function checkListAppend(
+  history: History,
+  options: TxnOptions,
+): CheckResult {
+  return judgeHistory(history, "append", options, (txns, model, recheck) => {
+    const lists = new ListVersions(txns);
+    if (hasListWitness(lists, model)) return { valid: true };
+    return new ListAppend(lists).check({ consistencyModels: [model] }, recheck);
+  });
+}
+
+/**
+ * Checks a history like {@linkcode checkListAppend}, but without first looking
+ * for a witness. Tests compare the results of the two functions.
+ */
+export function searchListAppend(
   history: History,
   options: TxnOptions,
 ): CheckResult {

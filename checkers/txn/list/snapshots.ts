@@ -80,8 +80,9 @@ export function decideUnseen(
  */
 export function happenedOf(lists: ListVersions): Uint8Array {
   const { count, start, isWrite, key, version, status } = lists.txns;
-  const happened = status.map((outcome) => outcome === Status.ok ? 1 : 0);
+  const happened = new Uint8Array(count);
   for (let t = 0; t < count; t++) {
+    if (status[t] === Status.ok) happened[t] = 1;
     if (status[t] !== Status.info) continue;
     for (let m = start[t]; m < start[t + 1]; m++) {
       const isSeen = isWrite[m] === 1 && lists.longest[key[m]] !== NIL &&

@@ -68,6 +68,7 @@ import {
   visibilityAnomalies,
 } from "../visibility.ts";
 import { inferredAnomalies } from "./weak_models.ts";
+import { hasRegisterWitness } from "../witness/witness.ts";
 
 /**
  * Describes the evidence that Elle ignores when a transaction overwrites a
@@ -102,8 +103,57 @@ export function checkRwRegister(
     history,
     "w",
     options,
-    (txns, model, recheck) => judge(txns, model, canBeInitial, recheck).result,
+    (txns, model, recheck) =>
+      proveValid(txns, model, canBeInitial) ??
+        judge(txns, model, canBeInitial, recheck).result,
   );
+}
+
+/**
+ * Checks a history like {@linkcode checkRwRegister}, but without first looking
+ * for a witness. Tests compare the results of the two functions.
+ */
+export function searchRwRegister(
+  history: History,
+  options: TxnOptions,
+): CheckResult {
+  return judgeHistory(
+    history,
+    "w",
+    options,
+    (txns, model, recheck) => judge(txns, model, isZeroValue, recheck).result,
+  );
+}
+
+/** Returns a valid result if a witness is found, and undefined otherwise. */
+function proveValid(
+  txns: Transactions,
+  model: string,
+  canBeInitial: CanBeInitial,
+): CheckResult | undefined {
+  const versions = new RegisterVersions(txns, canBeInitial);
+  const anomalies = new Anomalies(txns.history);
+  checkRegisters(versions, anomalies, false);
+  if (anomalies.counts.size > 0) return undefined;
+  if (!hasRegisterWitness(versions, model)) return undefined;
+  return withZerosNote({ valid: true }, versions);
+}
+
+/** Adds a note if values such as 0 were treated as the initial state. */
+function withZerosNote(
+  result: CheckResult,
+  { txns, zeros }: RegisterVersions,
+): CheckResult {
+  if (zeros.size === 0) return result;
+  const { keyOf, keys, values } = txns;
+  const [first] = zeros;
+  const note = `Key ${stringifyJson(keys[keyOf[first]])} was read as ` +
+    `${stringifyJson(values[first])}, which no transaction wrote to it. ` +
+    "That value is treated as the initial state, like null." +
+    (zeros.size > 1
+      ? ` In total, ${zeros.size} values are treated this way.`
+      : "");
+  return { ...result, notes: [note] };
 }
 
 function judge(
@@ -182,9 +232,7 @@ class RwRegister {
       { ...doubts, isIncomplete, undecided },
       { ...beyondElle, ...dirty, ...asInferredOrders(inferred) },
     );
-    const explained = this.#withStaleRead(result, options);
-    if (versions.zeros.size === 0) return explained;
-    return { ...explained, notes: this.#notes() };
+    return withZerosNote(this.#withStaleRead(result, options), versions);
   }
 
   /**
@@ -239,18 +287,6 @@ class RwRegister {
       "read of null may return either that write or the initial state";
     const doubtful = decision.satisfied.map((model) => `${model} (${why})`);
     return { ...decision, undecided: [...undecided, ...doubtful] };
-  }
-
-  #notes(): string[] {
-    const { keyOf, keys, values } = this.txns;
-    const [first] = this.versions.zeros;
-    const { size } = this.versions.zeros;
-    return [
-      `Key ${stringifyJson(keys[keyOf[first]])} was read as ` +
-      `${stringifyJson(values[first])}, which no transaction wrote to it. ` +
-      "That value is treated as the initial state, like null." +
-      (size > 1 ? ` In total, ${size} values are treated this way.` : ""),
-    ];
   }
 
   /**

@@ -50,6 +50,13 @@ export interface DatabaseOptions {
   readonly failing?: number;
   /** The share of transactions that are indeterminate. @default 0 */
   readonly unknown?: number;
+  /**
+   * Whether replies are delayed, so that transactions complete in a different
+   * order than they commit.
+   *
+   * @default false
+   */
+  readonly delaysReplies?: boolean;
 }
 
 type Mop = [f: string, key: number, value: unknown];
@@ -102,6 +109,7 @@ export function runDatabase(options: DatabaseOptions): History {
     maxWritesPerKey = 16,
     failing = 0,
     unknown = 0,
+    delaysReplies = false,
   } = options;
   const random = new Random(options.seed);
   const store = new Store();
@@ -164,6 +172,17 @@ export function runDatabase(options: DatabaseOptions): History {
   const names = Array.from({ length: processes }, (_, i) => i);
   let nextName = processes;
   let begun = 0;
+  /** For each client, a function that delivers its delayed reply. */
+  const delayed = new Map<number, () => void>();
+  const reply = (i: number, type: Op["type"], value: readonly Mop[]) => {
+    const deliver = () => {
+      record(names[i], type, value);
+      if (type === "info") names[i] = nextName++;
+      delayed.delete(i);
+    };
+    if (delaysReplies) delayed.set(i, deliver);
+    else deliver();
+  };
   const end = (i: number, txn: Running, canFail: boolean) => {
     const request = txn.mops.map((
       [f, k, v],
@@ -174,17 +193,21 @@ export function runDatabase(options: DatabaseOptions): History {
       txn.mops.some(([f, k]) =>
         f !== "r" && store.lastCommit(k) > txn.snapshot
       );
-    if (isAbort || conflicts) record(names[i], "fail", request);
+    if (isAbort || conflicts) reply(i, "fail", request);
     else {
       if (isolation !== "none" && !(isLost && random.chance(0.5))) commit(txn);
-      record(names[i], isLost ? "info" : "ok", isLost ? request : txn.mops);
-      if (isLost) names[i] = nextName++;
+      reply(i, isLost ? "info" : "ok", isLost ? request : txn.mops);
     }
     running.delete(i);
   };
 
-  while (begun < count || running.size > 0) {
+  while (begun < count || running.size > 0 || delayed.size > 0) {
     const i = random.integer(processes);
+    const deliver = delayed.get(i);
+    if (deliver !== undefined) {
+      deliver();
+      continue;
+    }
     const txn = running.get(i);
     if (txn === undefined) {
       if (begun++ >= count) continue;

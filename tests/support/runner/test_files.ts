@@ -83,6 +83,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/txn/solver_test.ts": () => import("../../../tests/checkers/txn/solver_test.ts"),
   "tests/checkers/txn/visibility_test.ts": () => import("../../../tests/checkers/txn/visibility_test.ts"),
   "tests/checkers/txn/weak_test.ts": () => import("../../../tests/checkers/txn/weak_test.ts"),
+  "tests/checkers/txn/witness_test.ts": () => import("../../../tests/checkers/txn/witness_test.ts"),
   "tests/checkers/util/json_test.ts": () => import("../../../tests/checkers/util/json_test.ts"),
   "tests/checkers/util/lines_test.ts": () => import("../../../tests/checkers/util/lines_test.ts"),
   "tests/checkers/util/packed_events_test.ts": () => import("../../../tests/checkers/util/packed_events_test.ts"),

@@ -1,0 +1,125 @@
+/**
+ * Proves quickly that a history is valid by finding a witness, which is an
+ * execution that is serializable or snapshot-isolated and reproduces every
+ * read. A history with a witness has no prohibited anomaly, so the checkers can
+ * skip the dependency graph, the anomaly searches and the solver. If no witness
+ * is found, nothing is concluded and the checkers do all of that work.
+ *
+ * @module
+ */
+import {
+  canonical,
+  weakerThan,
+} from "../../dependencies/consistency_models.ts";
+import { Status } from "../../findings/anomalies.ts";
+import { happenedOf } from "../list/snapshots.ts";
+import { type ListVersions } from "../list/versions.ts";
+import { NOBODY, type RegisterVersions } from "../register/versions.ts";
+import { type Level } from "../solver/problem.ts";
+import { NIL, type Transactions } from "../transactions.ts";
+import { constraintsOf } from "./constraints.ts";
+import { type Observations, type TimeOrder } from "./observations.ts";
+import { isValidExecution } from "./replay.ts";
+import { searchOrder } from "./search.ts";
+import { sessionPredecessors, timingOf } from "./timing.ts";
+
+const levels: readonly Level[] = ["serializable", "snapshot-isolation"];
+
+/**
+ * The time orders in the order in which they are tried. A stricter order is
+ * tried even if the model does not require it, because it leaves fewer choices,
+ * and because the search fails early if the database does not provide it.
+ */
+const timeOrders: readonly TimeOrder[] = ["realtime", "process", "any"];
+
+/** The model that each kind of witness proves. */
+const provenModels: Readonly<Record<Level, Record<TimeOrder, string>>> = {
+  "serializable": {
+    realtime: "strict-serializable",
+    process: "strong-session-serializable",
+    any: "serializable",
+  },
+  "snapshot-isolation": {
+    realtime: "strong-snapshot-isolation",
+    process: "strong-session-snapshot-isolation",
+    any: "snapshot-isolation",
+  },
+};
+
+/** Checks whether a witness proves that a list history satisfies a model. */
+export function hasListWitness(lists: ListVersions, model: string): boolean {
+  return hasWitness({
+    txns: lists.txns,
+    happened: happenedOf(lists),
+    writer: lists.writer,
+    zeros: new Set(),
+    lists,
+  }, model);
+}
+
+/**
+ * Checks whether a witness proves that a register history satisfies a model.
+ *
+ * @param versions versions in which `checkRegisters` has found no anomaly
+ */
+export function hasRegisterWitness(
+  versions: RegisterVersions,
+  model: string,
+): boolean {
+  const { txns, happened, writer, zeros, second } = versions;
+  // If a value has several possible sources, the verdict may be unknown.
+  if (second.some((t) => t !== NOBODY) || writesNull(txns)) return false;
+  return hasWitness({ txns, happened, writer, zeros, lists: undefined }, model);
+}
+
+function writesNull({ isWrite, version }: Transactions): boolean {
+  for (let m = 0; m < version.length; m++) {
+    if (isWrite[m] === 1 && version[m] === NIL) return true;
+  }
+  return false;
+}
+
+function hasWitness(observations: Observations, model: string): boolean {
+  // The verdict on a history without any dependency is unknown.
+  if (!hasReadDependency(observations)) return false;
+  return levels.some((level) => {
+    const sufficient = timeOrders.filter((time) =>
+      weakerThan([provenModels[level][time]]).has(canonical(model))
+    );
+    return sufficient.length > 0 && hasOrder(observations, level, sufficient);
+  });
+}
+
+/** Checks whether some transaction read another transaction's write. */
+function hasReadDependency({ txns, writer }: Observations): boolean {
+  const { count, start, isWrite, version, status } = txns;
+  for (let t = 0; t < count; t++) {
+    for (let m = start[t]; m < start[t + 1]; m++) {
+      if (isWrite[m] === 1 || version[m] === NIL) continue;
+      const source = writer[version[m]];
+      if (source < 0 || source === t) continue;
+      if (status[source] !== Status.fail) return true;
+    }
+  }
+  return false;
+}
+
+/** Checks whether a witness is found for any of the time orders. */
+function hasOrder(
+  observations: Observations,
+  level: Level,
+  times: readonly TimeOrder[],
+): boolean {
+  const { txns } = observations;
+  const constraints = constraintsOf(observations, level);
+  if (constraints === undefined) return false;
+  const timing = timingOf(txns);
+  return times.some((time) => {
+    const order = searchOrder(constraints, timing, {
+      isRealtime: time === "realtime",
+      sessions: time === "process" ? sessionPredecessors(txns) : undefined,
+    });
+    return order !== undefined &&
+      isValidExecution(observations, order, level, time);
+  });
+}
