@@ -116,11 +116,12 @@ export class HeapTrees {
   children(tree: number): string[] {
     const { ids } = this.#node;
     const first = this.#fanOut * this.#placeIn(tree) + 1;
-    const count = Math.min(this.#fanOut, Math.max(0, ids.length - first));
-    return Array.from(
-      { length: count },
-      (_, i) => ids[(tree + first + i) % ids.length],
-    );
+    const end = Math.min(first + this.#fanOut, ids.length);
+    const children: string[] = [];
+    for (let place = first; place < end; place++) {
+      children.push(ids[(tree + place) % ids.length]);
+    }
+    return children;
   }
 
   /**

@@ -76,21 +76,46 @@ export const runsOf = <T>(value: Shape<T>): Shape<Run<T>[]> =>
 export const versionVector: Shape<VersionVector> = {
   expected: "{string: [integer from 0, each above the one before]}",
   test: (v): v is VersionVector =>
-    isObject(v) &&
-    Object.entries(v).every(([origin, ranges]) =>
-      string.test(origin) && isRanges(ranges)
-    ),
+    isObject(v) && Object.keys(v).every(string.test) &&
+    Object.values(v).every(isRanges),
 };
 
-const isRanges = (v: unknown): v is Ranges =>
-  Array.isArray(v) && v.length % 2 === 0 &&
-  v.every((n, i) => number.test(n) && (i === 0 || n > v[i - 1]));
+function isRanges(v: unknown): v is Ranges {
+  if (!Array.isArray(v) || v.length % 2 !== 0) return false;
+  let previous = -1;
+  for (const edge of v) {
+    if (!number.test(edge) || edge <= previous) return false;
+    previous = edge;
+  }
+  return true;
+}
 
-const union = (a: Ranges, b: Ranges) => combine(a, b, (inA, inB) => inA || inB);
-const intersection = (a: Ranges, b: Ranges) =>
-  combine(a, b, (inA, inB) => inA && inB);
-const difference = (a: Ranges, b: Ranges) =>
-  combine(a, b, (inA, inB) => inA && !inB);
+const EMPTY: Ranges = [];
+
+// Unless messages were lost or reordered, an origin's values form one range. The
+// three set operations below handle that common case without a general merge.
+
+function union(a: Ranges, b: Ranges): Ranges {
+  const isExtension = a.length === 2 && b.length === 2 && a[1] === b[0];
+  return isExtension ? [a[0], b[1]] : combine(a, b, (inA, inB) => inA || inB);
+}
+
+function intersection(a: Ranges, b: Ranges): Ranges {
+  if (isInFirstRange(a, b)) return a;
+  if (isInFirstRange(b, a)) return b;
+  return combine(a, b, (inA, inB) => inA && inB);
+}
+
+function difference(a: Ranges, b: Ranges): Ranges {
+  if (isInFirstRange(a, b)) return EMPTY;
+  return combine(a, b, (inA, inB) => inA && !inB);
+}
+
+/** Checks whether the first range of `b` contains every number in `a`. */
+function isInFirstRange(a: Ranges, b: Ranges): boolean {
+  if (a.length === 0) return true;
+  return b.length > 0 && b[0] <= a[0] && a[a.length - 1] <= b[1];
+}
 
 /**
  * Combines two sets of ranges. `keep` decides whether a number is in the
@@ -103,9 +128,9 @@ function combine(
 ): Ranges {
   const result: number[] = [];
   for (let i = 0, j = 0; i < a.length || j < b.length;) {
-    const edge = Math.min(a[i] ?? Infinity, b[j] ?? Infinity);
-    while (a[i] <= edge) i++;
-    while (b[j] <= edge) j++;
+    const edge = j === b.length || (i < a.length && a[i] < b[j]) ? a[i] : b[j];
+    while (i < a.length && a[i] <= edge) i++;
+    while (j < b.length && b[j] <= edge) j++;
     const isIn = keep(i % 2 === 1, j % 2 === 1);
     if (isIn !== (result.length % 2 === 1)) result.push(edge);
   }
@@ -116,7 +141,7 @@ function combine(
  * Returns an origin's ranges, ignoring inherited keys such as `constructor`.
  */
 const rangesIn = (vector: VersionVector, origin: string): Ranges =>
-  Object.hasOwn(vector, origin) ? vector[origin] : [];
+  Object.hasOwn(vector, origin) ? vector[origin] : EMPTY;
 
 /**
  * Appends values to a list of runs, extending the last run if they continue it.
@@ -139,14 +164,40 @@ export function appendRun<T>(
   start: number,
   values: Iterable<T>,
 ): void {
+  const last = continuedRun(runs, origin, start);
+  if (last === undefined) runs.push([origin, start, [...values]]);
+  else for (const value of values) last[2].push(value);
+}
+
+/** Appends a single value, like {@linkcode appendRun}. */
+function appendValue<T>(
+  runs: Run<T>[],
+  origin: string,
+  number: number,
+  value: T,
+): void {
+  const last = continuedRun(runs, origin, number);
+  if (last === undefined) runs.push([origin, number, [value]]);
+  else last[2].push(value);
+}
+
+/** Returns the last run if it ends just before an origin's value `next`. */
+function continuedRun<T>(
+  runs: Run<T>[],
+  origin: string,
+  next: number,
+): Run<T> | undefined {
   const last = runs.at(-1);
-  if (last && last[0] === origin && last[1] + last[2].length === start) {
-    for (const value of values) last[2].push(value);
-  } else runs.push([origin, start, [...values]]);
+  const isContinued = last?.[0] === origin && last[1] + last[2].length === next;
+  return isContinued ? last : undefined;
 }
 
 interface Sequence<T> {
-  readonly values: Map<number, T>;
+  /**
+   * The values by sequence number, with holes for unknown values. Gaps are rare,
+   * so an array is smaller and faster than a map.
+   */
+  readonly values: T[];
   known: Ranges;
 }
 
@@ -188,12 +239,24 @@ export interface MissingOptions {
  */
 export class Sequences<T> {
   readonly #sequences = new Map<string, Sequence<T>>();
+  /**
+   * The `known` ranges of every sequence. Copying this object is much faster
+   * than building a version vector one origin at a time.
+   */
+  readonly #vector: Record<string, Ranges> = {};
 
   #sequenceOf(origin: string): Sequence<T> {
     let sequence = this.#sequences.get(origin);
     if (sequence === undefined) {
-      sequence = { values: new Map(), known: [] };
+      sequence = { values: [], known: [] };
       this.#sequences.set(origin, sequence);
+      // An assignment would not create a property for the origin `__proto__`.
+      Object.defineProperty(this.#vector, origin, {
+        value: sequence.known,
+        enumerable: true,
+        writable: true,
+        configurable: true,
+      });
     }
     return sequence;
   }
@@ -237,12 +300,13 @@ export class Sequences<T> {
     const fresh: Run<T>[] = [];
     for (const [origin, start, values] of runs) {
       const sequence = this.#sequenceOf(origin);
-      values.forEach((value, i) => {
-        if (sequence.values.has(start + i)) return;
-        sequence.values.set(start + i, value);
-        appendRun(fresh, origin, start + i, [value]);
-      });
+      for (let i = 0; i < values.length; i++) {
+        if (start + i in sequence.values) continue;
+        sequence.values[start + i] = values[i];
+        appendValue(fresh, origin, start + i, values[i]);
+      }
       sequence.known = union(sequence.known, [start, start + values.length]);
+      this.#vector[origin] = sequence.known;
     }
     return fresh;
   }
@@ -265,7 +329,7 @@ export class Sequences<T> {
     const runs: Run<T>[] = [];
     const { values } = this.#sequenceOf(origin);
     for (const n of numbers) {
-      if (values.has(n)) appendRun(runs, origin, n, [values.get(n)!]);
+      if (n in values) appendValue(runs, origin, n, values[n]);
     }
     return runs;
   }
@@ -305,9 +369,7 @@ export class Sequences<T> {
    * ```
    */
   versions(): VersionVector {
-    return Object.fromEntries(
-      this.#sequences.entries().map(([origin, { known }]) => [origin, known]),
-    );
+    return { ...this.#vector };
   }
 
   /**
@@ -343,8 +405,9 @@ export class Sequences<T> {
    */
   countLacking(theirs: VersionVector): number {
     let count = 0;
-    for (const [origin, ranges] of Object.entries(theirs)) {
-      const gaps = difference(ranges, this.#sequences.get(origin)?.known ?? []);
+    for (const origin of Object.keys(theirs)) {
+      const known = this.#sequences.get(origin)?.known ?? EMPTY;
+      const gaps = difference(theirs[origin], known);
       for (let i = 0; i < gaps.length; i += 2) count += gaps[i + 1] - gaps[i];
     }
     return count;
@@ -380,7 +443,7 @@ export class Sequences<T> {
         const end = Math.min(lacking[i + 1], lacking[i] + room);
         room -= end - lacking[i];
         const run: Run<T> = [origin, lacking[i], []];
-        for (let n = lacking[i]; n < end; n++) run[2].push(values.get(n)!);
+        for (let n = lacking[i]; n < end; n++) run[2].push(values[n]);
         runs.push(run);
       }
     }

@@ -153,3 +153,42 @@ Deno.test("sequences: replicas converge by exchanging missing values in small ba
     assert.deepEqual(valuesOf(b.missing({})), union);
   }));
 });
+
+Deno.test("sequences: ranges behave like sets of numbers, however large the numbers are", () => {
+  const range = fc.tuple(fc.nat(12), fc.nat(4));
+  const ranges = fc.array(range, { maxLength: 4 });
+  const offsets = fc.constantFrom(0, 2 ** 32 - 8, 2 ** 50);
+  const property = fc.property(
+    offsets,
+    ranges,
+    ranges,
+    ranges,
+    (offset, ...lists) => {
+      const [ours, theirs, among] = lists.map((list) => {
+        const replica = new Sequences<number>();
+        const numbers = new Set<number>();
+        for (const [start, length] of list) {
+          const values = Array.from({ length }, (_, i) => offset + start + i);
+          replica.add([["a", offset + start, values]]);
+          for (const value of values) numbers.add(value);
+        }
+        return { replica, numbers, vector: replica.versions() };
+      });
+      assert.ok(versionVector.test(ours.vector));
+      assert.equal(
+        ours.replica.countLacking(theirs.vector),
+        theirs.numbers.difference(ours.numbers).size,
+      );
+      const missing = ours.replica.missing(theirs.vector, {
+        among: among.vector,
+      });
+      const expected = ours.numbers.intersection(among.numbers)
+        .difference(theirs.numbers);
+      assert.deepEqual(
+        missing.flatMap(([, , values]) => values),
+        [...expected].sort((a, b) => a - b),
+      );
+    },
+  );
+  fc.assert(property, { seed: 1, numRuns: 1000 });
+});
