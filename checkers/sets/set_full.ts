@@ -13,6 +13,7 @@ import {
 } from "../result.ts";
 import { type History, type Op, pairs, who } from "../history.ts";
 import { type FaultPeriod, faultPeriods, meanwhile } from "../run/faults.ts";
+import { ElementTable } from "./element_table.ts";
 import {
   addsOf,
   type ElementKey,
@@ -135,7 +136,7 @@ export function checkSetFull(
   history: History,
   { add, knowledge, linearizable = false }: SetFullOptions,
 ): CheckResult {
-  const elements = new Map<ElementKey, Element>();
+  const elements = new ElementTable<Element>();
   const observations: Observations = {
     duplicated: new Map(),
     phantoms: new Map(),
@@ -154,6 +155,11 @@ export function checkSetFull(
       if (op.type === "invoke") {
         elements.set(key, {
           value: op.value,
+          // Setting every field now gives all elements the same layout, which
+          // speeds up the loops in `observe`.
+          known: undefined,
+          lastPresent: undefined,
+          lastAbsent: undefined,
           shownAt: -1,
           isMissing: false,
           everKnown: element?.everKnown,
@@ -169,7 +175,7 @@ export function checkSetFull(
     }
   }
   const faults = faultPeriods(history);
-  const all = [...elements.values()];
+  const all = elements.values;
   const added = addsOf(calls, add);
   const findings = new SetFindings(history, added);
   const result = summarize(findings, all, observations, faults, knowledge);
@@ -294,26 +300,27 @@ function learn(element: Element, op: Op): void {
 }
 
 function observe(
-  elements: ReadonlyMap<ElementKey, Element>,
+  elements: ElementTable<Element>,
   { duplicated, phantoms, gaps }: Observations,
   values: readonly unknown[],
   invoke: Op,
   complete: Op,
 ): void {
+  const shownAt = complete.index;
   let distinct = 0;
   for (const value of values) {
     const element = elements.get(keyOf(value));
     if (element === undefined) {
       phantoms.getOrInsert(keyOf(value), { value, read: complete });
-    } else if (element.shownAt !== complete.index) {
-      element.shownAt = complete.index;
+    } else if (element.shownAt !== shownAt) {
+      element.shownAt = shownAt;
       distinct++;
     }
   }
   if (distinct < values.length) countDuplicates(values, complete, duplicated);
   const missing: AbsentElement[] = [];
-  for (const element of elements.values()) {
-    if (element.shownAt === complete.index) {
+  for (const element of elements.values) {
+    if (element.shownAt === shownAt) {
       learn(element, complete);
       element.lastPresent = later(element.lastPresent, invoke);
       continue;

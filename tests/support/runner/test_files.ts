@@ -67,6 +67,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/run/faults_test.ts": () => import("../../../tests/checkers/run/faults_test.ts"),
   "tests/checkers/run/recovery_test.ts": () => import("../../../tests/checkers/run/recovery_test.ts"),
   "tests/checkers/run/stats_test.ts": () => import("../../../tests/checkers/run/stats_test.ts"),
+  "tests/checkers/sets/element_table_test.ts": () => import("../../../tests/checkers/sets/element_table_test.ts"),
   "tests/checkers/sets/sessions_test.ts": () => import("../../../tests/checkers/sets/sessions_test.ts"),
   "tests/checkers/sets/set_full_test.ts": () => import("../../../tests/checkers/sets/set_full_test.ts"),
   "tests/checkers/sets/set_test.ts": () => import("../../../tests/checkers/sets/set_test.ts"),
