@@ -70,6 +70,12 @@ function cpuSecondsOfTree(root: number): number {
 const wallSeconds = (): number => performance.now() / 1000;
 
 /**
+ * The precision of a limit, in seconds. The measurement also begins this late,
+ * so that the many runs that end sooner never have to read `/proc`.
+ */
+const PRECISION = 0.05;
+
+/**
  * Calls `callback` when a process and its descendants have used `limit` more
  * seconds of CPU time. The process must have no descendants yet.
  *
@@ -80,19 +86,19 @@ export function afterCpuTime(
   limit: number,
   callback: () => void,
 ): () => void {
-  // Avoid scanning all processes here, because most runs are very short.
-  const used = hasProcStat ? statOf(pid)?.seconds ?? 0 : wallSeconds();
-  const cpuDeadline = used + limit;
   const wallDeadline = performance.now() + WALL_CLOCK_FACTOR * limit * 1000;
-  let timer: ReturnType<typeof setTimeout>;
-  const wait = (seconds: number) => {
+  let timer = setTimeout(() => {
+    // Avoid scanning all processes here, because few runs reach the limit.
+    const used = hasProcStat ? statOf(pid)?.seconds ?? 0 : wallSeconds();
+    wait(limit, used + limit);
+  }, Math.min(PRECISION, limit) * 1000);
+  const wait = (seconds: number, cpuDeadline: number): void => {
     timer = setTimeout(() => {
       const left = cpuDeadline -
         (hasProcStat ? cpuSecondsOfTree(pid) : wallSeconds());
       if (left <= 0 || performance.now() >= wallDeadline) callback();
-      else wait(Math.max(left, 0.05));
+      else wait(Math.max(left, PRECISION), cpuDeadline);
     }, seconds * 1000);
   };
-  wait(limit);
   return () => clearTimeout(timer);
 }

@@ -44,15 +44,26 @@ const EVENTS_PER_CHECK = 32;
  */
 const STORM_RATIO = 200;
 
+/**
+ * The number of client messages up to which a built-in checker is too fast to
+ * cause a timeout.
+ */
+const SHORT_HISTORY = 50;
+
 /** Tracks the progress of one run and reports it periodically. */
 export class SeedProgressReporter {
   readonly #reach = { time: 0, messages: 0, ofClients: 0, isOver: false };
   #events = 0;
   #reportedAt = now();
 
+  /**
+   * @param hasBuiltInChecker whether the run's workload is a built-in one, as
+   * opposed to a user's file
+   */
   constructor(
     private readonly report: (reach: SeedProgress) => void,
     private readonly watcher?: NodeWatcher,
+    private readonly hasBuiltInChecker: boolean = false,
   ) {}
 
   readonly onModuleRun = (id: string): void =>
@@ -77,7 +88,10 @@ export class SeedProgressReporter {
 
   readonly onEnd = (): void => {
     this.watcher?.leave();
-    this.report({ ...this.#reach, isOver: true });
+    // Waking the parent process would take longer than such a short check.
+    const isCheckShort = this.hasBuiltInChecker &&
+      this.#reach.ofClients <= SHORT_HISTORY;
+    if (!isCheckShort) this.report({ ...this.#reach, isOver: true });
   };
 }
 

@@ -19,7 +19,7 @@ import { openTracer } from "../cluster/tracer/open_tracer.ts";
 import { canSuspend } from "../cluster/wasi/wasi.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
-import { type ExportRequirements } from "../cluster/user_file.ts";
+import { type ExportRequirements, isModulePath } from "../cluster/user_file.ts";
 import { loadUserModule } from "../cluster/user_module.ts";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
 import { StuckNodeWatcher } from "./stuck_node.ts";
@@ -52,6 +52,21 @@ const programExport: ExportRequirements<Program> = {
   example: "`export default function (node: Node) { ... }`",
   is: (value): value is Program => typeof value === "function",
 };
+
+const importedPrograms = new Map<string, Program>();
+
+/**
+ * Imports a program and caches the result, because even a repeated import
+ * accesses the file system.
+ *
+ * @throws {RunError} if the file cannot be used
+ */
+async function imported(path: string): Promise<Program> {
+  const program = importedPrograms.get(path) ??
+    await loadUserModule(path, programExport);
+  importedPrograms.set(path, program);
+  return program;
+}
 
 let lastCompiled: { path: string; module: WebAssembly.Module } | undefined;
 
@@ -111,7 +126,9 @@ export async function perform(
 ): Promise<Verdict | Unusable> {
   machineGuard.start();
   try {
-    return await performGuarded(job, new SeedProgressReporter(report, watcher));
+    const isBuiltIn = !isModulePath(job.run.workload);
+    const reporter = new SeedProgressReporter(report, watcher, isBuiltIn);
+    return await performGuarded(job, reporter);
   } finally {
     watcher?.leave();
     machineGuard.stop();
@@ -133,7 +150,7 @@ async function performGuarded(
     } else if (options.program.endsWith(".wasm")) {
       program = compiled(options.program);
     } else {
-      program = await loadUserModule(options.program, programExport);
+      program = await imported(options.program);
     }
   } catch (error) {
     const text = messageOf(error);
@@ -147,12 +164,15 @@ async function performGuarded(
   }
   // Every traced run is hashed, so that a replay can confirm its failure.
   const isHashed = want === "hash" || options.isExecutable === true;
-  const sha = createHash("sha256");
-  const document = new LiveDocument();
+  const sha = isHashed ? createHash("sha256") : undefined;
+  // If the run is stored, `replay` diagnoses its findings with its own document.
+  const document = want === "hash" && storePath === undefined
+    ? new LiveDocument()
+    : undefined;
   const onMessage: JournalSink = (event) => {
     reporter.onMessage(event);
-    if (isHashed) sha.update(journalLine(event));
-    if (want === "hash" && storePath === undefined) document.onMessage(event);
+    sha?.update(journalLine(event));
+    document?.onMessage(event);
   };
   const settings = {
     onEvent: reporter.onEvent,
@@ -205,9 +225,7 @@ async function performGuarded(
     }
     if (denied) return { unusable: whyDenied(options.program, denied) };
   }
-  // If the run was stored, `replay` has already diagnosed its findings.
-  const isUndiagnosed = want === "hash" && storePath === undefined;
-  const diagnosed = hasFailed && isUndiagnosed
+  const diagnosed = hasFailed && document !== undefined
     ? { ...result, ...document.diagnoseResult(options, result, history) }
     : result;
   const { findings, explanation } = !hasFailed ? result : reported([
@@ -221,7 +239,7 @@ async function performGuarded(
     ...hasFailed && { notes: diagnosed.notes },
     result: storePath !== undefined ? result : undefined,
     trace: want === "trace" ? trace(history, journal) : undefined,
-    hash: isHashed ? sha.digest("hex") : undefined,
+    hash: sha?.digest("hex"),
     figures: wantsFigures ? figuresOfRun(run) : undefined,
   };
 }

@@ -1,6 +1,11 @@
 /** Tests of the explanation for a seed that timed out. */
 import assert from "node:assert/strict";
-import { explainTimeout } from "../../../workbench/search/seed_progress.ts";
+import { type JournalEvent } from "../../../workbench/cluster/network/journal.ts";
+import {
+  explainTimeout,
+  type SeedProgress,
+  SeedProgressReporter,
+} from "../../../workbench/search/seed_progress.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 
@@ -18,4 +23,24 @@ Deno.test("seed timeout: a loop, a message storm, a long run and a slow check ha
   assert.equal(new Set(reasons).size, reasons.length);
   assertMentions(reasons[1], "1.500", 900);
   for (const reason of reasons) wording.assert(t, reason);
+});
+
+Deno.test("seed timeout: the end of a run is reported unless a built-in checker has a short history to check", () => {
+  const reportsEnd = (clientMessages: number, isBuiltIn: boolean): boolean => {
+    const reports: SeedProgress[] = [];
+    const reporter = new SeedProgressReporter(
+      (reach) => reports.push(reach),
+      undefined,
+      isBuiltIn,
+    );
+    const packet = { src: "c1", dest: "n0" };
+    for (let n = 0; n < clientMessages; n++) {
+      reporter.onMessage({ type: "send", packet } as JournalEvent);
+    }
+    reporter.onEnd();
+    return reports.some(({ isOver }) => isOver);
+  };
+  assert.equal(reportsEnd(12, true), false);
+  assert.equal(reportsEnd(12, false), true);
+  assert.equal(reportsEnd(200, true), true);
 });
