@@ -219,50 +219,56 @@ export function worst(verdicts: Iterable<Validity>): Validity {
  * For any other field, the last result that sets it wins.
  */
 export function combine(...results: readonly CheckResult[]): CheckResult {
-  const last: CheckResult = results.reduce(
-    (merged, result) => ({ ...merged, ...result }),
-    { valid: true },
-  );
-  /** Returns an object with the merged field, or `{}` if the field is unset. */
-  const merge = <K extends keyof CheckResult>(
-    key: K,
-    merged: () => CheckResult[K],
-  ) => last[key] === undefined ? {} : { [key]: merged() };
+  const merged: { -readonly [K in keyof CheckResult]: CheckResult[K] } = {
+    valid: true,
+  };
+  Object.assign(merged, ...results);
   const collect = <T>(
     of: (result: CheckResult) => readonly T[] | undefined,
   ): T[] => results.flatMap((result) => of(result) ?? []);
-  const details = () =>
-    results.map((result) => result.details ?? {}).reduce(mergeDetails, {});
-  return {
-    ...last,
-    valid: worst(results.map(({ valid }) => valid)),
-    ...merge("asMaelstrom", () => asMaelstrom(results)),
-    ...merge("anomalies", () => collect((result) => result.anomalies)),
-    ...merge("details", details),
-    ...merge("evidence", () => collect((result) => result.evidence)),
-    ...merge(
-      "forms",
-      () => Object.assign({}, ...collect((result) => [result.forms])),
-    ),
-    ...merge(
-      "figures",
-      () => Object.assign({}, ...collect((result) => [result.figures])),
-    ),
-    ...(last.explanation ?? last.findings) && reported(collect(findingsOf)),
-    ...merge("notes", () => collect((result) => result.notes)),
-  };
+  merged.valid = worst(results.map(({ valid }) => valid));
+  if (merged.asMaelstrom !== undefined) {
+    merged.asMaelstrom = asMaelstrom(results);
+  }
+  if (merged.anomalies !== undefined) {
+    merged.anomalies = collect((result) => result.anomalies);
+  }
+  if (merged.details !== undefined) {
+    merged.details = mergeDetails(results);
+  }
+  if (merged.evidence !== undefined) {
+    merged.evidence = collect((result) => result.evidence);
+  }
+  if (merged.forms !== undefined) {
+    merged.forms = Object.assign({}, ...results.map(({ forms }) => forms));
+  }
+  if (merged.figures !== undefined) {
+    merged.figures = Object.assign(
+      {},
+      ...results.map(({ figures }) => figures),
+    );
+  }
+  if (merged.explanation ?? merged.findings) {
+    Object.assign(merged, reported(collect(findingsOf)));
+  }
+  if (merged.notes !== undefined) {
+    merged.notes = collect((result) => result.notes);
+  }
+  return merged;
 }
 
 function mergeDetails(
-  a: Readonly<Record<string, unknown>>,
-  b: Readonly<Record<string, unknown>>,
+  results: readonly CheckResult[],
 ): Readonly<Record<string, unknown>> {
-  const both = Object.entries(b).map(([key, value]) => {
-    const before = a[key];
-    const joins = Array.isArray(before) && Array.isArray(value);
-    return [key, joins ? [...before, ...value] : value];
-  });
-  return { ...a, ...Object.fromEntries(both) };
+  const merged = new Map<string, unknown>();
+  for (const { details } of results) {
+    for (const [key, value] of Object.entries(details ?? {})) {
+      const before = merged.get(key);
+      const joins = Array.isArray(before) && Array.isArray(value);
+      merged.set(key, joins ? [...before, ...value] : value);
+    }
+  }
+  return Object.fromEntries(merged);
 }
 
 /**

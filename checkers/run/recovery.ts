@@ -55,14 +55,20 @@ interface Recovery {
 
 function recoveryOf(requests: readonly Pair[]): Recovery {
   const [{ invoke: asked }] = requests;
-  const ends = requests.flatMap(({ complete }) => complete ?? [])
-    .toSorted((a, b) => a.index - b.index);
+  let served: Op | undefined;
+  let last: Op | undefined;
+  for (const { complete } of requests) {
+    if (complete === undefined) continue;
+    if (last === undefined || complete.index > last.index) last = complete;
+    const isEarlier = served === undefined || complete.index < served.index;
+    if (isEarlier && isServed(complete)) served = complete;
+  }
   return {
     node: asked.node ?? "the cluster",
     f: asked.f,
     asked,
-    served: ends.find(isServed),
-    last: ends.at(-1),
+    served,
+    last,
   };
 }
 
@@ -92,11 +98,15 @@ export function aftermathOf(
   const requests = pairs(history).filter(({ invoke: { f, index } }) =>
     index >= since.index && !neverOk.includes(f)
   );
-  const kinds = Map.groupBy(
-    requests,
-    ({ invoke: { node, f } }) => JSON.stringify([node, f]),
-  );
-  return { since, recoveries: [...kinds.values()].map(recoveryOf) };
+  return { since, recoveries: groupByNodeAndType(requests).map(recoveryOf) };
+}
+
+/** Groups requests, and orders the groups by their first request. */
+function groupByNodeAndType(requests: readonly Pair[]): Pair[][] {
+  return Map.groupBy(requests, ({ invoke }) => invoke.node).values()
+    .flatMap((ofNode) => Map.groupBy(ofNode, ({ invoke }) => invoke.f).values())
+    .toArray()
+    .sort(([a], [b]) => a.invoke.index - b.invoke.index);
 }
 
 function faultFreeSince(history: History): Op | undefined {

@@ -12,6 +12,13 @@ interface Counts {
   infoCount: number;
 }
 
+function addOutcome(counts: Counts, outcome: "ok" | "fail" | "info"): void {
+  counts.count++;
+  if (outcome === "ok") counts.okCount++;
+  else if (outcome === "fail") counts.failCount++;
+  else counts.infoCount++;
+}
+
 /**
  * Counts operations by type and outcome. The verdict is unknown unless each
  * type of operation succeeded at least once, because otherwise the history has
@@ -33,10 +40,8 @@ export function checkStats(
   const byF = new Map<string, Counts>();
   for (const { process, type, f } of history) {
     if (process === NEMESIS || type === "invoke") continue;
-    for (const counts of [totals, byF.getOrInsertComputed(f, none)]) {
-      counts.count++;
-      counts[`${type}Count`]++;
-    }
+    addOutcome(totals, type);
+    addOutcome(byF.getOrInsertComputed(f, none), type);
   }
   const never = [...byF].filter(([f, { okCount }]) =>
     okCount === 0 && !options.neverOk?.includes(f)

@@ -291,7 +291,8 @@ export class RaftLog<C> implements RaftLogView<C> {
   }
 
   get safe(): RaftSafe {
-    return { ...this.#safeBallot, last: this.#safeLast };
+    const { term, vote } = this.#safeBallot;
+    return { term, vote, last: this.#safeLast };
   }
 
   /** Resolves when all changes so far are on the disk. */

@@ -45,27 +45,29 @@ export interface Pace {
  */
 const MAX_CATCH_UP = 10;
 
+/** A history event whose fields are still being set. */
+type OpenEvent = { -readonly [Field in keyof Op]: Op[Field] } & {
+  [extra: string]: unknown;
+};
+
 /**
- * Builds the history event for an invocation or a completion. A long run has
- * millions of events, so two measures save memory. All events begin with the
- * same fields, and a completion's value reuses any parts of the invocation's
- * value that are unchanged.
+ * Adds the fields of an invocation and its completion to an event. To save
+ * memory, a completion's value reuses any parts of the invocation's value that
+ * are unchanged.
  */
-function event(
-  { index, time, process, node }: Pick<Op, "index" | "time" | "process"> & {
-    readonly node: string;
-  },
+function addFields(
+  event: OpenEvent,
   invocation: Invocation,
   completion?: Completion,
-): Op {
-  const { f, value: invokedValue, ...invocationFields } = invocation;
-  const { type = "invoke", value: completedValue, ...completionFields } =
-    completion ?? {};
-  const value = completion && "value" in completion
-    ? share(invokedValue, completedValue)
-    : invokedValue;
-  const extra = { ...invocationFields, ...completionFields };
-  return { index, time, type, process, node, f, value, ...extra };
+): void {
+  for (const field in invocation) {
+    if (field !== "f" && field !== "value") event[field] = invocation[field];
+  }
+  if (completion === undefined) return;
+  for (const field in completion) {
+    if (field === "value") event.value = share(event.value, completion.value);
+    else if (field !== "type") event[field] = completion[field];
+  }
 }
 
 /**
@@ -105,15 +107,33 @@ export class Interpreter {
     return this.#history;
   }
 
-  /** Returns the index and time of the next event in the history. */
-  #stamp(): Pick<Op, "index" | "time"> {
-    const index = this.#history.length;
-    return { index, time: Math.round(this.scheduler.now() * 1e6) };
+  /** Returns the current time in the unit of the history, nanoseconds. */
+  #time(): number {
+    return Math.round(this.scheduler.now() * 1e6);
   }
 
-  #record(op: Op): Op {
-    this.#history.push(this.packer?.pack(op) ?? op);
-    return op;
+  /**
+   * Records an invocation or a completion. A long run has millions of these
+   * events, so they all begin with the same fields, which saves memory.
+   */
+  #record(
+    process: number,
+    node: string,
+    invocation: Invocation,
+    completion?: Completion,
+  ): Op {
+    const event: OpenEvent = {
+      index: this.#history.length,
+      time: this.#time(),
+      type: completion?.type ?? "invoke",
+      process,
+      node,
+      f: invocation.f,
+      value: invocation.value,
+    };
+    addFields(event, invocation, completion);
+    this.#history.push(this.packer?.pack(event) ?? event);
+    return event;
   }
 
   /**
@@ -136,13 +156,14 @@ export class Interpreter {
       }
       & Partial<Ending> = {},
   ): void {
-    this.#record({
+    this.#history.push({
       type: "info",
       process: NEMESIS,
       f,
       value,
       ...marks,
-      ...this.#stamp(),
+      index: this.#history.length,
+      time: this.#time(),
     });
   }
 
@@ -223,12 +244,10 @@ export class Interpreter {
     ended: () => void,
   ): void {
     const { process, client: { node } } = thread;
-    this.#record(event({ ...this.#stamp(), process, node }, invocation));
+    this.#record(process, node, invocation);
     let isInvoked = false;
     thread.client.invoke(invocation, (completion) => {
-      const op = this.#record(
-        event({ ...this.#stamp(), process, node }, invocation, completion),
-      );
+      const op = this.#record(process, node, invocation, completion);
       generator.update?.(op, thread.index);
       if (op.type === "info") {
         thread.process += this.#threads.length;

@@ -136,10 +136,11 @@ export class RaftInvariant implements Invariant<RaftState> {
    */
   #checkRestart(id: string, { raft: { log } }: Server): string | undefined {
     const synced = this.#syncedAtKill.get(id);
+    if (synced === undefined) return undefined;
     this.#syncedAtKill.delete(id);
     // Skip the check if `wasDamaged` is undefined, as it is in earlier releases
     // of the library, because corruption cannot then be ruled out.
-    if (synced === undefined || log.wasDamaged !== false) return undefined;
+    if (log.wasDamaged !== false) return undefined;
     if (log.last[0] >= synced) return undefined;
     return `${id} restarted without entry ${synced}, which it had reported as synced`;
   }
@@ -304,10 +305,13 @@ export class RaftInvariant implements Invariant<RaftState> {
    * earlier incarnation.
    */
   #has(id: string, index: number, term: number): boolean {
-    return [this.#servers.get(id), this.#before.get(id)].some((server) =>
-      server && server.safe.last >= index &&
-      this.#termAt(server, index) === term
-    );
+    return this.#hasSynced(this.#servers.get(id), index, term) ||
+      this.#hasSynced(this.#before.get(id), index, term);
+  }
+
+  #hasSynced(server: Server | undefined, index: number, term: number): boolean {
+    return server !== undefined && server.safe.last >= index &&
+      this.#termAt(server, index) === term;
   }
 
   /** Checks Election Safety, Leader Completeness and the leader's match indices. */
