@@ -347,7 +347,7 @@ export function explainedTypes(result: CheckResult): string[] {
  */
 export function quantiles(values: readonly number[]): Quantiles | undefined {
   if (values.length === 0) return undefined;
-  const sorted = values.toSorted((a, b) => a - b);
+  const sorted = new Float64Array(values).sort();
   return Object.fromEntries(
     [0, 0.5, 0.95, 0.99, 1].map((q) => [q, quantile(sorted, q)]),
   );
@@ -357,7 +357,7 @@ export function quantiles(values: readonly number[]): Quantiles | undefined {
 export const median = (values: readonly number[]): number =>
   values.length === 0 ? NaN : quantile(values.toSorted((a, b) => a - b), 0.5);
 
-const quantile = (sorted: readonly number[], q: number): number =>
+const quantile = (sorted: ArrayLike<number>, q: number): number =>
   sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * q))];
 
 /**

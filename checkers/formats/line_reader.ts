@@ -13,6 +13,12 @@ import {
 /** ANSI color codes, which appear in logs that were copied from a terminal. */
 const ANSI_COLOR = /\p{Cc}\[[\d;]*m/gu;
 
+/**
+ * A faster way to read a line that lies within one chunk, from `begin` to the
+ * newline at `end`. It returns false if the line must be read in the usual way.
+ */
+export type Shortcut = (begin: number, end: number, line: number) => boolean;
+
 export class LineReader implements Reader {
   #line = 0;
   /**
@@ -27,15 +33,19 @@ export class LineReader implements Reader {
    */
   constructor(private readonly onLine: (text: string, line: number) => void) {}
 
-  add(text: string): void {
+  add(text: string, shortcut?: Shortcut): void {
     let begin = 0;
     for (
       let end = text.indexOf("\n");
       end >= 0;
       end = text.indexOf("\n", begin)
     ) {
-      this.#pieces.push(text.slice(begin, end));
-      this.#finish();
+      const isWhole = this.#length === 0 && end - begin <= MAX_LENGTH;
+      if (isWhole && shortcut?.(begin, end, this.#line + 1)) this.#line++;
+      else {
+        this.#pieces.push(text.slice(begin, end));
+        this.#finish();
+      }
       begin = end + 1;
     }
     if (begin === text.length) return;

@@ -54,7 +54,8 @@ export function buildHistory(
   const history: Op[] = [];
   const table = new TableBuilder(operations.length, recorded.length);
 
-  for (const [position, event] of timeline.events.entries()) {
+  for (let position = 0; position < timeline.events.length; position++) {
+    const event = timeline.events[position];
     const id = operationOf(event);
     const { process, f, request, response = request } = recorded[id];
     const index = timeline.indices?.[position] ?? position;
@@ -146,10 +147,10 @@ function completedValue(operation: Operation): unknown {
  */
 function withKey(key: unknown, value: unknown, recorded: unknown): unknown {
   if (key === undefined) return value;
-  const pair = [key, value ?? null];
-  const isSame = isPair(recorded) && recorded[0] === pair[0] &&
-    recorded[1] === pair[1];
-  return isSame ? recorded : pair;
+  const data = value ?? null;
+  const isSame = isPair(recorded) && recorded[0] === key &&
+    recorded[1] === data;
+  return isSame ? recorded : [key, data];
 }
 
 function eventOf(parts: Parts, core: Core, keepsFields: boolean): Op {
@@ -184,6 +185,8 @@ class TableBuilder {
   readonly #completions: Int32Array;
   readonly #keyIds: Int32Array;
   readonly #idsByKey = new Map<string, number>();
+  /** A cache that avoids serializing the same number or string again. */
+  readonly #idsByScalar = new Map<unknown, number>();
   /** The row of each recorded operation. */
   readonly #rows: Int32Array;
   #count = 0;
@@ -200,9 +203,13 @@ class TableBuilder {
     this.#rows[recorded] = row;
     this.#invocations[row] = position;
     if (key === undefined) return;
-    const ids = this.#idsByKey;
-    this.#keyIds[row] = ids.getOrInsert(canonicalJson(key), ids.size);
+    this.#keyIds[row] = typeof key === "object"
+      ? this.#idOf(key)
+      : this.#idsByScalar.getOrInsertComputed(key, this.#idOf);
   }
+
+  readonly #idOf = (key: unknown): number =>
+    this.#idsByKey.getOrInsert(canonicalJson(key), this.#idsByKey.size);
 
   complete(recorded: number, position: number): void {
     this.#completions[this.#rows[recorded]] = position;

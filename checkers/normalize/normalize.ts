@@ -22,7 +22,8 @@ import {
 } from "./operation.ts";
 import { Decoder } from "./records/decoder.ts";
 import { type Recording } from "./records/interpret.ts";
-import { signalsOf } from "./records/parts.ts";
+import { NO_SIGNALS, signalsOf } from "./records/parts.ts";
+import { type Timeline } from "./records/recording.ts";
 import { functionNames } from "./rules/function_names.ts";
 import { keys } from "./rules/keys.ts";
 import { operands } from "./rules/operands.ts";
@@ -141,7 +142,7 @@ export function normalize(
 
   const keepsTimes = schema === "reader" || interpretation.isVerbatim;
   const history = buildHistory(recording, context.operations, {
-    origin: keepsTimes ? 0 : originOf(recording, log),
+    origin: keepsTimes ? 0 : originOf(recording.timeline, log),
     isKeyed: isSchemaless ? context.isKeyed || undefined : context.isKeyed,
     keepsFields: schema === "workload" || schema === "reader",
   });
@@ -162,7 +163,8 @@ export function normalize(
 
 function operationsOf({ operations }: Recording): Operation[] {
   const result: Operation[] = [];
-  for (const [position, recorded] of operations.entries()) {
+  for (let position = 0; position < operations.length; position++) {
+    const recorded = operations[position];
     const { process, f, request, response } = recorded;
     if (process === NEMESIS) continue;
     result.push({
@@ -174,7 +176,7 @@ function operationsOf({ operations }: Recording): Operation[] {
       argument: undefined,
       result: undefined,
       resultFrom: "value",
-      signals: response === undefined ? [] : signalsOf(response),
+      signals: response === undefined ? NO_SIGNALS : signalsOf(response),
       unused: request.unused && response?.unused
         ? { ...request.unused, ...response.unused }
         : request.unused ?? response?.unused,
@@ -192,8 +194,8 @@ function operationsOf({ operations }: Recording): Operation[] {
  * event if that time is negative or long after the clock started, and 0
  * otherwise.
  */
-function originOf(
-  { timeline: { times } }: Recording,
+export function originOf(
+  { times }: Timeline,
   log: Assumptions,
 ): number {
   const [first] = times;

@@ -149,13 +149,20 @@ export function sameJson(a: unknown, b: unknown): boolean {
   if (typeof a !== "object" || typeof b !== "object") return false;
   if (a === null || b === null) return false;
   if (Array.isArray(a) || Array.isArray(b)) {
-    return Array.isArray(a) && Array.isArray(b) && a.length === b.length &&
-      a.every((x, i) => sameJson(x, b[i]));
+    return Array.isArray(a) && Array.isArray(b) && sameItems(a, b);
   }
   const left = Object.entries(a);
   const right = new Map(Object.entries(b));
   return left.length === right.size &&
     left.every(([k, v]) => right.has(k) && sameJson(v, right.get(k)));
+}
+
+function sameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) {
+    if (!sameJson(a[i], b[i])) return false;
+  }
+  return true;
 }
 
 const isNumber = (value: unknown): value is number | bigint =>

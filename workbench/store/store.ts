@@ -27,6 +27,7 @@ import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { type LogRecord } from "../../viewer/run/log_records.ts";
 import { FORMAT, REVEALED_LOGS } from "./stored_formats.ts";
+import { historyLines } from "./history_lines.ts";
 import { lockRun } from "./run_folder.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
 import { type TestResult } from "./test_result.ts";
@@ -178,10 +179,7 @@ export class Store {
       stringifyJson({ format: FORMAT, ...fields }, 2),
       "\n",
     ];
-    this.#write(
-      "history.jsonl",
-      history.values().map((op) => stringifyJson(op) + "\n"),
-    );
+    this.#write("history.jsonl", historyLines(history));
     this.#write("test.json", json(options));
     this.#write("results.json", json(abridge(results)));
     this.#release();

@@ -108,11 +108,14 @@ function countPossibleKeys(text: string): number {
   return count;
 }
 
-function countKeys(value: unknown): number {
+/** Counts the keys of all objects in a parsed value. */
+export function countKeys(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
   let count = 0;
   if (Array.isArray(value)) {
-    for (const item of value) count += countKeys(item);
+    for (let i = 0; i < value.length; i++) {
+      if (typeof value[i] === "object") count += countKeys(value[i]);
+    }
   } else if (Object.getPrototypeOf(value) !== null) {
     // An object without a prototype is a wrapper that preserves a float such as
     // 2.0. It has no keys in the JSON text, so it is not counted.

@@ -10,7 +10,7 @@
  */
 import { isObject } from "../../../lib/shapes.ts";
 import { parseShallow } from "../../util/json.ts";
-import { LineReader } from "../line_reader.ts";
+import { LineReader, type Shortcut } from "../line_reader.ts";
 import { refuseDuplicateKeys } from "./duplicate_keys.ts";
 import {
   type Emit,
@@ -22,6 +22,7 @@ import {
 import { JsonObjects } from "./json_objects.ts";
 import { parseEvent } from "./json_text.ts";
 import { findEventArray, isEvent } from "./json_wrapper.ts";
+import { LineScanner } from "./line_scanner.ts";
 
 export const jsonl: TextFormat = {
   name: "jsonl",
@@ -38,6 +39,7 @@ export const jsonl: TextFormat = {
 
 class JsonLines implements Reader {
   readonly #lines = new LineReader((text, line) => this.#parseLine(text, line));
+  readonly #scanner = new LineScanner();
   readonly #objects: JsonObjects;
   /**
    * Whether every line so far has contained exactly one event. While this is
@@ -58,8 +60,15 @@ class JsonLines implements Reader {
   }
 
   add(text: string): void {
-    this.#lines.add(text);
+    if (this.#isPlain) this.#scanner.load(text);
+    this.#lines.add(text, this.#scanLine);
   }
+
+  readonly #scanLine: Shortcut = (begin, end, line) => {
+    const event = this.#isPlain ? this.#scanner.record(begin, end) : undefined;
+    if (event !== undefined) this.emit(event, line);
+    return event !== undefined;
+  };
 
   end(): void {
     this.#lines.end();

@@ -76,6 +76,11 @@ export class Decoder {
    */
   readonly roles = new Map<string, Set<string>>();
   readonly #named = new Map<string, Named>();
+  /**
+   * The standard name that was last seen at each position of a record. Most
+   * records repeat these names, which then need no lookup.
+   */
+  readonly #standardNames: string[] = [];
   readonly #mapping: Mapping;
   readonly #assumptions: Assumptions;
 
@@ -138,9 +143,15 @@ export class Decoder {
 
   #isStandard(record: Fields): boolean {
     if (!isOpType(record.type)) return false;
+    const known = this.#standardNames;
+    let position = 0;
     for (const name in record) {
-      if (!STANDARD.has(name)) return false;
-      if (!this.roles.has(name)) this.#saw(name, name);
+      if (known[position] !== name) {
+        if (!STANDARD.has(name)) return false;
+        if (!this.roles.has(name)) this.#saw(name, name);
+        known[position] = name;
+      }
+      position++;
     }
     return true;
   }

@@ -6,8 +6,8 @@
  */
 import {
   type EventId,
+  type FileEvents,
   isCompletion,
-  operationOf,
   type RecordedOperation,
 } from "./recording.ts";
 
@@ -46,8 +46,7 @@ export interface Disorder {
  * the previous index
  */
 export function disorderOf(
-  operations: readonly RecordedOperation[],
-  events: readonly EventId[],
+  file: FileEvents,
   times: readonly number[],
   restarts: readonly number[],
 ): Disorder {
@@ -55,7 +54,8 @@ export function disorderOf(
   let latest = -Infinity;
   let steppedBack = 0;
   let at = 0;
-  for (const [position, time] of times.entries()) {
+  for (let position = 0; position < times.length; position++) {
+    const time = times[position];
     if (latest - time > steppedBack) {
       steppedBack = latest - time;
       at = position;
@@ -65,7 +65,8 @@ export function disorderOf(
   }
   if (steppedBack === 0 || times.some(isNaN)) return { steppedBack, at };
 
-  const processes = events.map((id) => operations[operationOf(id)].process);
+  const { events } = file;
+  const processes = events.map((_, position) => file.processAt(position));
   const jitter = Math.min(MAX_JITTER, MAX_JITTER_SHARE * (latest - earliest));
   const isSeveralLogs = steppedBack >= jitter || restarts.length > 0 ||
     stepsBackOnlyBetweenLogs(processes, times);

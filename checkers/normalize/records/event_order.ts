@@ -13,6 +13,7 @@ import { fieldOf, type Parts } from "./parts.ts";
 import {
   DEFAULT_SPACING,
   type EventId,
+  type FileEvents,
   isCompletion,
   operationOf,
   type RecordedOperation,
@@ -35,6 +36,27 @@ interface Indices {
   readonly restarts: readonly number[];
 }
 
+/** Returns access to the records of paired events by their position. */
+export function inFileOrder(
+  operations: readonly RecordedOperation[],
+  events: readonly EventId[],
+): FileEvents {
+  const operationAt = (position: number): RecordedOperation =>
+    operations[operationOf(events[position])];
+  return {
+    events,
+    recordAt(position) {
+      const { request, response } = operationAt(position);
+      return isCompletion(events[position]) ? response ?? request : request;
+    },
+    lineAt(position) {
+      const { line, responseLine } = operationAt(position);
+      return isCompletion(events[position]) ? responseLine : line;
+    },
+    processAt: (position) => operationAt(position).process,
+  };
+}
+
 /**
  * Puts events in order. Events stay in file order unless the file consists of
  * several concatenated logs, in which case they are sorted by time.
@@ -44,30 +66,21 @@ interface Indices {
  * @throws {HistoryError} if the order cannot be determined
  */
 export function orderEvents(
-  operations: readonly RecordedOperation[],
-  events: readonly EventId[],
+  file: FileEvents,
   areLinesOrdered: boolean,
   log: Assumptions,
 ): Timeline {
-  const recordAt = (position: number): Parts => {
-    const { request, response } = operations[operationOf(events[position])];
-    return isCompletion(events[position]) ? response ?? request : request;
-  };
-  const lineAt = (position: number): number => {
-    const { line, responseLine } = operations[operationOf(events[position])];
-    return isCompletion(events[position]) ? responseLine : line;
-  };
-
+  const { events, recordAt, lineAt } = file;
   const clock = new Times(log);
-  for (const [position, event] of events.entries()) {
+  for (let position = 0; position < events.length; position++) {
     const parts = recordAt(position);
-    const boundary = isCompletion(event) ? "end" : "start";
+    const boundary = isCompletion(events[position]) ? "end" : "start";
     const role = isNothing(parts.time) ? boundary : "time";
     clock.add(parts[role], fieldOf(parts, role), lineAt(position));
   }
   const times = clock.end();
   const indices = readIndices(events.length, recordAt, lineAt);
-  const disorder = disorderOf(operations, events, times, indices.restarts);
+  const disorder = disorderOf(file, times, indices.restarts);
   const order = areLinesOrdered ? undefined : disorder.order;
   const stepBack = `${Number((disorder.steppedBack / 1e6).toPrecision(3))} ms`;
 
@@ -137,6 +150,7 @@ function readIndices(
 ): Indices {
   const all: number[] = [];
   const restarts: number[] = [];
+  let previous = -1;
   for (let position = 0; position < length; position++) {
     const { index } = recordAt(position);
     if (isNothing(index)) continue;
@@ -146,7 +160,8 @@ function readIndices(
         lineAt(position),
       );
     }
-    if (index <= (all.at(-1) ?? -1)) restarts.push(position);
+    if (index <= previous) restarts.push(position);
+    previous = index;
     all.push(index);
   }
   const count = all.length;
@@ -157,8 +172,11 @@ function readIndices(
  * Replaces each missing or decreasing time with the highest time that precedes
  * it.
  */
-function nonDecreasing(times: readonly number[]): number[] {
+function nonDecreasing(times: readonly number[]): readonly number[] {
   let latest = times[0] < 0 ? times[0] : 0;
+  if (times.every((time, i) => time >= (i === 0 ? latest : times[i - 1]))) {
+    return times;
+  }
   return times.map((time) => {
     if (time > latest) latest = time;
     return latest;

@@ -9,7 +9,7 @@ import { HistoryError } from "../../formats/format.ts";
 import { Assumptions } from "../assumptions.ts";
 import { Mapping } from "../mapping.ts";
 import { Decoder } from "./decoder.ts";
-import { orderEvents } from "./event_order.ts";
+import { inFileOrder, orderEvents } from "./event_order.ts";
 import { orderIntervals } from "./interval_order.ts";
 import { Pairing } from "./pairing.ts";
 import {
@@ -68,7 +68,8 @@ export function interpret(
   const log = new Assumptions(interpretation.strict);
   const decoder = new Decoder(mapping, log);
   const pairing = new Pairing(mapping, log, format === undefined);
-  for (const [position, record] of records.entries()) {
+  for (let position = 0; position < records.length; position++) {
+    const record = records[position];
     const line = lines[position];
     const parts = interpretation.isVerbatim
       ? decoder.decodeVerbatim(record)
@@ -99,7 +100,7 @@ function timelineOf(
 ): Timeline {
   switch (style) {
     case "events":
-      return orderEvents(operations, events, areLinesOrdered, log);
+      return orderEvents(inFileOrder(operations, events), areLinesOrdered, log);
     case "operations":
       return orderIntervals(operations, log);
     case "completions": {

@@ -67,14 +67,17 @@ export function fieldOf(parts: Parts, role: Role): string {
   return parts.names?.[role] ?? role;
 }
 
+/** The empty list that all operations without signals share. */
+export const NO_SIGNALS: readonly Signal[] = [];
+
 /**
  * Returns the fields of a record that indicate its outcome, whether or not the
  * record is in the standard form.
  */
 export function signalsOf(parts: Parts): readonly Signal[] {
-  if (parts.source !== undefined) return parts.signals ?? [];
+  if (parts.source !== undefined) return parts.signals ?? NO_SIGNALS;
   const { error } = parts;
   return error === undefined
-    ? []
+    ? NO_SIGNALS
     : [{ field: "error", role: "error", value: error }];
 }

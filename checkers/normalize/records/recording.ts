@@ -54,6 +54,15 @@ export const completionOf = (operation: number): EventId => 2 * operation + 1;
 export const operationOf = (event: EventId): number => event >> 1;
 export const isCompletion = (event: EventId): boolean => (event & 1) === 1;
 
+/** The events of a history in the order of the file. */
+export interface FileEvents {
+  readonly events: readonly EventId[];
+  /** Returns the event's record, of which only the time and index are read. */
+  recordAt(position: number): Parts;
+  lineAt(position: number): number;
+  processAt(position: number): RecordedOperation["process"];
+}
+
 /** The events of a history in their final order. */
 export interface Timeline {
   readonly events: readonly EventId[];

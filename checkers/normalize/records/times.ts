@@ -65,6 +65,7 @@ export class Times {
   #hasZones = false;
   /** The names of the fields that the times come from. */
   readonly #fields = new Set<string>();
+  #lastField: string | undefined;
   readonly #log: Assumptions;
 
   constructor(log: Assumptions) {
@@ -85,7 +86,8 @@ export class Times {
       this.#times.push(NaN);
       return;
     }
-    this.#fields.add(field);
+    if (field !== this.#lastField) this.#fields.add(field);
+    this.#lastField = field;
     const date = typeof time === "string" ? this.#dateIn(time) : undefined;
     const kind = date === undefined ? "number" : "date";
     const found = date ?? this.#numberIn(time);
@@ -110,10 +112,10 @@ export class Times {
     this.#kind = kind;
     if (typeof found === "bigint" && this.#count === 0) this.#begin = found;
     this.#count++;
-    const begin = this.#begin ?? 0n;
-    this.#times.push(
-      typeof found === "bigint" ? Number(found - begin) : found - Number(begin),
-    );
+    const begin = this.#begin;
+    if (begin === undefined) this.#times.push(Number(found));
+    else if (typeof found === "bigint") this.#times.push(Number(found - begin));
+    else this.#times.push(found - Number(begin));
   }
 
   /**

@@ -67,11 +67,13 @@ function readEvents(operation: Operation, request: Parts): void {
   }
   if (response === undefined) return;
   const { value, output } = response;
-  const isEcho = isNothing(value) || isPlaceholder(value) ||
-    sameJson(value, operation.recorded.request.value);
   if (output === undefined || output === null && !isNothing(value)) {
     operation.result = value;
-  } else if (isEcho || sameJson(value, output)) {
+    return;
+  }
+  const isEcho = isNothing(value) || isPlaceholder(value) ||
+    sameJson(value, operation.recorded.request.value);
+  if (isEcho || sameJson(value, output)) {
     setOutput(operation, output);
   } else {
     readValueAndOutput(operation, response);

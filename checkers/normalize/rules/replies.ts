@@ -72,10 +72,12 @@ class Unwrapper {
 
   unwrap(operation: Operation): void {
     const { schema, argument, result } = operation;
+    // A list of steps is neither a wrapper nor an outcome word.
+    if (schema.kind === "transaction" && Array.isArray(result)) return;
+    if (schema.kind === "opaque" && operation.resultFrom === "value") return;
     const isEcho = schema.kind !== "query" &&
       (result === argument || sameJson(result, argument));
     if (result === undefined || isEcho) return;
-    if (schema.kind === "opaque" && operation.resultFrom === "value") return;
     this.#unwrapLayers(operation);
     if (schema.kind === "query") this.#unwrapValue(operation, schema);
     if (this.#isOutcome(operation)) {

@@ -31,6 +31,7 @@ export const steps: Rule = {
       if (schema.asStep !== undefined) {
         toTransaction(operation, schema.asStep, assume);
       } else if (schema.kind === "transaction") {
+        if (hasStandardSteps(operation, schema, context)) continue;
         new StepReader(operation, schema, context, assume).read();
       }
     }
@@ -42,6 +43,33 @@ export const steps: Rule = {
     );
   },
 };
+
+/**
+ * Checks whether a transaction's invocation and completion both list its steps
+ * in the standard form, which leaves nothing to convert.
+ */
+function hasStandardSteps(
+  { argument, result }: Operation,
+  schema: Transaction,
+  { style }: Context,
+): boolean {
+  return style === "events" && areStandard(argument, schema) &&
+    areStandard(result, schema) && argument.length === result.length;
+}
+
+function areStandard(
+  value: unknown,
+  { reads, steps }: Transaction,
+): value is readonly Step[] {
+  if (!Array.isArray(value)) return false;
+  for (let i = 0; i < value.length; i++) {
+    const step: unknown = value[i];
+    const isStandard = Array.isArray(step) && step.length === 3 &&
+      (step[0] === reads[0] || Object.hasOwn(steps, step[0]));
+    if (!isStandard) return false;
+  }
+  return true;
+}
 
 function toTransaction(
   operation: Operation,
@@ -158,21 +186,14 @@ class StepReader {
     const list: readonly unknown[] = isSingleStep
       ? [value]
       : value as unknown[];
-    if (!isSingleStep && list.every((step) => this.#isStandard(step))) {
-      return list as readonly Step[];
-    }
-    const steps = list.map((step) => this.#stepOf(step));
+    if (areStandard(list, this.schema) && !isSingleStep) return list;
+    const steps = list.map((step: unknown) => this.#stepOf(step));
     if (steps.includes(undefined)) return undefined;
     this.assume(
       `The steps of a transaction are converted to the form ${this.schema.example}.`,
       this.operation,
     );
     return steps as readonly Step[];
-  }
-
-  #isStandard(step: unknown): boolean {
-    return Array.isArray(step) && step.length === 3 &&
-      Object.hasOwn(this.schema.steps, step[0]);
   }
 
   #stepOf(step: unknown): Step | undefined {

@@ -32,6 +32,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/formats/formats_test.ts": () => import("../../../tests/checkers/formats/formats_test.ts"),
   "tests/checkers/formats/jsonl_test.ts": () => import("../../../tests/checkers/formats/jsonl_test.ts"),
   "tests/checkers/formats/limits_test.ts": () => import("../../../tests/checkers/formats/limits_test.ts"),
+  "tests/checkers/formats/line_scanner_test.ts": () => import("../../../tests/checkers/formats/line_scanner_test.ts"),
   "tests/checkers/formats/recorder_test.ts": () => import("../../../tests/checkers/formats/recorder_test.ts"),
   "tests/checkers/formats/saved_test.ts": () => import("../../../tests/checkers/formats/saved_test.ts"),
   "tests/checkers/kafka/check_test.ts": () => import("../../../tests/checkers/kafka/check_test.ts"),
