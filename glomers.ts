@@ -5,6 +5,20 @@
  *
  * @module
  */
-import { runWorkbench } from "./workbench/cli/main.ts";
+import { tryQuickStart } from "./workbench/cli/quick_start/quick_start.ts";
 
-await runWorkbench(() => import("./lab/server/lab.ts"));
+/**
+ * Imports a module. Deno reads every module with a literal specifier before it
+ * starts, even if the import is dynamic and the command does not need it.
+ */
+const load = <Module>(path: string): Promise<Module> =>
+  import(new URL(path, import.meta.url).href);
+
+await tryQuickStart(Deno.args);
+
+const { runWorkbench } = await load<typeof import("./workbench/cli/main.ts")>(
+  "./workbench/cli/main.ts",
+);
+await runWorkbench(() =>
+  load<typeof import("./lab/server/lab.ts")>("./lab/server/lab.ts")
+);

@@ -14,14 +14,22 @@ while [ -L "$file" ]; do
   *) file=$(dirname -- "$file")/$link ;;
   esac
 done
-root=$(CDPATH='' cd -- "$(dirname -- "$file")" && pwd -P)
+# The shell's own features are used where possible, because starting a program
+# takes a noticeable share of a short check.
+case $file in
+*/*) folder=${file%/*}/ ;;
+*) folder=. ;;
+esac
+root=$(CDPATH='' cd -- "$folder" && pwd -P)
 
 # Checks that the deno on PATH is at least 2.9, which the lock file requires.
 has_deno() {
-  set -- "$(deno --version 2>/dev/null | sed -n '1s/^deno \([0-9]*\)\.\([0-9]*\)\..*/\1 \2/p')"
-  # shellcheck disable=SC2086 -- split into major and minor version
-  set -- $1
-  [ $# -eq 2 ] && { [ "$1" -gt 2 ] || { [ "$1" -eq 2 ] && [ "$2" -ge 9 ]; }; }
+  command -v deno >/dev/null || return 1
+  case $(deno --version 2>/dev/null) in
+  "deno "[01].* | "deno 2."[0-8].*) return 1 ;;
+  "deno "[0-9]*.[0-9]*.*) return 0 ;;
+  *) return 1 ;;
+  esac
 }
 
 # Downloads the Deno binary. npm is preferred because it also works behind a

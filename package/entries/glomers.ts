@@ -51,7 +51,8 @@ const simulates = isStage || command === "simulate" || command === "watch" ||
 if (simulates && process.versions.deno === undefined && !asksForHelp) {
   await runInDeno(process.argv[1], process.argv.slice(2));
 } else if (isStage || first === "workbench" || names.includes(first)) {
-  await import("../../glomers.ts");
+  const { runWorkbench } = await import("../../workbench/cli/main.ts");
+  await runWorkbench(() => import("../../lab/server/lab.ts"));
 } else if (
   !asksForHelp && !process.argv.some((word) => /^--bin(=|$)/.test(word))
 ) {

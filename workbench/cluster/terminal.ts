@@ -41,6 +41,10 @@ export const escapeControls = (text: string): string =>
 export const truncated = (text: string): string =>
   text.split("\n").map((line) => truncateWithLength(line, MAX_LINE)).join("\n");
 
+/** Indents every line of a text by two spaces. */
+export const indent = (text: string): string =>
+  `  ${text.replaceAll("\n", "\n  ")}`;
+
 export type Stream = "stdout" | "stderr";
 
 /** A function that writes text followed by a newline. */

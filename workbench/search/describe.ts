@@ -9,6 +9,7 @@ import {
   formatFindings,
   type FormatOptions,
 } from "../../checkers/findings/text.ts";
+import { indent } from "../cluster/terminal.ts";
 import { commandFor } from "../run/run_flags.ts";
 import { REPLAY_DIFFERS, unknownAtLimit } from "./confirm_failure.ts";
 import { type SeedRunner } from "./seeds.ts";
@@ -93,13 +94,3 @@ export async function describeSeed(
 /** Returns the parts of a verdict that a deterministic program reproduces. */
 const fingerprint = ({ valid, kinds, operations, messages }: Verdict): string =>
   JSON.stringify([valid, kinds, operations, messages]);
-
-/** Indents every line of a text by two spaces. */
-export const indent = (text: string): string =>
-  `  ${text.replaceAll("\n", "\n  ")}`;
-
-/** Returns 0 for a valid verdict, 1 for an invalid one, and 2 for unknown. */
-export function exitCode({ valid }: Pick<Verdict, "valid">): number {
-  if (valid === "unknown") return 2;
-  return valid ? 0 : 1;
-}

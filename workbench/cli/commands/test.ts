@@ -23,7 +23,7 @@ import {
   workload,
   workloadOf,
 } from "../../run/run_flags.ts";
-import { exitCode } from "../../search/describe.ts";
+import { exitCode } from "../../run/exit_code.ts";
 import { succeededIn, type TestResult } from "../../store/test_result.ts";
 import { type CommandModule } from "../command_module.ts";
 import { givenProgram } from "../given_file.ts";

@@ -11,11 +11,15 @@ import {
 } from "../../../../checkers/findings/text.ts";
 import { formatMaelstromVerdict, worst } from "../../../../checkers/result.ts";
 import { quoted } from "../../../../checkers/util/flags.ts";
-import { divert, printTrusted, say } from "../../../cluster/terminal.ts";
+import {
+  divert,
+  indent,
+  printTrusted,
+  say,
+} from "../../../cluster/terminal.ts";
 import { calledAs } from "../../../run/called_as.ts";
 import { pathArgument } from "../../../run/path_argument.ts";
 import { runTest } from "../../../run/run.ts";
-import { indent } from "../../../search/describe.ts";
 import { runMaelstrom } from "../../../store/maelstrom_results.ts";
 import { notesOf } from "../../../store/test_result.ts";
 import {

@@ -26,7 +26,7 @@ import {
   type Summary,
 } from "../../terminal/output.ts";
 import { type CommandModule } from "../../command_module.ts";
-import { exitCode, indent } from "../../../search/describe.ts";
+import { exitCode } from "../../../run/exit_code.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { usageOfModels } from "./usage.ts";
 import {
@@ -54,9 +54,8 @@ import {
 } from "./options.ts";
 import { realTimeNotes } from "./real_time.ts";
 import { namingFile, readSource, type Source } from "./source.ts";
-import { judgeAgain } from "../../../run/verdict.ts";
 import { type Verdict, verdictOn } from "./verdict.ts";
-import { say } from "../../../cluster/terminal.ts";
+import { indent, say } from "../../../cluster/terminal.ts";
 
 export const command: CommandModule = {
   syntax: checkSyntax,
@@ -222,7 +221,7 @@ export async function check(
   if (checked.valid === true && recording.hasRealTime) {
     notes.unshift(...realTimeNotes(history, judge, own));
   }
-  const again = run?.result && judgeAgain(
+  const again = run?.result && (await loadRunVerdict()).judgeAgain(
     { options: run.options, result: run.result },
     history,
     checked,
@@ -239,6 +238,9 @@ export async function check(
     verdict: { ...verdict, valid, ...reported(findings) },
   };
 }
+
+/** Imports the verdict on a stored run, which depends on the whole cluster. */
+const loadRunVerdict = () => import("../../../run/verdict.ts");
 
 /**
  * Returns the model's options. Flags override the options of the recorded run.

@@ -19,10 +19,7 @@ import {
   type Recording,
 } from "../../../../checkers/normalize/records/interpret.ts";
 import { parseJson } from "../../../../checkers/util/json.ts";
-import {
-  type JepsenSetup,
-  readJepsenSetup,
-} from "../../../store/jepsen_run.ts";
+import { type JepsenSetup } from "../../../store/jepsen_run.ts";
 import { authorOf } from "../../../store/run_folder.ts";
 import {
   describeTruncation,
@@ -122,6 +119,8 @@ export async function readSource(
         "history.edn, jepsen.log or history.txt. Pass the history file instead",
     );
   }
+  // Imported on demand, because it depends on much of the viewer.
+  const { readJepsenSetup } = await import("../../../store/jepsen_run.ts");
   const setup = readJepsenSetup(name);
   return { name, recording: await readFile(file, reading), setup };
 }

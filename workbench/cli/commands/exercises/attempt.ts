@@ -9,8 +9,7 @@ import {
   RunError,
   UnsupportedError,
 } from "../../../cluster/nodes/node_host.ts";
-import { say } from "../../../cluster/terminal.ts";
-import { indent } from "../../../search/describe.ts";
+import { indent, say } from "../../../cluster/terminal.ts";
 import { buildNode } from "../../project/build_node.ts";
 import { type Project } from "../../project/project.ts";
 import { type CheckSettings } from "./failed_run.ts";

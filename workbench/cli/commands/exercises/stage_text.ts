@@ -11,7 +11,7 @@ import {
 } from "../../../../exercises/exercise.ts";
 import { seedCount } from "../../../exercises/check_stage.ts";
 import { calledAs } from "../../../run/called_as.ts";
-import { indent } from "../../../search/describe.ts";
+import { indent } from "../../../cluster/terminal.ts";
 import { aligned } from "../../../store/table.ts";
 import { type Project } from "../../project/project.ts";
 import { type Selection } from "./select_stage.ts";

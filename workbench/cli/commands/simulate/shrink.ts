@@ -15,7 +15,8 @@ import {
   REPLAY_DIFFERS,
   unknownAtLimit,
 } from "../../../search/confirm_failure.ts";
-import { describeSeed, exitCode } from "../../../search/describe.ts";
+import { describeSeed } from "../../../search/describe.ts";
+import { exitCode } from "../../../run/exit_code.ts";
 import { inOrder, type SeedRunner, type Seeds } from "../../../search/seeds.ts";
 import { type Failure, Shrinker } from "../../../search/shrinker.ts";
 import { say } from "../../../cluster/terminal.ts";

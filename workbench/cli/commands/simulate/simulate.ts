@@ -19,7 +19,8 @@ import {
   isRepeatable,
   REPLAY_DIFFERS,
 } from "../../../search/confirm_failure.ts";
-import { exitCode, explainHashMismatch } from "../../../search/describe.ts";
+import { explainHashMismatch } from "../../../search/describe.ts";
+import { exitCode } from "../../../run/exit_code.ts";
 import { SeedPool, type SeedPoolOptions } from "../../../search/seed_pool.ts";
 import { type SeedRunner } from "../../../search/seeds.ts";
 import { shortHash, type Verdict } from "../../../search/verdict.ts";
