@@ -42,13 +42,27 @@ export function onOutputFailure(handler: (exitCode: number) => void): void {
   onFailure = handler;
 }
 
+/** A function that performs a write, after it has prepared the terminal. */
+export type OutputGuard = (write: () => void) => void;
+
+let outputGuard: OutputGuard | undefined;
+
+/** Sets or removes the guard through which every printed line passes. */
+export function setOutputGuard(guard: OutputGuard | undefined): void {
+  outputGuard = guard;
+}
+
 /**
  * Routes everything that this process prints through {@linkcode writeTrusted}.
  * It also makes `console` escape control characters, because a user's workload
  * or checker may print untrusted text from a node.
  */
 export function guardOutput(): void {
-  setPrinter((stream, text) => writeTrusted(stream, `${text}\n`));
+  setPrinter((stream, text) => {
+    const write = () => writeTrusted(stream, `${text}\n`);
+    if (outputGuard === undefined) write();
+    else outputGuard(write);
+  });
   const printTo = (stream: Stream) => (...values: unknown[]): void =>
     print(stream, format(...values));
   console.log = console.info = console.debug = printTo("stdout");

@@ -34,6 +34,10 @@ import {
   formatVerdictLine,
   row,
 } from "../../terminal/summary.ts";
+import {
+  showActivity,
+  startActivityLine,
+} from "../../terminal/activity_line.ts";
 import { StatusLine } from "../../terminal/status_line.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
 import { type History } from "../../../../checkers/history.ts";
@@ -74,13 +78,22 @@ export async function checkCommand(
   const options = parseCheckOptions(args);
   prepareOutput(options);
   if (options.dryRun) return await dryRun(options);
-  const [name, ...more] = options.names;
   const pages = new ReportQueue();
-  const verdict = more.length === 0
-    ? await checkOne(name, options, pages)
-    : await checkAll(options, pages);
+  const verdict = await checkWithProgress(options, pages);
   await pages.writeAll();
   return exitCode({ valid: verdict });
+}
+
+/** Checks the histories, and shows progress on a terminal if that is slow. */
+async function checkWithProgress(
+  options: CheckOptions,
+  pages: ReportQueue,
+): Promise<Validity> {
+  using _line = startActivityLine(options);
+  const [name, ...more] = options.names;
+  return more.length === 0
+    ? await checkOne(name, options, pages)
+    : await checkAll(options, pages);
 }
 
 /** Checks a single history and explains its findings. */
@@ -204,10 +217,12 @@ export async function check(
   name: string,
   options: CheckOptions,
 ): Promise<Checked> {
+  showActivity(`reading ${name}`);
   const source = await readSource(name, options);
   const { recording, run } = source;
   const notes: string[] = [];
   const judge = options.judge ?? await chooseModel(source, notes);
+  showActivity(`checking ${source.name} against ${judge.name}`);
   const requested = {
     options: requestedOptions(source, judge, options, notes),
     isExplicit: options.has(MODELS),
@@ -277,6 +292,7 @@ function storeChecked(
   pages: ReportQueue,
 ): StoredPaths {
   const { run, setup } = source;
+  showActivity(`storing the results of ${source.name}`);
   const store = Store.make(judge.name);
   if (run !== undefined && again !== undefined) {
     store.keep(run.options, again, history);

@@ -18,7 +18,11 @@ const quick = {
       return Deno.stderr.isTerminal();
     },
     get columns() {
-      return realProcess().stderr.columns;
+      try {
+        return Deno.consoleSize().columns;
+      } catch {
+        return undefined; // No terminal is attached.
+      }
     },
   },
 };
