@@ -5,7 +5,6 @@
  */
 import { resolve } from "node:path";
 import { isModulePath } from "../cluster/user_file.ts";
-import { loadWorkload } from "../workloads/load.ts";
 import { workloadIn } from "../run/run_flags.ts";
 
 /**
@@ -20,6 +19,8 @@ export async function loadCustomWorkload(
 ): Promise<void> {
   const name = workloadIn(args);
   if (name !== undefined && isModulePath(name)) {
+    // Imported on demand, because it makes Deno load its timers, which is slow.
+    const { loadWorkload } = await import("../workloads/load.ts");
     await loadWorkload(resolve(name));
   }
 }

@@ -85,6 +85,7 @@ async function attemptBuild(cache: string): Promise<Manifest | undefined> {
       // For Deno, the bundler would add an import of `node:module`.
       "--platform=browser",
       "--code-splitting",
+      "--minify",
       `--outdir=${folder}`,
       ENTRY,
     ], signal);

@@ -22,7 +22,7 @@ export interface Manifest {
  * The time after which a failed build is tried again, in ms. The usual cause of
  * a failure is that the bundler cannot be downloaded.
  */
-export const RETRY_DELAY = 24 * 60 * 60 * 1000;
+export const RETRY_DELAY = 60 * 60 * 1000;
 
 /**
  * Returns a text that changes when a file is edited or replaced. It includes

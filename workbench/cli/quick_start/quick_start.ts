@@ -16,7 +16,10 @@ import { type Manifest, readCurrentManifest } from "./manifest.ts";
  */
 const CACHE = "../../../.deno";
 
-/** The environment variable that makes `check` run from source. */
+/**
+ * The environment variable that makes `check` run from source, which gives
+ * readable stack traces and profiles.
+ */
 const FROM_SOURCE = "GLOMERS_NO_BUNDLE";
 
 /**

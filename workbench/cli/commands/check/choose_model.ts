@@ -13,7 +13,6 @@ import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
 import { namesOf } from "../../../../checkers/normalize/rules/function_names.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
 import { isModulePath } from "../../../cluster/user_file.ts";
-import { loadWorkload } from "../../../workloads/load.ts";
 import { workloadNamed } from "./options.ts";
 import { namingFile, type Source } from "./source.ts";
 import { judgeNamed } from "./workload_models.ts";
@@ -48,7 +47,10 @@ export async function findModel(
 ): Promise<Judge | undefined> {
   if (run !== undefined) {
     const { workload } = run.options;
-    if (isModulePath(workload)) await loadWorkload(workload);
+    if (isModulePath(workload)) {
+      const { loadWorkload } = await import("../../../workloads/load.ts");
+      await loadWorkload(workload);
+    }
     return workloadNamed(workload);
   }
   const stated = recording.file.format?.model ?? setup?.workload;

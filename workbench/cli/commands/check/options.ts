@@ -24,7 +24,6 @@ import {
   maelstromVerdictFlag,
   workloadIn,
 } from "../../../run/run_flags.ts";
-import { loadChoice } from "../../../cluster/user_module.ts";
 import { isModulePath } from "../../../cluster/user_file.ts";
 import {
   type Judge,
@@ -148,6 +147,7 @@ export async function loadCustomChecker(
   await loadCustomWorkload(args);
   const model = flagTextIn(args, "model");
   if (model !== undefined && isModulePath(model)) {
+    const { loadChoice } = await import("../../../cluster/user_module.ts");
     await loadChoice(customModels, resolve(model));
   }
 }
