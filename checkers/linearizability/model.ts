@@ -142,9 +142,13 @@ export interface HistoryModel<State, Operation>
    * Decides linearizability directly in special cases that need no search.
    *
    * @internal
+   * @param init the initial state, which defaults to an empty object
    * @returns undefined if a search is needed
    */
-  shortcut?(intervals: readonly Interval<Operation>[]): Shortcut | undefined;
+  shortcut?(
+    intervals: readonly Interval<Operation>[],
+    init?: State,
+  ): Shortcut | undefined;
 }
 
 /** A verdict that was reached without a search. */

@@ -8,6 +8,8 @@ import { parseJson, stringifyJson } from "../util/json.ts";
 import { type Op, who } from "../history.ts";
 import { type Evidence, type Validity } from "../result.ts";
 import { seconds } from "../findings/words.ts";
+import { prefix } from "./explain/first_violation.ts";
+import { monitor } from "./monitors/mod.ts";
 import { linearize, SHORT_SEARCH_CONFIGURATIONS } from "./search/linearize.ts";
 import { type HistoryModel, type Model, type Shortcut } from "./model.ts";
 import {
@@ -39,6 +41,13 @@ export interface Decision {
    * `HistoryModel.shortcut`), if any.
    */
   readonly shortcut?: Shortcut;
+  /**
+   * The violation that a shortcut or monitor found, if the search did not finish.
+   * A finding falls back on it if no other explanation can be proven.
+   */
+  readonly refutation?: Shortcut;
+  /** Whether the search stopped before it reached that violation. */
+  readonly isBeyondSearch?: boolean;
   /** Builds the finding. This may run further searches. */
   readonly describe?: () => Explanation;
 }
@@ -84,30 +93,43 @@ const FIRST_ROUND_CONFIGURATIONS = 5 * SHORT_SEARCH_CONFIGURATIONS;
 const INDETERMINATE_COST = 20;
 
 /**
+ * The memory limit of a search that only serves to illustrate a known verdict.
+ */
+const ILLUSTRATION_BYTES = 200_000_000;
+
+/**
  * Checks the linearizability of each part, which consists of the operations on
- * one object. Every part first gets a short search. The parts that are still
- * undecided then share the remaining budget, cheapest first, until a violation
- * is found.
+ * one object. Every part gets a short search, unless a shortcut or a monitor
+ * shows that it is valid. The parts that are still undecided then share the
+ * remaining budget, cheapest first, until a violation is found.
+ *
+ * @param needsOrder whether to search for the order of a part that a monitor
+ * has already shown to be valid
  */
 export function decide<State, Operation>(
   model: HistoryModel<State, Operation>,
   parts: readonly Part<Operation, State>[],
   limits: Limits,
+  needsOrder = false,
 ): Decision[] {
   let left = limits.configurations;
   const models = parts.map((part) => modelOf(model, part));
-  const known = parts.map((part) => model.shortcut?.(intervalsOf(part.calls)));
-  // Even if the shortcut has shown that a part is invalid, search the part to
-  // find its longest valid order for the report.
+  const shortcuts: (Shortcut | undefined)[] = [];
+  const known: (Shortcut | undefined)[] = [];
   const linearized = parts.map((part, i) => {
-    if (known[i]?.linearizable === true) return LINEARIZABLE;
-    const share = {
-      ...limits,
+    const intervals = intervalsOf(part.calls);
+    shortcuts[i] = model.shortcut?.(intervals, models[i].init);
+    known[i] = shortcuts[i] ?? monitor(models[i], intervals);
+    const isValid = known[i]?.linearizable === true;
+    if (isValid && !needsOrder) return LINEARIZABLE;
+    // Even if the part is known to be invalid, search it to find its longest
+    // valid order for the report.
+    const found = linearize(models[i], intervals, {
       configurations: Math.min(FIRST_ROUND_CONFIGURATIONS, left),
-    };
-    const found = linearize(models[i], intervalsOf(part.calls), share);
+      bytes: Math.min(limits.bytes, known[i] ? ILLUSTRATION_BYTES : Infinity),
+    });
     left = Math.max(0, left - found.configurations);
-    return found;
+    return isValid && found.linearizable === "unknown" ? LINEARIZABLE : found;
   });
   const hard = [...parts.keys()].filter((i) =>
     linearized[i].linearizable === "unknown"
@@ -124,16 +146,41 @@ export function decide<State, Operation>(
     if (linearized[i].linearizable === false) break;
   }
   return parts.map((part, i) => {
-    const shortcut = known[i];
-    return shortcut && linearized[i].linearizable === "unknown"
-      ? decisionWithoutOrder(model, part, shortcut)
-      : decisionOf(models[i], part, linearized[i], shortcut);
+    const shortcut = shortcuts[i];
+    const verdict = known[i];
+    if (verdict === undefined || linearized[i].linearizable !== "unknown") {
+      return decisionOf(models[i], part, linearized[i], shortcut);
+    }
+    return refutedDecision(models[i], part, linearized[i], verdict, shortcut);
   });
 }
 
 /**
- * The result for a part that the model's shortcut has shown to be linearizable.
+ * Returns the decision for a part that is known to be invalid and whose search
+ * did not finish. The search's longest order is reported only if it extends as
+ * far as a violation, because otherwise it ends at an arbitrary place.
  */
+function refutedDecision<State, Operation>(
+  model: Model<State, Operation>,
+  part: Part<Operation, State>,
+  found: Linearization,
+  refutation: Shortcut,
+  shortcut: Shortcut | undefined,
+): Decision {
+  const intervals = intervalsOf(part.calls);
+  const reached = found.stuck.reduce(
+    (latest, id) => Math.max(latest, intervals[id].end ?? latest),
+    -Infinity,
+  );
+  const isAtViolation =
+    monitor(model, prefix(intervals, reached))?.linearizable === false;
+  const decision = isAtViolation && shortcut === undefined
+    ? decisionOf(model, part, { ...found, linearizable: false }, undefined)
+    : decisionWithoutOrder(model, part, refutation);
+  return { ...decision, shortcut, refutation, isBeyondSearch: !isAtViolation };
+}
+
+/** The result for a part that is known to be linearizable without a search. */
 const LINEARIZABLE: Linearization = {
   linearizable: true,
   order: [],
@@ -168,7 +215,7 @@ function decisionOf<State, Operation>(
 }
 
 /**
- * Returns the verdict of the model's shortcut for a part whose search did not
+ * Returns the verdict of a shortcut or monitor for a part whose search did not
  * finish.
  */
 function decisionWithoutOrder<State, Operation>(
@@ -183,7 +230,7 @@ function decisionWithoutOrder<State, Operation>(
     ...stuck.map((id) => `  > ${describe(model, calls[id])}`),
   ].join("\n");
   const invocations = stuck.map((id) => calls[id].invoke);
-  return { linearizable, order: [], stuck: invocations, explanation, shortcut };
+  return { linearizable, order: [], stuck: invocations, explanation };
 }
 
 const on = (key: string | undefined) =>

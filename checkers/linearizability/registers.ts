@@ -41,6 +41,9 @@ import { reported } from "../findings/stories.ts";
 
 type Call = Placeable<RegisterOperation>;
 
+/** The report of a forgotten value shows the order of the other operations. */
+const NEEDS_ORDER = true;
+
 /** Options of {@linkcode checkLinearizableRegisters}. */
 export interface RegisterOptions extends LinearizabilityOptions {
   /**
@@ -161,7 +164,7 @@ function report(
   const basic = isSeen ? found : withExplanations(
     context,
     seenByKnossos,
-    decide(model, seenByKnossos, limits),
+    decide(model, seenByKnossos, limits, NEEDS_ORDER),
     suspects,
   );
   const forgotten = suspects.map((part, i) =>

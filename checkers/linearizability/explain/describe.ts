@@ -8,7 +8,7 @@ import { list, say, type Sentence } from "../../findings/sentence.ts";
 import { capital, counted } from "../../findings/words.ts";
 import { type History } from "../../history.ts";
 import { failuresIn } from "../calls.ts";
-import { type HistoryModel } from "../model.ts";
+import { type HistoryModel, type Shortcut } from "../model.ts";
 import {
   describeState,
   type Explanation,
@@ -105,7 +105,7 @@ function noOrder(key: unknown): Sentence {
 
 function describeViolation<State, Operation>(
   subject: Subject<State, Operation>,
-  { stuck, shortcut }: Decision,
+  { stuck, shortcut, refutation, isBeyondSearch }: Decision,
   failures: readonly Placeable<Operation>[],
   allCalls: readonly Placeable<Operation>[],
 ): Explanation {
@@ -118,7 +118,10 @@ function describeViolation<State, Operation>(
         : earliest,
     Infinity,
   );
-  const violation = firstViolation(
+  // The states of a collection are large, so searching again for a violation
+  // that the main search could not reach would only waste time and memory.
+  const isHopeless = isBeyondSearch && model.result === undefined;
+  const violation = isHopeless ? undefined : firstViolation(
     model,
     intervalsOf(calls),
     guess,
@@ -134,18 +137,28 @@ function describeViolation<State, Operation>(
   const repeated = last && describeRepeatedRemoval(subject, last, failures);
   if (repeated !== undefined) return repeated;
   if (shortcut?.linearizable === false) {
-    const witnesses = shortcut.stuck.map((id) => calls[id]);
-    return {
-      headline: say`${capital(shortcut.why)}${atKey(key)}`,
-      steps: timelineOf(witnesses, key),
-      operations: indicesOf(witnesses),
-    };
+    return describeWitnesses(subject, shortcut);
   }
-  if (violation === undefined) return { headline: noOrder(key) };
+  const witnessed = refutation && describeWitnesses(subject, refutation);
+  if (violation === undefined) return witnessed ?? { headline: noOrder(key) };
   return describeRepeatedAppend(subject, violation, failures, new Budget()) ??
     describeStaleRead(subject, violation) ??
     describeConflict(subject, violation) ??
+    witnessed ??
     describePrefix(subject, violation);
+}
+
+/** Describes a violation that was found without a search. */
+function describeWitnesses<State, Operation>(
+  { key, calls }: Subject<State, Operation>,
+  { why, stuck }: Shortcut,
+): Explanation {
+  const witnesses = stuck.map((id) => calls[id]);
+  return {
+    headline: say`${capital(why)}${atKey(key)}`,
+    steps: timelineOf(witnesses, key),
+    operations: indicesOf(witnesses),
+  };
 }
 
 function describeStaleRead<State, Operation>(

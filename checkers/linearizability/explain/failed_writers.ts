@@ -13,6 +13,7 @@ import { type Op } from "../../history.ts";
 import { type Validity } from "../../result.ts";
 import { codeOf, isRefused, mentionsTimeout } from "../../run/failures.ts";
 import { canonicalJson, stringifyJson } from "../../util/json.ts";
+import { monitor } from "../monitors/mod.ts";
 import { type Explanation, intervalsOf, type Placeable } from "../part.ts";
 import { type Budget, minimize } from "./budget.ts";
 import {
@@ -74,8 +75,9 @@ export function findFailedWriters<State, Operation>(
       ...calls.filter(({ invoke }) => !replaced.has(invoke.index)),
       ...included.map((call) => ({ ...call, complete: undefined })),
     ]).sort((a, b) => a.begin - b.begin);
-    return model.shortcut?.(intervals)?.linearizable ??
-      budget.isLinearizable(model, intervals);
+    const known = model.shortcut?.(intervals, model.init) ??
+      monitor(model, intervals);
+    return known?.linearizable ?? budget.isLinearizable(model, intervals);
   };
   const isUpdate = ({ operation }: Placeable<Operation>): boolean =>
     model.isRead?.(operation) !== true;

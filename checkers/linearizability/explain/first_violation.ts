@@ -98,7 +98,7 @@ function violationAt<Operation>(
 }
 
 /** Returns the history up to and including the event with the given index. */
-function prefix<Operation>(
+export function prefix<Operation>(
   intervals: readonly Interval<Operation>[],
   index: number,
 ): Interval<Operation>[] {

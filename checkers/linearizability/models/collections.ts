@@ -149,7 +149,8 @@ export const wholeUnorderedQueue: HistoryModel<Bag, ElementOperation> = {
     return { elements: [], spareTakes: spareTakes - elements.length };
   },
   operation: (call) => elementOperation(queueNames, call),
-  shortcut: queueContents,
+  shortcut: (intervals, init) =>
+    init?.elements.length ? undefined : queueContents(intervals),
   describe: (operation) => describeElement(operation, "enqueued", "dequeued"),
   describeState: ({ elements }) => `the queue has ${list(elements)}`,
 };
@@ -206,7 +207,7 @@ export const fifoQueue: HistoryModel<string, ElementOperation> = {
     ["enqueued", "dequeued", "queue"],
     "start",
   ),
-  shortcut: queueOrder,
+  shortcut: (intervals, init) => init ? undefined : queueOrder(intervals),
 };
 
 /** A stack with the functions `push` and `pop`. */

@@ -27,6 +27,32 @@ export interface ElementOperation {
  */
 export const NULL_ELEMENT = "null";
 
+/** The words with which an explanation refers to a queue or a stack. */
+export interface Words {
+  readonly put: string;
+  readonly take: string;
+  readonly added: string;
+  readonly removed: string;
+  /** The preposition and noun for the location of an element. */
+  readonly inside: string;
+}
+
+export const QUEUE_WORDS: Words = {
+  put: "enqueue",
+  take: "dequeue",
+  added: "enqueued",
+  removed: "dequeued",
+  inside: "in the queue",
+};
+
+export const STACK_WORDS: Words = {
+  put: "push",
+  take: "pop",
+  added: "pushed",
+  removed: "popped",
+  inside: "on the stack",
+};
+
 /** An operation with its position in the list of intervals. */
 export type Numbered = Interval<ElementOperation> & { readonly id: number };
 
@@ -96,6 +122,27 @@ export function withIndeterminateTakes(
   return assigned;
 }
 
+/**
+ * Maps each element to its completed take or else to the earliest indeterminate
+ * take that could have removed it. One take may stand for many elements, so a
+ * violation that remains does not depend on what the indeterminate takes did.
+ */
+export function withEarliestTakes(
+  { puts, takes, indeterminateTakes }: QueueOperations,
+): ReadonlyMap<string | null, Numbered> {
+  if (indeterminateTakes.length === 0) return takes;
+  const earliest = new Map(takes);
+  for (const take of indeterminateTakes.toSorted((a, b) => a.begin - b.begin)) {
+    const { element } = take.operation;
+    if (element === null) {
+      for (const other of puts.keys()) earliest.getOrInsert(other, take);
+      break;
+    }
+    earliest.getOrInsert(element, take);
+  }
+  return earliest;
+}
+
 /** The period during which an element was definitely in the queue. */
 interface Stay {
   readonly put: Numbered;
@@ -118,6 +165,7 @@ const SHOWN = 3;
 export function findImpossibleEmpty(
   { puts, empties }: QueueOperations,
   takes: ReadonlyMap<string | null, Numbered>,
+  words: Words = QUEUE_WORDS,
 ): Shortcut | undefined {
   if (empties.length === 0) return undefined;
   const periods = occupiedPeriods([...puts].map(([element, put]) => {
@@ -145,7 +193,8 @@ export function findImpossibleEmpty(
     );
     return {
       linearizable: false,
-      why: `a dequeue found nothing while ${elements}${more} was in the queue`,
+      why:
+        `a ${words.take} found nothing while ${elements}${more} was ${words.inside}`,
       stuck: [...witnesses, id],
     };
   }

@@ -9,14 +9,16 @@ import {
   type ElementOperation,
   findImpossibleEmpty,
   type Numbered,
+  QUEUE_WORDS,
   type QueueOperations,
   queueOperations,
+  withEarliestTakes,
   withIndeterminateTakes,
+  type Words,
 } from "./empty_takes.ts";
+import { LINEARIZABLE, violation } from "./verdicts.ts";
 
 export { type ElementOperation } from "./empty_takes.ts";
-
-const LINEARIZABLE: Shortcut = { linearizable: true, why: "", stuck: [] };
 
 /**
  * Checks a FIFO queue in O(n log n) time. Its history is linearizable unless
@@ -45,7 +47,9 @@ export function queueOrder(
     return overtaken;
   }
   const empty = findImpossibleEmpty(operations, takes);
-  if (empty !== undefined) return empty;
+  if (empty !== undefined) {
+    return isEmptyCertain(operations) ? empty : undefined;
+  }
   return overtaken === undefined ? LINEARIZABLE : undefined;
 }
 
@@ -59,27 +63,41 @@ export function queueContents(
 ): Shortcut | undefined {
   const operations = queueOperations(intervals);
   if (operations === undefined) return undefined;
-  return findImpossibleTake(operations) ??
-    findImpossibleEmpty(operations, withIndeterminateTakes(operations)) ??
-    LINEARIZABLE;
+  const violation = findImpossibleTake(operations);
+  if (violation !== undefined) return violation;
+  const empty = findImpossibleEmpty(
+    operations,
+    withIndeterminateTakes(operations),
+  );
+  if (empty === undefined) return LINEARIZABLE;
+  return isEmptyCertain(operations) ? empty : undefined;
 }
 
-function violation(
-  why: string,
-  ...witnesses: readonly (Numbered | undefined)[]
-): Shortcut {
-  const stuck = witnesses.flatMap((witness) => witness?.id ?? []);
-  return { linearizable: false, why, stuck };
+/**
+ * Checks whether an impossible empty result is impossible under every assignment
+ * of indeterminate takes. If only some of those takes specify their element,
+ * another take may have removed that element sooner.
+ */
+function isEmptyCertain(operations: QueueOperations): boolean {
+  const areNamed = new Set(
+    operations.indeterminateTakes.map(({ operation }) =>
+      operation.element !== null
+    ),
+  );
+  return areNamed.size === 1 ||
+    findImpossibleEmpty(operations, withEarliestTakes(operations)) !==
+      undefined;
 }
 
-/** Finds a dequeue that returned an element that was not in the queue. */
-function findImpossibleTake(
+/** Finds a take that returned an element that was not in the queue or stack. */
+export function findImpossibleTake(
   { puts, takes, repeated }: QueueOperations,
+  words: Words = QUEUE_WORDS,
 ): Shortcut | undefined {
   if (repeated !== undefined) {
     const { element } = repeated.operation;
     return violation(
-      `${element} was dequeued twice`,
+      `${element} was ${words.removed} twice`,
       takes.get(element),
       repeated,
     );
@@ -88,13 +106,13 @@ function findImpossibleTake(
     const put = puts.get(element);
     if (put === undefined) {
       return violation(
-        `${element} was dequeued without a successful enqueue`,
+        `${element} was ${words.removed} without a successful ${words.put}`,
         take,
       );
     }
     if ((take.end ?? Infinity) < put.begin) {
       return violation(
-        `${element} was dequeued before it was enqueued`,
+        `${element} was ${words.removed} before it was ${words.added}`,
         put,
         take,
       );
@@ -107,7 +125,7 @@ function findImpossibleTake(
  * Finds a violation of FIFO order: element A was enqueued before element B, but
  * B was dequeued while A was still in the queue.
  */
-function findOvertaken(
+export function findOvertaken(
   puts: ReadonlyMap<string | null, Numbered>,
   takes: ReadonlyMap<string | null, Numbered>,
 ): Shortcut | undefined {
@@ -130,13 +148,22 @@ function findOvertaken(
     }
     const take = takes.get(element);
     if (lastTakeBegin <= (take?.end ?? Infinity)) continue;
-    const outcome = takes.has(last) ? "dequeued after it" : "never dequeued";
+    const lateTake = takes.get(last);
+    if (lateTake !== undefined && lateTake.end === undefined) {
+      return violation(
+        `${element} was dequeued while ${last}, which was enqueued earlier, was still in the queue`,
+        puts.get(last),
+        put,
+        take,
+      );
+    }
+    const outcome = lateTake ? "dequeued after it" : "never dequeued";
     return violation(
       `${last} was enqueued before ${element}, but ${outcome}`,
       puts.get(last),
       put,
       take,
-      takes.get(last),
+      lateTake,
     );
   }
   return undefined;

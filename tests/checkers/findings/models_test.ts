@@ -387,8 +387,9 @@ testCases("transactions", [
 Deno.test("findings: a search that gives up is undecided", (t) => {
   const values = Array.from({ length: 12 }, (_, i) => i);
   const events = historyOf(
-    ...values.map((value) => begin(10 + value, "write", value)),
-    ...values.toReversed().map((value) => read(1, value)),
+    // The repeated values make a search necessary.
+    ...values.map((value) => begin(10 + value, "write", value % 6)),
+    ...values.toReversed().map((value) => read(1, value % 6)),
   );
   const result = checkLinearizableRegisters(events, {
     isKeyed: false,

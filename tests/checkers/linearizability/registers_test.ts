@@ -304,7 +304,8 @@ Deno.test("linearizable: valid and invalid histories with 40 indeterminate write
 });
 
 Deno.test("linearizable: a search that reaches its limit is undecided", (t) => {
-  const writes = [1, 2, 3].flatMap((value) => op(0, "write", ["x", value]));
+  // The repeated value makes a search necessary.
+  const writes = [1, 2, 1].flatMap((value) => op(0, "write", ["x", value]));
   const result = checkLinearizableRegisters(history(...writes), {
     limits: { configurations: 1, bytes: 1e6 },
   });

@@ -40,6 +40,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/linearizability/conflict_test.ts": () => import("../../../tests/checkers/linearizability/conflict_test.ts"),
   "tests/checkers/linearizability/empty_takes_test.ts": () => import("../../../tests/checkers/linearizability/empty_takes_test.ts"),
   "tests/checkers/linearizability/explanations_test.ts": () => import("../../../tests/checkers/linearizability/explanations_test.ts"),
+  "tests/checkers/linearizability/monitors_test.ts": () => import("../../../tests/checkers/linearizability/monitors_test.ts"),
   "tests/checkers/linearizability/queue_order_test.ts": () => import("../../../tests/checkers/linearizability/queue_order_test.ts"),
   "tests/checkers/linearizability/registers_test.ts": () => import("../../../tests/checkers/linearizability/registers_test.ts"),
   "tests/checkers/linearizability/search_test.ts": () => import("../../../tests/checkers/linearizability/search_test.ts"),
