@@ -22,6 +22,7 @@ import { dbcop } from "./dbcop.ts";
 import { dbcopJson } from "./dbcop_json.ts";
 import { jepsenLog, jepsenText } from "./jepsen_log.ts";
 import { jsonArray } from "./json/json_array.ts";
+import { packingKafkaRecords } from "./kafka_records.ts";
 import { kv } from "./kv.ts";
 import { transactionLines } from "./transaction_lines.ts";
 import { jsonl } from "./json/jsonl.ts";
@@ -138,7 +139,7 @@ class Reading<Content> {
     reader: (emit: Emit) => Reader<Content>,
     maxRecords: number,
   ) {
-    this.reader = reader((record, line) => {
+    this.reader = reader(packingKafkaRecords((record, line) => {
       if (this.#records.length === maxRecords) {
         throw new HistoryError(
           `the file has more than ${maxRecords} records, which is the limit. ` +
@@ -148,7 +149,7 @@ class Reading<Content> {
       }
       this.#records.push(record);
       this.#lines.push(line);
-    });
+    }));
   }
 
   end(): Required<Records> {

@@ -10,6 +10,7 @@ import { type History, isOpType, NEMESIS, type Op } from "../history.ts";
 import { canonicalJson } from "../util/json.ts";
 import { isPair } from "../util/keyed.ts";
 import { attachTable, NONE } from "../util/operation_table.ts";
+import { withFields } from "../util/packed_events.ts";
 import { VERSION_FIELD } from "../linearizability/register_versions.ts";
 import { type Operation } from "./operation.ts";
 import { type Recording } from "./records/interpret.ts";
@@ -30,6 +31,11 @@ export interface EventOptions {
    * were interpreted.
    */
   readonly keepsFields: boolean;
+  /**
+   * For each recorded operation, 1 if its records are already standard events
+   * and the rules have skipped it.
+   */
+  readonly exempt: Uint8Array;
 }
 
 type Core = Pick<
@@ -52,7 +58,11 @@ export function buildHistory(
   }
   const keepsFields = options.keepsFields && style === "events";
   const history: Op[] = [];
-  const table = new TableBuilder(operations.length, recorded.length);
+  const exemptCount = options.exempt.reduce((sum, flag) => sum + flag, 0);
+  const table = new TableBuilder(
+    operations.length + exemptCount,
+    recorded.length,
+  );
 
   for (let position = 0; position < timeline.events.length; position++) {
     const event = timeline.events[position];
@@ -67,6 +77,11 @@ export function buildHistory(
       history.push(
         eventOf(request, { index, time, type, process, f, value, error }, true),
       );
+    } else if (options.exempt[id] === 1) {
+      if (isCompletion(event)) table.complete(id, history.length);
+      else table.invoke(id, history.length, undefined);
+      const record = isCompletion(event) ? response : request;
+      history.push(placed(record, { process, index, time }));
     } else if (operation !== undefined && isCompletion(event)) {
       table.complete(id, history.length);
       const completion = eventOf(response, {
@@ -151,6 +166,16 @@ function withKey(key: unknown, value: unknown, recorded: unknown): unknown {
   const isSame = isPair(recorded) && recorded[0] === key &&
     recorded[1] === data;
   return isSame ? recorded : [key, data];
+}
+
+/** Returns a standard record as an event, without reading its value. */
+function placed(
+  record: Parts,
+  place: Pick<Op, "process" | "index" | "time">,
+): Op {
+  const isUnchanged = record.process === place.process &&
+    record.index === place.index && record.time === place.time;
+  return (isUnchanged ? record : withFields(record as Fields, place)) as Op;
 }
 
 function eventOf(parts: Parts, core: Core, keepsFields: boolean): Op {

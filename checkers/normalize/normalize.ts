@@ -20,6 +20,7 @@ import {
   type Operation,
   type Rule,
 } from "./operation.ts";
+import { needsNoRules } from "./packed_operations.ts";
 import { Decoder } from "./records/decoder.ts";
 import { type Recording } from "./records/interpret.ts";
 import { NO_SIGNALS, signalsOf } from "./records/parts.ts";
@@ -121,6 +122,10 @@ export function normalize(
   const { mapping, style, interpretation, file } = recording;
   const log = new Assumptions(interpretation.strict);
   const isSchemaless = typeof schema === "string";
+  const exempt = isSchemaless
+    ? new Uint8Array(0)
+    : Uint8Array.from(recording.operations, (recorded) =>
+      Number(needsNoRules(recorded, schema)));
   const context: Context = {
     modelName: name,
     schema: isSchemaless ? { operations: {}, keys: "inside" } : schema,
@@ -128,7 +133,7 @@ export function normalize(
     mapping,
     decoder: new Decoder(mapping, log),
     log,
-    operations: operationsOf(recording),
+    operations: operationsOf(recording, exempt),
     isKeyed: false,
     isChecked: schema !== "reader",
   };
@@ -144,6 +149,7 @@ export function normalize(
   const history = buildHistory(recording, context.operations, {
     origin: keepsTimes ? 0 : originOf(recording.timeline, log),
     isKeyed: isSchemaless ? context.isKeyed || undefined : context.isKeyed,
+    exempt,
     keepsFields: schema === "workload" || schema === "reader",
   });
   const assumptions = [...recording.log.applied, ...log.applied];
@@ -161,12 +167,15 @@ export function normalize(
   };
 }
 
-function operationsOf({ operations }: Recording): Operation[] {
+function operationsOf(
+  { operations }: Recording,
+  exempt: Uint8Array,
+): Operation[] {
   const result: Operation[] = [];
   for (let position = 0; position < operations.length; position++) {
     const recorded = operations[position];
     const { process, f, request, response } = recorded;
-    if (process === NEMESIS) continue;
+    if (process === NEMESIS || exempt[position] === 1) continue;
     result.push({
       recorded,
       position,

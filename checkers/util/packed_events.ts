@@ -5,14 +5,15 @@
  *
  * @module
  */
-import { type Op } from "../history.ts";
 import { packJson } from "./packed_json.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * The number of events at the start of a history that are not packed. Packing
  * costs time, which a short history has no reason to spend.
  */
-const UNPACKED_EVENTS = 100_000;
+const UNPACKED_EVENTS = 50_000;
 /** The number of recent texts that are remembered, so that events share them. */
 const SHARED_TEXTS = 1024;
 
@@ -31,13 +32,34 @@ class PackedEvent {
   [field: string]: unknown;
   readonly #text: string;
 
-  constructor(event: Op, text: string) {
+  constructor(event: Fields, text: string) {
     this.#text = text;
     for (const field in event) {
       if (field !== "value") this[field] = event[field];
       else Object.defineProperty(this, field, PackedEvent.#VALUE);
     }
   }
+
+  /** Returns the text of a packed event's value, or undefined for any other. */
+  static textOf(event: object): string | undefined {
+    return #text in event ? event.#text : undefined;
+  }
+}
+
+/** Checks whether an event is packed and its value begins with a list. */
+export function isPackedListOfLists(event: object): boolean {
+  return PackedEvent.textOf(event)?.startsWith("[[") ?? false;
+}
+
+/**
+ * Returns a copy of an event with some fields set, without unpacking its value.
+ *
+ * @param fields the fields to set, which must not include `value`
+ */
+export function withFields(event: Fields, fields: Fields): Fields {
+  const text = PackedEvent.textOf(event);
+  const copy = text === undefined ? { ...event } : new PackedEvent(event, text);
+  return Object.assign(copy, fields);
 }
 
 /** Packs the events of one history, which must be passed in order. */
@@ -49,7 +71,7 @@ export class EventPacker {
   constructor(private readonly unpacked: number = UNPACKED_EVENTS) {}
 
   /** Returns an event with the same fields, packed if that saves memory. */
-  pack(event: Op): Op {
+  pack<Event extends Fields>(event: Event): Event {
     this.#count++;
     const { value } = event;
     const isPackable = this.#count > this.unpacked && Array.isArray(value) &&
@@ -58,6 +80,6 @@ export class EventPacker {
     if (text === undefined) return event;
     if (this.#texts.size === SHARED_TEXTS) this.#texts = new Map();
     const shared = this.#texts.getOrInsert(text, text);
-    return new PackedEvent(event, shared) as Record<string, unknown> as Op;
+    return new PackedEvent(event, shared) as Fields as Event;
   }
 }

@@ -1,0 +1,20 @@
+/**
+ * Packs the sends and polls of a long Kafka history while its file is read.
+ *
+ * @module
+ */
+import { EventPacker } from "../util/packed_events.ts";
+import { type Emit, type Fields } from "./format.ts";
+
+/** Returns a function that passes records on, packed if they hold Kafka steps. */
+export function packingKafkaRecords(emit: Emit): Emit {
+  const packer = new EventPacker();
+  return (record, line) =>
+    emit(hasKafkaSteps(record) ? packer.pack(record) : record, line);
+}
+
+function hasKafkaSteps({ value }: Fields): boolean {
+  if (!Array.isArray(value) || !Array.isArray(value[0])) return false;
+  const name: unknown = value[0][0];
+  return name === "send" || name === "poll";
+}
