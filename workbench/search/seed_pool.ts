@@ -50,6 +50,12 @@ export interface SeedPoolOptions {
   /** The CPU time limit of a run, in seconds. */
   readonly timeout: number;
   /**
+   * Whether the workers collect garbage more often. This slows short runs down,
+   * but it keeps the memory of a long run close to what the run retains.
+   * @default false
+   */
+  readonly savesMemory?: boolean;
+  /**
    * The project checkout whose workbench runs the seeds. @default the checkout
    * that contains this file
    */
@@ -67,6 +73,12 @@ export class UnusableProgram extends RunError {
 
 /** The heap limit of a worker, in MB. */
 const MAX_HEAP = 2048;
+
+/**
+ * The percentage by which the heap of a worker that saves memory may grow
+ * between two full collections. V8's default is up to 300.
+ */
+const FRUGAL_HEAP_GROWTH = 15;
 
 /** The number of times to retry the removal of the temporary folder. */
 const REMOVAL_RETRIES = 3;
@@ -319,6 +331,9 @@ class SeedProcess {
         "--cached-only", // never download during a run
         ...permissions,
         `--v8-flags=--max-old-space-size=${MAX_HEAP},` +
+        (options.savesMemory
+          ? `--heap-growing-percent=${FRUGAL_HEAP_GROWTH},`
+          : "") +
         `--wasm-max-mem-pages=${MAX_PAGES_PER_MODULE}`,
         module,
       ],

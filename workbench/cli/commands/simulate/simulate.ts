@@ -70,6 +70,9 @@ export const command: CommandModule = {
   },
 };
 
+/** The number of operations above which memory matters more than speed. */
+const LONG_RUN_OPERATIONS = 500_000;
+
 type ReplayPrinter = (
   result: TestResult,
   options: ReportOptions,
@@ -154,6 +157,7 @@ async function runSeeds(
     storePath: store?.path || undefined,
     size: isReplay ? 1 : undefined,
     timeout: options.seedTimeout,
+    savesMemory: options.rate * options.timeLimit > LONG_RUN_OPERATIONS,
     // A replay is for debugging, so it shows what the program logs.
     showLogs: isReplay || options.logStderr || options.logNetSend ||
       options.logNetRecv,
