@@ -127,8 +127,8 @@ export function decideOrder(
         const type = time === "key-realtime"
           ? toKeyRealtimeType(proofType)
           : proofType;
-        const formatter = new ProofFormatter(txns, registers, numbers);
-        anomalies.add(type, () => formatter.instance(type, proof));
+        const formatter = new ProofFormatter(txns, registers, numbers, proof);
+        anomalies.add(type, () => formatter.instance(type));
         return [type];
       };
       return { satisfied, undecided, report: addViolation };

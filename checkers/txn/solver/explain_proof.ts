@@ -14,18 +14,33 @@ import { NIL, type Transactions } from "../transactions.ts";
 import { type Edge } from "./problem.ts";
 import { cyclesOf, type Proof, stepOf } from "./prove.ts";
 
-/** Formats a proof, with transactions named `T1`, `T2`, ... */
+/**
+ * Formats a proof, with transactions named `T1`, `T2`, ... The transactions of
+ * the cycle that serves as evidence come first, in the order of that cycle,
+ * because a diagram labels them by their position in the cycle.
+ */
 export class ProofFormatter {
+  /** The shortest cycle of the proof. */
+  readonly #evidence: readonly Edge[];
+  /** The transactions of the proof, in the order of their names. */
+  readonly #named: readonly number[];
+
   constructor(
     private readonly txns: Transactions,
     private readonly registers: Registers,
     /** The number in `registers` of each transaction in the proof. */
     private readonly numbers: readonly number[],
-  ) {}
+    private readonly proof: Proof,
+  ) {
+    const cycles = cyclesOf(proof).toSorted((a, b) => a.length - b.length);
+    this.#evidence = cycles[0];
+    const inCycle = this.#evidence.map(({ from }) => from);
+    this.#named = [...new Set([...inCycle, ...numbers.keys()])];
+  }
 
-  instance(type: string, proof: Proof): Instance {
-    const [cycle] = cyclesOf(proof).toSorted((a, b) => a.length - b.length);
-    const ops = this.numbers.map((_, i) => this.#op(i));
+  instance(type: string): Instance {
+    const cycle = this.#evidence;
+    const ops = this.#named.map((t) => this.#op(t));
     return {
       type,
       txns: ops.map(brief),
@@ -43,7 +58,7 @@ export class ProofFormatter {
         "Let",
         ...ops.map(introduce),
         "Then",
-        ...this.#lines(proof, "  "),
+        ...this.#lines(this.proof, "  "),
       ].join("\n"),
     };
   }
@@ -160,7 +175,7 @@ export class ProofFormatter {
   }
 
   #name(t: number): string {
-    return `T${t + 1}`;
+    return `T${this.#named.indexOf(t) + 1}`;
   }
 
   #txn(t: number): number {

@@ -22,6 +22,10 @@ import { type Proof, prove } from "../../../checkers/txn/solver/prove.ts";
 import { Sat } from "../../../checkers/txn/solver/sat.ts";
 import { decideOrder } from "../../../checkers/txn/register/strong.ts";
 import { transactions } from "../../../checkers/txn/transactions.ts";
+import { Anomalies } from "../../../checkers/findings/anomalies.ts";
+import { checkRegisters } from "../../../checkers/txn/register/reads.ts";
+import { RegisterVersions } from "../../../checkers/txn/register/versions.ts";
+import { runDatabase } from "../../support/oracles/txn_database.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { tries } from "../../support/tries.ts";
 import { loadWording } from "../../support/wording.ts";
@@ -311,4 +315,39 @@ Deno.test("solver: a written null cannot be distinguished from the initial state
   );
   assert.equal(valid, "unknown");
   wording.assert(t, explanation?.join("\n"));
+});
+
+Deno.test("solver: the transactions of a proof's evidence are named in the order of its cycle", () => {
+  let proofs = 0;
+  for (let seed = 0; seed < 20; seed++) {
+    const history = runDatabase({
+      isolation: "serializable",
+      seed: `names/${seed}`,
+      write: "w",
+      count: 30,
+    });
+    const txns = transactions(history, "w");
+    const versions = new RegisterVersions(txns);
+    const anomalies = new Anomalies(history);
+    checkRegisters(versions, anomalies, false);
+    const types = decideOrder(
+      txns,
+      registersOf(txns, versions.happened, (v) => versions.seenWriter(v)),
+      prohibitedBy({ consistencyModels: ["strict-serializable"] }),
+    ).report(anomalies);
+    for (const evidence of anomalies.evidence(types)) {
+      assert.ok(evidence.kind === "cycle");
+      proofs++;
+      const { steps } = evidence;
+      const [{ explanation }] = anomalies.of(evidence.anomaly);
+      steps.forEach(({ operation, why }, i) => {
+        const ends = [`T${i + 1}`, `T${(i + 1) % steps.length + 1}`];
+        for (const name of why.match(/T\d+/g) ?? []) {
+          assert.ok(ends.includes(name), why);
+        }
+        assert.ok(explanation.includes(`T${i + 1} = op ${operation} `));
+      });
+    }
+  }
+  assert.ok(proofs > 0);
 });
