@@ -9,6 +9,7 @@
  */
 import { isObject } from "../../lib/shapes.ts";
 import { EdnEndError, EdnError, EdnReader } from "./edn.ts";
+import { EdnScanner } from "./edn_scanner.ts";
 import {
   type Emit,
   type Fields,
@@ -53,6 +54,7 @@ export class EdnEvents implements Reader {
    */
   #closing: "]" | ")" | "" | undefined;
   #hasBegun = false;
+  readonly #scanner = new EdnScanner();
 
   constructor(private readonly emit: Emit) {}
 
@@ -75,6 +77,8 @@ export class EdnEvents implements Reader {
 
   #read(isWhole: boolean): void {
     const reader = new EdnReader(this.#text, isWhole);
+    const scanner = this.#scanner;
+    scanner.load(this.#text);
     let counted = 0;
     let newline = this.#text.indexOf("\n");
     const countTo = (position: number) => {
@@ -89,8 +93,9 @@ export class EdnEvents implements Reader {
       if (!this.#hasBegun && !this.#begin(reader, isWhole)) return;
       while (this.#hasEvent(reader, countTo)) {
         const begin = reader.position;
-        countTo(begin);
-        const event = reader.read();
+        const scanned = scanner.event(begin);
+        if (scanned !== undefined) reader.position = scanner.position;
+        const event = scanned ?? reader.read();
         this.emit(this.#eventIn(event, begin), this.#line);
         countTo(reader.position);
         reader.skip();

@@ -28,6 +28,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/findings/text_test.ts": () => import("../../../tests/checkers/findings/text_test.ts"),
   "tests/checkers/formats/csv_test.ts": () => import("../../../tests/checkers/formats/csv_test.ts"),
   "tests/checkers/formats/damage_test.ts": () => import("../../../tests/checkers/formats/damage_test.ts"),
+  "tests/checkers/formats/edn_scanner_test.ts": () => import("../../../tests/checkers/formats/edn_scanner_test.ts"),
   "tests/checkers/formats/edn_test.ts": () => import("../../../tests/checkers/formats/edn_test.ts"),
   "tests/checkers/formats/formats_test.ts": () => import("../../../tests/checkers/formats/formats_test.ts"),
   "tests/checkers/formats/jsonl_test.ts": () => import("../../../tests/checkers/formats/jsonl_test.ts"),

@@ -1,0 +1,71 @@
+/**
+ * Builds the objects and arrays of records quickly, for the JSON and EDN
+ * parsers.
+ *
+ * @module
+ */
+
+/** The standard fields of an event, as bits. */
+export const enum Field {
+  Other = 0,
+  Type = 1,
+  Process = 2,
+  F = 4,
+  Value = 8,
+  Time = 16,
+  Index = 32,
+}
+
+/**
+ * Sets a field if it is a standard one, and returns its bit. An assignment to a
+ * fixed name is several times faster than one to a computed name.
+ */
+export function setStandardField(
+  object: Record<string, unknown>,
+  name: string,
+  value: unknown,
+): Field {
+  switch (name) {
+    case "type":
+      object.type = value;
+      return Field.Type;
+    case "process":
+      object.process = value;
+      return Field.Process;
+    case "f":
+      object.f = value;
+      return Field.F;
+    case "value":
+      object.value = value;
+      return Field.Value;
+    case "time":
+      object.time = value;
+      return Field.Time;
+    case "index":
+      object.index = value;
+      return Field.Index;
+    default:
+      return Field.Other;
+  }
+}
+
+/**
+ * Copies a range of items. Short arrays are built as literals, which the engine
+ * allocates directly among long-lived objects once it sees that they survive.
+ */
+export function copyOf(
+  items: readonly unknown[],
+  first: number,
+  end: number,
+): unknown[] {
+  switch (end - first) {
+    case 1:
+      return [items[first]];
+    case 2:
+      return [items[first], items[first + 1]];
+    case 3:
+      return [items[first], items[first + 1], items[first + 2]];
+    default:
+      return items.slice(first, end);
+  }
+}
