@@ -435,6 +435,7 @@ export class Sequences<T> {
     const runs: Run<T>[] = [];
     let room = limit;
     for (const [origin, { values, known }] of this.#sequences) {
+      if (isInFirstRange(known, rangesIn(theirs, origin))) continue;
       const offered = among
         ? intersection(known, rangesIn(among, origin))
         : known;

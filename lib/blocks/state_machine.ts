@@ -315,10 +315,7 @@ export class StateMachine<C, R> {
   async #writeSlot(candidates: readonly Batch<C>[]): Promise<void> {
     // A batch that was handed over to another writer may be sent back, so
     // remove duplicates.
-    const byName = new Map(
-      candidates.map((batch) => [`${batch[0]} ${batch[1]}`, batch]),
-    );
-    const batches = [...byName.values()].filter((batch) =>
+    const batches = distinct(candidates).filter((batch) =>
       !this.#isApplied(batch)
     );
     if (batches.length === 0) return;
@@ -401,4 +398,13 @@ function merge<C>(batches: readonly Batch<C>[]): Batch<C>[] {
   const merged = batches.flatMap(([, , commands]) => commands);
   const lanes = new Map(batches.map(([lane, number]) => [lane, number]));
   return [...lanes].map(([lane, n], i) => [lane, n, i === 0 ? merged : []]);
+}
+
+/** Keeps one batch for each lane and sequence number. */
+function distinct<C>(batches: readonly Batch<C>[]): readonly Batch<C>[] {
+  if (batches.length === 1) return batches;
+  const byName = new Map(
+    batches.map((batch) => [`${batch[0]} ${batch[1]}`, batch]),
+  );
+  return [...byName.values()];
 }

@@ -47,12 +47,26 @@ export interface Observer {
   killed(): void;
 }
 
+/** An invariant that has not been violated, with the kind of state it checks. */
+interface Intact {
+  readonly kind: string;
+  readonly invariant: Invariant<never>;
+}
+
 /** The invariants of one run. */
 export class Invariants {
   readonly #invariants = new Map<string, Invariant<never>>();
-  readonly #broken = new Map<string, Broken>();
-  /** The nodes that have handled an event since the last check. */
-  readonly #active = new Set<string>();
+  readonly #broken: Broken[] = [];
+  /**
+   * The invariants that have not been violated. This list is replaced instead
+   * of modified, so it is safe to update during a check.
+   */
+  #intact: readonly Intact[] = [];
+  /**
+   * The nodes that have handled an event since the last check. There is rarely
+   * more than one, so a list is cheaper than a set.
+   */
+  #active: string[] = [];
 
   constructor(
     private readonly now: () => number,
@@ -61,7 +75,7 @@ export class Invariants {
 
   /** The first violation of each kind of invariant. */
   get broken(): readonly Broken[] {
-    return [...this.#broken.values()];
+    return [...this.#broken];
   }
 
   observe(id: string): Observer {
@@ -70,15 +84,18 @@ export class Invariants {
         if (!Object.hasOwn(this.known, kind)) return;
         const invariant = this.#invariants.getOrInsertComputed(
           kind,
-          () => this.known[kind](),
+          () => this.#create(kind),
         );
         // The cast is needed because the type of `state` depends on `kind`,
         // which is known only at run time.
         invariant.revealed(id, state as never);
       },
-      acted: () => void this.#active.add(id),
+      acted: () => {
+        if (this.#active.includes(id)) return;
+        this.#active.push(id);
+      },
       killed: () => {
-        this.#active.delete(id);
+        this.#active = this.#active.filter((other) => other !== id);
         for (const invariant of this.#invariants.values()) {
           invariant.killed?.(id);
         }
@@ -91,26 +108,32 @@ export class Invariants {
    * method after an event and its microtasks have run.
    */
   check(): void {
-    if (this.#active.size === 0) return;
+    if (this.#active.length === 0) return;
     for (const id of this.#active) {
-      this.#checkEach((invariant) => invariant.check(id));
+      for (const { kind, invariant } of this.#intact) {
+        const text = invariant.check(id);
+        if (text !== undefined) this.#recordViolation(kind, text);
+      }
     }
-    this.#active.clear();
+    this.#active = [];
   }
 
   /** Checks the final state. Call it when the run has ended. */
   end(history: History): void {
-    this.#checkEach((invariant) => invariant.end?.(history));
+    for (const { kind, invariant } of this.#intact) {
+      const text = invariant.end?.(history);
+      if (text !== undefined) this.#recordViolation(kind, text);
+    }
   }
 
-  #checkEach(
-    findViolation: (invariant: Invariant<never>) => string | undefined,
-  ): void {
-    for (const [kind, invariant] of this.#invariants) {
-      if (this.#broken.has(kind)) continue;
-      const text = findViolation(invariant);
-      if (text === undefined) continue;
-      this.#broken.set(kind, { kind, at: this.now(), text });
-    }
+  #create(kind: string): Invariant<never> {
+    const invariant = this.known[kind]();
+    this.#intact = [...this.#intact, { kind, invariant }];
+    return invariant;
+  }
+
+  #recordViolation(kind: string, text: string): void {
+    this.#broken.push({ kind, at: this.now(), text });
+    this.#intact = this.#intact.filter((intact) => intact.kind !== kind);
   }
 }

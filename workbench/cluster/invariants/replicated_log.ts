@@ -92,7 +92,8 @@ export class ReplicatedLogInvariant implements Invariant<RevealedLog> {
       if (length === copy.length && isReady === copy.isReady) continue;
       const text = findChanged(id, copy) ?? findForgotten(copy);
       if (text !== undefined) return `${id}: log ${copy.state.name} ${text}`;
-      Object.assign(copy, { length, isReady });
+      copy.length = length;
+      copy.isReady = isReady;
       copy.known.length = Math.max(copy.known.length, length);
     }
     return undefined;
