@@ -2,7 +2,7 @@
  * Tests of how settings adapt to the selected program, challenge and faults.
  */
 import assert from "node:assert/strict";
-import { resolve } from "pathe";
+import { basename, resolve } from "pathe";
 import { catalog } from "../../../lab/site/lab_page.ts";
 import { planOf } from "../../../lab/run/plan.ts";
 import {
@@ -26,10 +26,10 @@ Deno.test("program defaults: selecting a program sets its workload and clears th
     kafka: "kafka",
     txn: "txn-rw-register",
     raft: "lin-kv",
-    "beyond/lin_kv": "lin-kv",
+    lin_kv: "lin-kv",
   };
   for (const [path, text] of Object.entries(programs)) {
-    const name = /^lessons\/(\w+)\//.exec(path)?.[1] ?? path.slice(0, -3);
+    const name = /^lessons\/(\w+)\//.exec(path)?.[1] ?? basename(path, ".ts");
     const { workload, args, program } = withProgram(run, { path, text });
     assert.equal(workload, folders[name], path);
     assert.deepEqual(args, []);
