@@ -20,6 +20,7 @@ import {
   type Part,
   type Placeable,
 } from "./part.ts";
+import { quickSearch } from "./search/quick_search.ts";
 import { type Limits, type Linearization } from "./search/search.ts";
 
 export { type Part, type Placeable } from "./part.ts";
@@ -99,12 +100,12 @@ const ILLUSTRATION_BYTES = 200_000_000;
 
 /**
  * Checks the linearizability of each part, which consists of the operations on
- * one object. Every part gets a short search, unless a shortcut or a monitor
- * shows that it is valid. The parts that are still undecided then share the
- * remaining budget, cheapest first, until a violation is found.
+ * one object. Every part gets a short search, unless a shortcut, a monitor or
+ * the quick search shows that it is valid. The parts that are still undecided
+ * then share the remaining budget, cheapest first, until a violation is found.
  *
- * @param needsOrder whether to search for the order of a part that a monitor
- * has already shown to be valid
+ * @param needsOrder whether to search for the order of a part that is already
+ * known to be valid
  */
 export function decide<State, Operation>(
   model: HistoryModel<State, Operation>,
@@ -119,7 +120,8 @@ export function decide<State, Operation>(
   const linearized = parts.map((part, i) => {
     const intervals = intervalsOf(part.calls);
     shortcuts[i] = model.shortcut?.(intervals, models[i].init);
-    known[i] = shortcuts[i] ?? monitor(models[i], intervals);
+    known[i] = shortcuts[i] ?? monitor(models[i], intervals) ??
+      quickSearch(models[i], intervals, limits.configurations);
     const isValid = known[i]?.linearizable === true;
     if (isValid && !needsOrder) return LINEARIZABLE;
     // Even if the part is known to be invalid, search it to find its longest

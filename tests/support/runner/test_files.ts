@@ -43,6 +43,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/linearizability/explanations_test.ts": () => import("../../../tests/checkers/linearizability/explanations_test.ts"),
   "tests/checkers/linearizability/monitors_test.ts": () => import("../../../tests/checkers/linearizability/monitors_test.ts"),
   "tests/checkers/linearizability/queue_order_test.ts": () => import("../../../tests/checkers/linearizability/queue_order_test.ts"),
+  "tests/checkers/linearizability/quick_search_test.ts": () => import("../../../tests/checkers/linearizability/quick_search_test.ts"),
   "tests/checkers/linearizability/registers_test.ts": () => import("../../../tests/checkers/linearizability/registers_test.ts"),
   "tests/checkers/linearizability/search_test.ts": () => import("../../../tests/checkers/linearizability/search_test.ts"),
   "tests/checkers/linearizability/transitions_test.ts": () => import("../../../tests/checkers/linearizability/transitions_test.ts"),
