@@ -1,0 +1,51 @@
+/**
+ * Provides a temporary folder for the inputs of a benchmark area.
+ *
+ * @module
+ */
+import { join } from "node:path";
+import { type Row } from "../row.ts";
+import { check, type HistoryFile } from "./commands.ts";
+import { writeHistory } from "./inputs/files.ts";
+import { type Input, registerHistory } from "./inputs/histories.ts";
+import { hasGnuTime, measure } from "./measure.ts";
+
+/** A temporary folder for histories and executables. */
+export class Workspace {
+  readonly folder: string = Deno.makeTempDirSync({ prefix: "glomers-bench-" });
+  #files = 0;
+
+  /** Generates a history and writes it to a new file. */
+  write(input: Input, format: "jsonl" | "edn" = "jsonl"): HistoryFile {
+    const path = join(this.folder, `${this.#files++}.${format}`);
+    writeHistory(path, input.events());
+    return { ...input, path };
+  }
+}
+
+/** A history of a single operation. */
+export const ONE_OPERATION: Input = registerHistory(1, {
+  operations: 1,
+  clients: 1,
+});
+
+/**
+ * Runs the benchmarks of an area in a new workspace, and then deletes the
+ * workspace. Without GNU time, it prints a message and returns no rows.
+ */
+export function* inWorkspace(
+  rows: (workspace: Workspace) => Iterable<Row>,
+): Generator<Row> {
+  if (!hasGnuTime()) {
+    console.error("Skipping this area, which requires GNU time on PATH.");
+    return;
+  }
+  const workspace = new Workspace();
+  try {
+    // Fill Deno's caches, so that no measurement includes a download.
+    measure(check(workspace.write(ONE_OPERATION)));
+    yield* rows(workspace);
+  } finally {
+    Deno.removeSync(workspace.folder, { recursive: true });
+  }
+}
