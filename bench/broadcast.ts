@@ -198,7 +198,6 @@ export async function* rows(): AsyncGenerator<Row> {
   yield* limit();
   yield* durability();
   yield* frontier();
-  yield* scale();
 }
 
 /** Measures the baseline, a direct broadcast without fault tolerance. */
@@ -265,7 +264,8 @@ async function* frontier(): AsyncGenerator<Row> {
 }
 
 /** Measures larger clusters at the same request rate and latency. */
-async function* scale(): AsyncGenerator<Row> {
+export async function* scaleRows(): AsyncGenerator<Row> {
+  const area = "broadcast_scale";
   const seconds = 10;
   let smallest: Load | undefined;
   for (const nodes of [25, 100, 400, 1600]) {

@@ -9,7 +9,7 @@
  * A benchmark area, a pattern that selects one of its rows by name, and the
  * label for that row in results.md.
  */
-type Selection = readonly [area: string, figure: RegExp, label: string];
+export type Selection = readonly [area: string, figure: RegExp, label: string];
 
 /**
  * The results to list in each section of results.md. If a pattern matches
@@ -75,7 +75,7 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
     ],
     ["broadcast", /^3d, --durable: messages/, "3d with `--durable`: messages"],
     [
-      "broadcast",
+      "broadcast_scale",
       /^400 nodes: most/,
       "broadcast, 400 nodes: maximum peers per node",
     ],
@@ -105,14 +105,7 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
   ],
   "Workbench": [
     ["network", /^4 processes[^:]*$/, "throughput between four real processes"],
-    ["simulation", /^3d /, "simulation speed of 3d"],
-    ["simulation", /^5b /, "simulation speed of 5b, the slowest challenge"],
     ["modules", /^3b, .* Go/, "one simulated run of 3b with a node in Go"],
-    [
-      "memory",
-      /^5c[^,]*100,000 operations$/,
-      "memory per 100,000 operations of 5c",
-    ],
     [
       "memory",
       /^6c[^,]*100,000 operations$/,
@@ -120,41 +113,166 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
     ],
     ["report", /^3d, .*first/, "initial rendering time of the report for 3d"],
   ],
+  "Comparison with Porcupine": [
+    [
+      "porcupine",
+      /^100,000 .* on 10 keys: CPU/,
+      "100,000 register operations on 10 keys: CPU time",
+    ],
+    [
+      "porcupine",
+      /^100,000 .* on 1,000 keys: CPU/,
+      "100,000 register operations on 1,000 keys: CPU time",
+    ],
+    [
+      "porcupine",
+      /^1,000,000 .* on 10 keys: CPU/,
+      "1,000,000 register operations on 10 keys: CPU time",
+    ],
+    [
+      "porcupine",
+      /^1,000,000 .* on 10 keys: peak/,
+      "1,000,000 register operations on 10 keys: peak memory",
+    ],
+    [
+      "porcupine",
+      /^1,000,000 .* on 1,000 keys: CPU/,
+      "1,000,000 register operations on 1,000 keys: CPU time",
+    ],
+    [
+      "porcupine",
+      /^1,000,000 .* on 1,000 keys: peak/,
+      "1,000,000 register operations on 1,000 keys: peak memory",
+    ],
+    [
+      "porcupine_hard",
+      /^1,000 .*stale read: CPU/,
+      "1,000 operations, 5% indeterminate, a stale read: CPU time",
+    ],
+    [
+      "porcupine_hard",
+      /^2,000 .*: CPU/,
+      "2,000 operations by 20 clients, 20% indeterminate: CPU time",
+    ],
+    [
+      "porcupine_hard",
+      /^10,000 .*20 clients.*: CPU/,
+      "10,000 operations by 20 clients, 5% indeterminate: CPU time",
+    ],
+    [
+      "porcupine_hard",
+      /^10,000 .*10 clients.*: CPU/,
+      "10,000 operations by 10 clients, 5% indeterminate: CPU time",
+    ],
+    ["porcupine_hard", /^a stack.*: CPU/, "a stack with 12 clients: CPU time"],
+    [
+      "porcupine_hard",
+      /^a stack.*: peak/,
+      "a stack with 12 clients: peak memory",
+    ],
+    [
+      "porcupine_verdicts",
+      /^cas-register/,
+      "different verdicts on 3,000 random register histories",
+    ],
+    [
+      "porcupine_verdicts",
+      /^fifo-queue/,
+      "different verdicts on 1,000 random queue histories",
+    ],
+    [
+      "porcupine_verdicts",
+      /^stack/,
+      "different verdicts on 1,000 random stack histories",
+    ],
+  ],
   "Checkers": [
+    ["check", /^one operation/, "one operation: CPU time"],
     [
-      "txn_checker",
-      /^list-append, 100,000 .*CPU/,
-      "CPU time for 100,000 valid `list-append` transactions",
+      "check",
+      /list-append transactions: CPU/,
+      "100,000 `list-append` transactions: CPU time",
     ],
     [
-      "txn_checker",
-      /^rw-register, 100,000 .*CPU/,
-      "CPU time for 100,000 valid `rw-register` transactions",
+      "check",
+      /list-append transactions as EDN/,
+      "100,000 `list-append` transactions as EDN: CPU time",
     ],
     [
-      "txn_checker",
-      /^list-append, strict-serializable, 1,000,000: CPU/,
-      "CPU time for 1,000,000 `list-append` transactions",
+      "check",
+      /rw-register transactions: CPU/,
+      "100,000 `rw-register` transactions: CPU time",
     ],
     [
-      "txn_checker",
-      /^rw-register, strict-serializable, 1,000,000: CPU/,
-      "CPU time for 1,000,000 `rw-register` transactions",
+      "check",
+      /rw-register transactions as EDN/,
+      "100,000 `rw-register` transactions as EDN: CPU time",
     ],
     [
-      "kafka_checker",
-      /^1,000,000 messages/,
-      "CPU time for 1,000,000 Kafka messages",
+      "check",
+      /default report/,
+      "100,000 register operations with a report: CPU time",
     ],
     [
-      "linearizable",
-      /^10,000 operations/,
-      "10,000 register operations by 10 clients",
+      "kafka_growth",
+      /^1,000,000 Kafka/,
+      "1,000,000 Kafka operations: peak memory",
+    ],
+  ],
+  "Simulation": [
+    ["simulation", /^3d /, "speed of 3d"],
+    ["simulation", /^5b /, "speed of 5b, the slowest challenge"],
+    [
+      "simulate",
+      /^3d, the whole/,
+      "the whole `simulate` command for 3d: CPU time",
     ],
     [
-      "linearizable",
-      /^1,000,000 operations/,
-      "1,000,000 register operations by 10 clients",
+      "simulate",
+      /^5b, the whole/,
+      "the whole `simulate` command for 5b: CPU time",
     ],
+    ["simulate", /^a tiny/, "a tiny `lin-kv` run: CPU time"],
+    [
+      "kafka_long_run",
+      /^30 minutes/,
+      "30 minutes of Kafka at 1,000 requests per second: peak memory",
+    ],
+  ],
+  "Growth at ten times the input": [
+    [
+      "porcupine",
+      /^registers on 1,000 keys,.*: CPU/,
+      "checking registers: CPU time",
+    ],
+    [
+      "porcupine",
+      /^registers on 1,000 keys,.*: peak/,
+      "checking registers: peak memory",
+    ],
+    [
+      "list_append_growth",
+      /^list-append as JSONL,.*: CPU/,
+      "checking `list-append`: CPU time",
+    ],
+    [
+      "list_append_growth",
+      /^list-append as JSONL,.*: peak/,
+      "checking `list-append`: peak memory",
+    ],
+    [
+      "rw_register_growth",
+      /^rw-register as JSONL,.*: CPU/,
+      "checking `rw-register`: CPU time",
+    ],
+    [
+      "rw_register_growth",
+      /^rw-register as JSONL,.*: peak/,
+      "checking `rw-register`: peak memory",
+    ],
+    ["kafka_growth", /^Kafka,.*: CPU/, "checking Kafka: CPU time"],
+    ["kafka_growth", /^Kafka,.*: peak/, "checking Kafka: peak memory"],
+    ["simulate", /^simulating 5b,.*: CPU/, "simulating 5b: CPU time"],
+    ["simulate", /^simulating 5b,.*: peak/, "simulating 5b: peak memory"],
   ],
 };

@@ -3,23 +3,26 @@
  *
  * The benchmarks are grouped into areas, such as `broadcast`. `deno task bench`
  * runs every area and writes docs/data/results.md. If the command line lists
- * areas, it runs only those areas and writes no file.
+ * areas, it runs only those areas, and writes their sections of that file only
+ * with `--update`. An area should take less than two minutes on an idle machine.
  *
  * @module
  */
-import { cpus } from "node:os";
 import { runCommand } from "../workbench/cli/command.ts";
 import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
 import { toggle, UsageError } from "../checkers/util/flags.ts";
 import { RunError } from "../workbench/cluster/nodes/node_host.ts";
 import { linesOf } from "../checkers/util/lines.ts";
-import { markdown as markdownTable } from "../workbench/store/table.ts";
-import { measuredAt } from "../tools/measured_at.ts";
-import { documented } from "./documented.ts";
-import { type Row } from "./row.ts";
-import { sources } from "./sources.ts";
+import { updatePage } from "./results_page.ts";
+import { formatValue, type Row } from "./row.ts";
 
-const commandFlags = {
+const visibleFlags = {
+  "update": toggle(
+    "rewrite the sections of docs/data/results.md that the named areas cover",
+  ),
+};
+
+const hiddenFlags = {
   "json": toggle("print rows as JSON, for the parent process"),
 };
 
@@ -28,8 +31,8 @@ export const syntax: Command = {
   name: "bench",
   synopsis: "[AREA ...]",
   description: "Runs the benchmarks, and compares each figure with its target.",
-  flags: {},
-  hidden: commandFlags,
+  flags: visibleFlags,
+  hidden: hiddenFlags,
   takesPositionals: true,
 };
 
@@ -40,7 +43,11 @@ export const syntax: Command = {
  */
 export function parseBenchOptions(args: readonly string[]) {
   const given = new Arguments(args, syntax);
-  return { ...given.values(commandFlags), areas: given.words };
+  return {
+    ...given.values(visibleFlags),
+    ...given.values(hiddenFlags),
+    areas: given.words,
+  };
 }
 
 /** The benchmark areas. Each one is imported only when it runs. */
@@ -49,6 +56,10 @@ const areas: Record<
   () => Promise<{ rows(): AsyncIterable<Row> | Iterable<Row> }>
 > = {
   broadcast: () => import("./broadcast.ts"),
+  broadcast_scale: async () => {
+    const { scaleRows } = await import("./broadcast.ts");
+    return { rows: scaleRows };
+  },
   counter: () => import("./counter.ts"),
   kafka: () => import("./kafka.ts"),
   txn: () => import("./txn.ts"),
@@ -60,63 +71,50 @@ const areas: Record<
   tracer: () => import("./tracer.ts"),
   memory: () => import("./memory.ts"),
   txn_checker: () => import("./checkers/txn_checker.ts"),
+  txn_search: () => import("./checkers/txn_search.ts"),
+  txn_models: () => import("./checkers/txn_models.ts"),
   txn_oracle: () => import("./checkers/txn_oracle.ts"),
   kafka_checker: () => import("./checkers/kafka_checker.ts"),
   linearizable: () => import("./checkers/linearizable.ts"),
   linearizability_oracle: () => import("./checkers/linearizability_oracle.ts"),
   histories: () => import("./checkers/histories.ts"),
+  porcupine: () => import("./peers/areas/porcupine.ts"),
+  porcupine_hard: () => import("./peers/areas/porcupine_hard.ts"),
+  porcupine_verdicts: () => import("./peers/areas/porcupine_verdicts.ts"),
+  check: () => import("./peers/areas/check.ts"),
+  list_append_growth: async () => {
+    const { transactionRows } = await import("./peers/areas/growth.ts");
+    return { rows: () => transactionRows("list_append_growth", "list-append") };
+  },
+  rw_register_growth: async () => {
+    const { transactionRows } = await import("./peers/areas/growth.ts");
+    return { rows: () => transactionRows("rw_register_growth", "rw-register") };
+  },
+  kafka_growth: async () => {
+    const { kafkaRows } = await import("./peers/areas/growth.ts");
+    return { rows: () => kafkaRows("kafka_growth") };
+  },
+  simulate: () => import("./peers/areas/simulate.ts"),
+  kafka_long_run: async () => {
+    const { longRunRows } = await import("./peers/areas/simulate.ts");
+    return { rows: () => longRunRows("kafka_long_run") };
+  },
   report: () => import("./report.ts"),
   lab: () => import("./lab.ts"),
 };
 
-function cells({ figure, value, unit, target, peer, pass }: Row) {
-  const verdict = target === "-" ? "" : pass ? "pass" : "MISS";
-  const digits = Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2;
-  const shown = `${Number(value.toFixed(digits)).toLocaleString("en")} ${unit}`;
-  return [verdict, figure, shown.trim(), target, peer];
+function formatRow(row: Row): string {
+  const { area, figure, target, peer, pass } = row;
+  const measured = `${area}: ${figure}: ${formatValue(row)}`;
+  if (target === "-") return `      ${measured} (${peer})`;
+  return `${pass ? "pass" : "MISS"}  ${measured}, target ${target} (${peer})`;
 }
 
-function markdown(rows: readonly Row[]): string {
-  const tables = Object.entries(documented).map(([heading, selections]) => {
-    const lines = selections.flatMap(([area, figure, label]) => {
-      const row = rows.find((row) =>
-        row.area === area && figure.test(row.figure)
-      );
-      if (row === undefined) {
-        console.error(
-          `bench/documented.ts: ${figure} matches no row of ${area}`,
-        );
-        return [];
-      }
-      const [, , value, target] = cells(row);
-      return [[label, value, row.pass ? target : `${target} (missed)`]];
-    });
-    const table = markdownTable(["figure", "value", "target"], lines);
-    return `## ${heading}\n\n${table}`;
-  });
-  const machine = `${cpus().length} cores of ` +
-    `${cpus()[0]?.model ?? "an unknown processor"} ` +
-    `(${Deno.build.os}, Deno ${Deno.version.deno})`;
-  return `# Benchmark figures
-
-These figures were measured by \`./run.sh bench\` at ${measuredAt()}, on
-${machine}. The command prints several hundred more figures, and
-\`./run.sh bench AREA\` runs a single area, such as \`broadcast\`.
-
-Unless a row says otherwise, message counts and stable latencies come from
-simulation and are therefore reproducible. Other timings depend on the machine and its
-load. The targets are the project's own, and
-[Results](../results.md#missed-targets) explains the missed targets.
-
-${tables.join("\n\n")}
-
-## Sources
-
-Other authors measured these figures on Maelstrom with fly.io's commands, unless a
-row says otherwise.
-
-${sources()}
-`;
+function writeResults(rows: readonly Row[]): void {
+  const path = new URL("../docs/data/results.md", import.meta.url);
+  const page = updatePage(Deno.readTextFileSync(path), rows, console.error);
+  Deno.writeTextFileSync(path, page);
+  console.log("written to docs/data/results.md");
 }
 
 /**
@@ -147,7 +145,7 @@ const names = Object.keys(areas).join(", ");
 const help = () => `${usage(syntax)}\n\nAreas: ${names}`;
 
 async function main(signal: AbortSignal): Promise<number> {
-  const { areas: given, json } = parseBenchOptions(Deno.args);
+  const { areas: given, json, update } = parseBenchOptions(Deno.args);
   const unknown = given.find((area) => !Object.hasOwn(areas, area));
   if (unknown !== undefined) {
     throw new UsageError(`unknown benchmark ${unknown}; choose from ${names}`);
@@ -163,22 +161,17 @@ async function main(signal: AbortSignal): Promise<number> {
   }
   const rows: Row[] = [];
   for (const area of wanted) {
+    const start = performance.now();
     for await (const row of measure(area, signal)) {
       rows.push(row);
-      const [verdict, figure, value, target, peer] = cells(row);
-      console.log(
-        `${verdict.padEnd(5)} ${area}: ${figure}: ${value}` +
-          (target === "-" ? "" : `, target ${target}`) + ` (${peer})`,
-      );
+      console.log(formatRow(row));
     }
+    const seconds = (performance.now() - start) / 1000;
+    console.log(`      ${area} took ${seconds.toFixed()} s`);
   }
   const missed = rows.filter((row) => !row.pass).length;
   console.log(`\n${rows.length} figures, ${missed} missed their targets`);
-  if (given.length === 0) {
-    const path = new URL("../docs/data/results.md", import.meta.url);
-    Deno.writeTextFileSync(path, markdown(rows));
-    console.log("written to docs/data/results.md");
-  }
+  if (update || given.length === 0) writeResults(rows);
   return 0;
 }
 

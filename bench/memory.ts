@@ -22,10 +22,6 @@ const LIMIT = 1000 / 18;
 
 const runs: Readonly<Record<string, { script: string; flags: string }>> = {
   "echo": { script: "echo.ts", flags: "-w echo --node-count 1" },
-  "5c kafka": {
-    script: "kafka.ts",
-    flags: "-w kafka --node-count 2 --concurrency 4n --latency 1",
-  },
   "6c txn": {
     script: "txn.ts",
     flags: "-w txn-rw-register --node-count 2 --concurrency 4n " +

@@ -18,10 +18,15 @@ export interface Row {
    * another tool's result.
    */
   readonly peer: string;
+  /** The two figures behind a ratio, such as `1.2 s against 2.4 s`. */
+  readonly absolute?: string;
   readonly pass: boolean;
 }
 
-type Measured = Pick<Row, "area" | "figure" | "value" | "unit" | "peer">;
+type Measured = Pick<
+  Row,
+  "area" | "figure" | "value" | "unit" | "peer" | "absolute"
+>;
 
 export function atMost(limit: number, row: Measured): Row {
   return { ...row, target: `<= ${limit}`, pass: row.value <= limit };
@@ -34,4 +39,13 @@ export function atLeast(limit: number, row: Measured): Row {
 /** Creates an informational row, which has no target and always passes. */
 export function noTarget(row: Measured): Row {
   return { ...row, target: "-", pass: true };
+}
+
+const SIGNIFICANT_DIGITS = 3;
+
+/** Formats a row's value with about three significant digits and its unit. */
+export function formatValue({ value, unit }: Row): string {
+  const integerDigits = `${Math.trunc(Math.abs(value))}`.length;
+  const digits = Math.max(0, SIGNIFICANT_DIGITS - integerDigits);
+  return `${Number(value.toFixed(digits)).toLocaleString("en")} ${unit}`.trim();
 }

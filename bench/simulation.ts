@@ -79,6 +79,17 @@ async function measureChallenge(challenge: Challenge): Promise<Measured> {
   return measure(program, `${flags} --time-limit ${timeLimit.full}`);
 }
 
+/** The targets that differ from the default, as multiples of real time. */
+const TARGET_SPEEDS: Readonly<Record<string, number>> = {
+  "3d": 300,
+  "5b": 100,
+};
+
+/** Returns the speed that a challenge should reach, as a multiple of real time. */
+function targetSpeed({ id, flags }: Challenge): number {
+  return TARGET_SPEEDS[id] ?? (flags.includes("--rate 1000") ? 40 : 100);
+}
+
 const chat = message("chat", { text: string });
 
 /**
@@ -106,7 +117,7 @@ export async function* rows(): AsyncGenerator<Row> {
     if (measured.has(flags)) continue; // Stages 5b and 5c have the same flags.
     measured.add(flags);
     const { ms, realTime } = await measureChallenge(challenge);
-    yield atLeast(flags.includes("--rate 1000") ? 40 : 100, {
+    yield atLeast(targetSpeed(challenge), {
       area,
       figure: `${id} ${title}, ${Math.round(realTime / 1000)} s`,
       value: realTime / ms,

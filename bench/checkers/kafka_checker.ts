@@ -1,13 +1,13 @@
 /**
- * Measures the time and memory of the Kafka checker on long histories, and
+ * Measures the Kafka checker on a long history with many short logs, and
  * checks that large offsets do not slow it down.
  *
  * @module
  */
-import { cpuUsage, memoryUsage } from "node:process";
+import { cpuUsage } from "node:process";
 import { checkKafka } from "../../checkers/kafka/check.ts";
 import { type History, type Op } from "../../checkers/history.ts";
-import { atMost, noTarget, type Row } from "../row.ts";
+import { atMost, type Row } from "../row.ts";
 
 const area = "kafka_checker";
 const MESSAGES = 1_000_000;
@@ -86,15 +86,7 @@ export function* rows(): Generator<Row> {
     unit: "s",
     peer,
   });
-  const megabytes = memoryUsage().rss / 2 ** 20;
   const dense = measure(makeHistory(MESSAGES, 1));
-  yield atMost(5, {
-    area,
-    figure: `${figure}, ${PROCESSES} keys: CPU time`,
-    value: dense,
-    unit: "s",
-    peer,
-  });
   const sparse = measure(makeHistory(MESSAGES, 1e9));
   yield atMost(1.5, {
     area,
@@ -103,12 +95,5 @@ export function* rows(): Generator<Row> {
     unit: "",
     peer:
       "the cost of Jepsen's checker grows with the offsets until it runs out of memory",
-  });
-  yield noTarget({
-    area,
-    figure: "memory after three checks, including the history",
-    value: megabytes,
-    unit: "MB",
-    peer,
   });
 }

@@ -1,13 +1,14 @@
 /**
- * Compares the linearizability checkers with a brute-force search on 100,000
- * small random histories per model, and counts the disagreements.
+ * Compares the linearizability checkers with a brute-force search on small
+ * random histories, and counts the disagreements.
  *
  * @module
  */
 import { comparisons } from "../../tests/support/oracles/linearizations.ts";
 import { atMost, type Row } from "../row.ts";
 
-const COUNT = 100_000;
+/** The number of histories per model. The full comparison takes much longer. */
+const COUNT = Deno.env.get("TRIES") === "all" ? 100_000 : 20_000;
 
 export function* rows(): Generator<Row> {
   for (const [name, compare] of comparisons) {

@@ -148,17 +148,6 @@ export function* rows(): Generator<Row> {
       () => seconds(registerHistory(shape, random), true),
     );
   }
-  for (const count of [100_000, 1_000_000]) {
-    const shape = { count, clients: 10, unknown: 0, values: 5 };
-    const figure = `${count.toLocaleString("en")} operations, 10 clients`;
-    yield atMost(count / 10_000, {
-      area: "linearizable",
-      figure,
-      value: seconds(registerHistory(shape, random), true),
-      unit: "s",
-      peer: "0.1 ms per operation",
-    });
-  }
   for (const crashed of [10, 20, 40]) {
     const shape = { count: 300, clients: 5, unknown: crashed / 200 };
     const words =

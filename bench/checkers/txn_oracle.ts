@@ -1,6 +1,6 @@
 /**
- * Compares the transaction checkers with a brute-force oracle on 100,000 small
- * random histories per model, and counts the disagreements.
+ * Compares the transaction checkers with a brute-force oracle on small random
+ * histories, and counts the disagreements.
  *
  * To check one model and list the failing seeds, run `deno run --allow-all
  * bench/checkers/txn_oracle.ts append read-committed 1000`.
@@ -15,7 +15,8 @@ import {
 import { atMost, type Row } from "../row.ts";
 
 const area = "txn_oracle";
-const COUNT = 100_000;
+/** The number of histories per model. The full comparison takes much longer. */
+const COUNT = Deno.env.get("TRIES") === "all" ? 100_000 : 5000;
 /**
  * The models for which the rw-register checker is allowed to return an unknown
  * verdict.

@@ -194,6 +194,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/released/stored_test.ts": () => import("../../../tests/released/stored_test.ts"),
   "tests/released/surface_test.ts": () => import("../../../tests/released/surface_test.ts"),
   "tests/run_sh_test.ts": () => import("../../../tests/run_sh_test.ts"),
+  "tests/tools/bench_test.ts": () => import("../../../tests/tools/bench_test.ts"),
   "tests/tools/limits_test.ts": () => import("../../../tests/tools/limits_test.ts"),
   "tests/tools/lint_programs_test.ts": () => import("../../../tests/tools/lint_programs_test.ts"),
   "tests/tools/lint_style_test.ts": () => import("../../../tests/tools/lint_style_test.ts"),
