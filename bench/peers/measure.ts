@@ -92,3 +92,19 @@ export function measureRepeated(count: number, { argv }: Invocation): Cost {
   const total = measure({ argv: ["sh", "-c", loop, "sh", ...argv] });
   return { seconds: total.seconds / count, megabytes: total.megabytes };
 }
+
+/** The exit code of a command that was ended by SIGKILL. */
+const KILLED = 137;
+
+/** Runs a command once, and kills it when it has used the given CPU time. */
+export function measureWithLimit(
+  seconds: number,
+  { argv }: Invocation,
+): Measurement & { readonly timedOut: boolean } {
+  const limited = `ulimit -t ${seconds} && exec "$@"`;
+  const measured = measure({
+    argv: ["sh", "-c", limited, "sh", ...argv],
+    codes: [0, KILLED],
+  });
+  return { ...measured, timedOut: measured.code === KILLED };
+}

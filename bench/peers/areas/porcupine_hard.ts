@@ -14,13 +14,16 @@ import {
   registerHistory,
   withStaleRead,
 } from "../inputs/histories.ts";
-import { measure } from "../measure.ts";
+import { measure, measureWithLimit } from "../measure.ts";
 import { ratio } from "../ratios.ts";
 import { inWorkspace, type Workspace } from "../workspace.ts";
 
 const area = "porcupine_hard";
 
-/** Porcupine's time limit for each history, in seconds. */
+/**
+ * Porcupine's limit for each history, in seconds of CPU time. A limit on the
+ * elapsed time would give it less CPU time on a busy machine.
+ */
 const TIMEOUT = 10;
 
 interface Case {
@@ -92,15 +95,12 @@ function* compare(workspace: Workspace): Generator<Row> {
       ...check(file),
       codes: [EXIT[verdict], EXIT.unknown],
     });
-    const flags = ["-model", file.model, "-timeout", `${TIMEOUT}s`];
-    const theirs = measure({ argv: [porcupine, ...flags, file.path] });
-    const theirVerdict = theirs.stdout.trim();
-    if (theirVerdict !== verdict && theirVerdict !== "unknown") {
-      throw new Error(`${work}: Porcupine's verdict is ${theirVerdict}`);
+    const argv = [porcupine, "-model", file.model, file.path];
+    const theirs = measureWithLimit(TIMEOUT, { argv });
+    if (!theirs.timedOut && theirs.stdout.trim() !== verdict) {
+      throw new Error(`${work}: Porcupine's verdict is ${theirs.stdout}`);
     }
-    const other = theirVerdict === "unknown"
-      ? "Porcupine, which timed out"
-      : "Porcupine";
+    const other = theirs.timedOut ? "Porcupine, which timed out" : "Porcupine";
     const comparison = { area, work, ours, other, theirs };
     const time = ratio("seconds", comparison, limit);
     yield ours.code === EXIT.unknown

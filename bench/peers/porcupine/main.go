@@ -1,7 +1,7 @@
 // Command porcupine checks JSONL histories with Porcupine, so that the
 // benchmarks can compare it with this project's checker on the same files.
 //
-// It prints one line for each file: valid, invalid or unknown.
+// It prints one line for each file: valid or invalid.
 package main
 
 import (
@@ -12,15 +12,8 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-var verdicts = map[porcupine.CheckResult]string{
-	porcupine.Ok:      "valid",
-	porcupine.Illegal: "invalid",
-	porcupine.Unknown: "unknown",
-}
-
 func main() {
 	name := flag.String("model", "cas-register", "cas-register, fifo-queue or stack")
-	timeout := flag.Duration("timeout", 0, "the time limit for each file; 0 means no limit")
 	flag.Parse()
 	log.SetFlags(0)
 	object, found := objects[*name]
@@ -32,7 +25,10 @@ func main() {
 		if err != nil {
 			log.Fatalf("%s: %v", path, err)
 		}
-		result := porcupine.CheckOperationsTimeout(object.model, operations, *timeout)
-		fmt.Println(verdicts[result])
+		if porcupine.CheckOperations(object.model, operations) {
+			fmt.Println("valid")
+		} else {
+			fmt.Println("invalid")
+		}
 	}
 }
