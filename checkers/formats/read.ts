@@ -44,10 +44,7 @@ export interface Records {
   readonly notes: readonly string[];
 }
 
-/**
- * The maximum number of records. Checking a million operations takes about 1.3
- * GB of memory.
- */
+/** The maximum number of records, which bounds the memory of a check. */
 const MAX_RECORDS = 5_000_000;
 
 /** The text formats, in the order in which detection tries them. */
@@ -91,6 +88,28 @@ const BINARY_PROBE_LENGTH = 64;
 /** The number of characters that are examined to detect a text format. */
 const TEXT_PROBE_LENGTH = 1 << 16;
 
+/** The bytes of a file, in chunks of any size. */
+export type Chunks = AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>;
+
+/** A receiver of records and the lines on which they start. */
+export interface RecordSink {
+  add(record: Fields, line: number): void;
+}
+
+/** A sink that keeps the records as they are. */
+export class RecordList implements RecordSink {
+  readonly records: Fields[] = [];
+  readonly lines: number[] = [];
+
+  add(record: Fields, line: number): void {
+    this.records.push(record);
+    this.lines.push(line);
+  }
+}
+
+/** The facts about a file apart from its records. */
+type FileFacts = Required<Pick<Records, "format" | "notes">>;
+
 /**
  * Parses a file into records.
  *
@@ -99,16 +118,30 @@ const TEXT_PROBE_LENGTH = 1 << 16;
  * @throws {HistoryError} if the file is malformed or too large
  */
 export async function readRecords(
-  chunks: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>,
+  chunks: Chunks,
   name?: string,
   maxRecords = MAX_RECORDS,
 ): Promise<Required<Records>> {
+  const list = new RecordList();
+  const { format, notes } = await streamRecords(chunks, list, name, maxRecords);
+  return { records: list.records, lines: list.lines, format, notes };
+}
+
+/**
+ * Parses a file like {@linkcode readRecords}, and passes each record to a sink.
+ */
+export async function streamRecords(
+  chunks: Chunks,
+  sink: RecordSink,
+  name?: string,
+  maxRecords = MAX_RECORDS,
+): Promise<FileFacts> {
   const named = name === undefined ? undefined : formatNamed(name);
   const { head, bytes } = await peek(chunks);
   const format = named ??
     binaryFormats.find((candidate) => candidate.matches(head));
   if (format?.isBinary) {
-    const reading = new Reading(format, format.reader, maxRecords);
+    const reading = new Reading(format, format.reader, sink, maxRecords);
     for await (const chunk of bytes) reading.reader.add(chunk);
     return reading.end();
   }
@@ -116,7 +149,7 @@ export async function readRecords(
   let reading: Reading<string> | undefined;
   const start = () => {
     const found = format ?? textFormatOf(text);
-    const started = new Reading<string>(found, found.reader, maxRecords);
+    const started = new Reading<string>(found, found.reader, sink, maxRecords);
     started.reader.add(text);
     return started;
   };
@@ -130,33 +163,32 @@ export async function readRecords(
 
 /** A file that is being read. */
 class Reading<Content> {
-  readonly #records: Fields[] = [];
-  readonly #lines: number[] = [];
+  #count = 0;
   readonly reader: Reader<Content>;
 
   constructor(
     private readonly format: Format,
     reader: (emit: Emit) => Reader<Content>,
+    sink: RecordSink,
     maxRecords: number,
   ) {
     this.reader = reader(packingKafkaRecords((record, line) => {
-      if (this.#records.length === maxRecords) {
+      if (this.#count === maxRecords) {
         throw new HistoryError(
           `the file has more than ${maxRecords} records, which is the limit. ` +
             "Check only part of the history, such as the operations on a subset of its keys",
           line,
         );
       }
-      this.#records.push(record);
-      this.#lines.push(line);
+      this.#count++;
+      sink.add(record, line);
     }));
   }
 
-  end(): Required<Records> {
+  end(): FileFacts {
     const { format, reader } = this;
     reader.end();
-    const notes = reader.notes ?? [];
-    return { records: this.#records, lines: this.#lines, format, notes };
+    return { format, notes: reader.notes ?? [] };
   }
 }
 
@@ -165,7 +197,7 @@ class Reading<Content> {
  * with a stream that yields the whole file from the beginning.
  */
 async function peek(
-  chunks: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>,
+  chunks: Chunks,
 ): Promise<{ head: Uint8Array; bytes: AsyncIterable<Uint8Array> }> {
   const rest = iteratorOf(chunks);
   const first: Uint8Array[] = [];

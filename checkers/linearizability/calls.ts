@@ -9,7 +9,7 @@ import { type History, type Op, type Pair, pairs } from "../history.ts";
 import { isFlatCas, valueAtKey } from "../util/keyed.ts";
 import { tableOf } from "../util/operation_table.ts";
 import { type Call, type HistoryModel } from "./model.ts";
-import { type Part, type Placeable } from "./parts.ts";
+import { type Part, type Partition, type Placeable } from "./part.ts";
 
 export { looksKeyed } from "../util/keyed.ts";
 
@@ -41,6 +41,16 @@ export function partsOf<State, Operation>(
     ).push({ operation, invoke, complete: hasEnded ? complete : undefined });
   }
   return [...parts].map(([key, calls]) => ({ key, calls }));
+}
+
+/** Groups the operations of a history like {@linkcode partsOf}. */
+export function partitionOfEvents<State, Operation>(
+  history: History,
+  model: HistoryModel<State, Operation>,
+  isKeyed: boolean,
+): Partition<Operation> {
+  const parts = partsOf(history, model, isKeyed);
+  return { isKeyed, parts, failuresOf: () => history };
 }
 
 /**

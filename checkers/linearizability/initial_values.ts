@@ -62,6 +62,8 @@ const SHOWN = 8;
  * from each initial state that an operation observed. If no initial state makes
  * a key valid, the state that allows the longest valid order is kept, because
  * it gives the most plausible explanation.
+ *
+ * @param fromInit the decisions for the model's own initial state
  */
 export function decideFromAnyStart<Operation>(
   history: History,
@@ -70,9 +72,10 @@ export function decideFromAnyStart<Operation>(
   original: readonly Part<Operation, string>[],
   isKeyed: boolean,
   limits: Limits,
+  fromInit: readonly Decision[] = decide(model, original, limits),
 ): Decided<Operation> {
   const parts = [...original];
-  const decisions = decide(model, parts, limits);
+  const decisions = [...fromInit];
   const unexplained = (): number[] =>
     [...parts.keys()].filter((i) => decisions[i].linearizable !== true);
   if (unexplained().length === 0) return { parts, decisions, candidates: [] };

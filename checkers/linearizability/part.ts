@@ -4,7 +4,7 @@
  * @module
  */
 import { type Description, type Draft } from "../findings/finding.ts";
-import { type Op } from "../history.ts";
+import { type History, type Op } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type HistoryModel, type Interval, type Model } from "./model.ts";
 
@@ -24,6 +24,36 @@ export interface Part<Operation, State = never> {
   readonly init?: State;
   /** The operations, in order of invocation. */
   readonly calls: readonly Placeable<Operation>[];
+  /**
+   * Returns the intervals of `calls` without creating their events. Only a part
+   * of a compact history has this method and `hasOperation`.
+   */
+  intervals?(): Interval<Operation>[];
+  hasOperation?(test: (operation: Operation) => boolean): boolean;
+}
+
+/** The objects of a history, and access to their failed operations. */
+export interface Partition<Operation> {
+  readonly isKeyed: boolean;
+  readonly parts: readonly Part<Operation>[];
+  /** Returns a history with at least the failed operations of some parts. */
+  failuresOf(parts: readonly Pick<Part<Operation>, "key">[]): History;
+}
+
+/** Returns the intervals of a part, without creating events if possible. */
+export function intervalsIn<Operation>(
+  part: Part<Operation, unknown>,
+): Interval<Operation>[] {
+  return part.intervals?.() ?? intervalsOf(part.calls);
+}
+
+/** Checks whether any operation of a part passes a test. */
+export function hasOperation<Operation>(
+  part: Part<Operation, unknown>,
+  test: (operation: Operation) => boolean,
+): boolean {
+  return part.hasOperation?.(test) ??
+    part.calls.some(({ operation }) => test(operation));
 }
 
 /**

@@ -15,7 +15,7 @@ import { type HistoryModel, type Model, type Shortcut } from "./model.ts";
 import {
   describeState,
   type Explanation,
-  intervalsOf,
+  intervalsIn,
   modelOf,
   type Part,
   type Placeable,
@@ -118,7 +118,7 @@ export function decide<State, Operation>(
   const shortcuts: (Shortcut | undefined)[] = [];
   const known: (Shortcut | undefined)[] = [];
   const linearized = parts.map((part, i) => {
-    const intervals = intervalsOf(part.calls);
+    const intervals = intervalsIn(part);
     shortcuts[i] = model.shortcut?.(intervals, models[i].init);
     known[i] = shortcuts[i] ?? monitor(models[i], intervals) ??
       quickSearch(models[i], intervals, limits.configurations);
@@ -133,9 +133,11 @@ export function decide<State, Operation>(
     left = Math.max(0, left - found.configurations);
     return isValid && found.linearizable === "unknown" ? LINEARIZABLE : found;
   });
-  const hard = [...parts.keys()].filter((i) =>
-    linearized[i].linearizable === "unknown"
-  ).sort((a, b) => hardness(parts[a]) - hardness(parts[b]));
+  const hard = [...parts.keys()]
+    .filter((i) => linearized[i].linearizable === "unknown")
+    .map((i) => ({ i, cost: hardness(parts[i]) }))
+    .sort((a, b) => a.cost - b.cost)
+    .map(({ i }) => i);
   const hasViolation = [...linearized, ...known].some((result) =>
     result?.linearizable === false
   );
@@ -143,7 +145,7 @@ export function decide<State, Operation>(
     const configurations = Math.floor(left / (hard.length - place));
     if (configurations <= FIRST_ROUND_CONFIGURATIONS) break;
     const share = { ...limits, configurations };
-    linearized[i] = linearize(models[i], intervalsOf(parts[i].calls), share);
+    linearized[i] = linearize(models[i], intervalsIn(parts[i]), share);
     left = Math.max(0, left - linearized[i].configurations);
     if (linearized[i].linearizable === false) break;
   }
@@ -169,7 +171,7 @@ function refutedDecision<State, Operation>(
   refutation: Shortcut,
   shortcut: Shortcut | undefined,
 ): Decision {
-  const intervals = intervalsOf(part.calls);
+  const intervals = intervalsIn(part);
   const reached = found.stuck.reduce(
     (latest, id) => Math.max(latest, intervals[id].end ?? latest),
     -Infinity,
@@ -191,11 +193,10 @@ const LINEARIZABLE: Linearization = {
 };
 
 /** Estimates the cost of a search. */
-function hardness<Operation>(
-  { calls }: Pick<Part<Operation>, "calls">,
-): number {
-  const unknown = calls.filter(({ complete }) => complete === undefined);
-  return calls.length + INDETERMINATE_COST * unknown.length;
+function hardness<Operation>(part: Part<Operation, unknown>): number {
+  const intervals = intervalsIn(part);
+  const unknown = intervals.filter(({ end }) => end === undefined);
+  return intervals.length + INDETERMINATE_COST * unknown.length;
 }
 
 function decisionOf<State, Operation>(
@@ -204,12 +205,15 @@ function decisionOf<State, Operation>(
   found: Linearization,
   shortcut: Shortcut | undefined,
 ): Decision {
-  const { calls } = part;
-  const indices = (ids: readonly number[]) => ids.map((id) => calls[id].invoke);
+  const indices = (ids: readonly number[]) =>
+    ids.map((id) => part.calls[id].invoke);
   const isLinearizable = found.linearizable === true;
   return {
     linearizable: found.linearizable,
-    order: indices(found.order),
+    // The order of a valid part is rarely read, and it needs the part's events.
+    get order() {
+      return indices(found.order);
+    },
     stuck: indices(found.stuck),
     explanation: isLinearizable ? "" : explain(model, part, found),
     shortcut,

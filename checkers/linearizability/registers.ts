@@ -6,7 +6,7 @@
 import { canonicalJson, parseJson, stringifyJson } from "../util/json.ts";
 import { type History, who } from "../history.ts";
 import { type CheckResult, combine, withStricterFindings } from "../result.ts";
-import { partsOf, valueOf } from "./calls.ts";
+import { partitionOfEvents, valueOf } from "./calls.ts";
 import {
   anomalyOf,
   draftsFor,
@@ -34,7 +34,7 @@ import {
 } from "./initial_values.ts";
 import { type Limits } from "./search/search.ts";
 import { clauseOf, indicesOf, timelineOf } from "./explain/subject.ts";
-import { type Explanation } from "./part.ts";
+import { type Explanation, hasOperation, type Partition } from "./part.ts";
 import { describeAction } from "../findings/operation_words.ts";
 import { say } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
@@ -103,11 +103,12 @@ export function checkLinearizableRegisters(
   }: RegisterOptions = {},
 ): CheckResult {
   const model = { ...casRegister, init: canonicalJson(initial) };
-  if (assumesInitial) {
-    return inferRegisters(history, isKeyed, model, limits).result;
-  }
-  const parts = partsOf(history, model, isKeyed);
+  const partition = partitionOfEvents(history, model, isKeyed);
+  const { parts } = partition;
   const decisions = decide(model, parts, limits);
+  if (assumesInitial) {
+    return inferFrom(partition, decisions, model, limits).result;
+  }
   return report(
     { history, model, isKeyed, isProbe },
     { parts, decisions },
@@ -118,20 +119,26 @@ export function checkLinearizableRegisters(
 /**
  * Checks registers whose initial values are unknown. The first value observed
  * in a register may be taken as its initial value.
+ *
+ * @param decisions the decisions for the model's own initial value
  */
-export function inferRegisters(
-  history: History,
-  isKeyed: boolean,
-  model: typeof casRegister = casRegister,
-  limits: Limits = DEFAULT_LIMITS,
+export function inferFrom(
+  { parts, isKeyed, failuresOf }: Partition<RegisterOperation>,
+  decisions: readonly Decision[],
+  model: typeof casRegister,
+  limits: Limits,
 ): Inferred {
+  const history = failuresOf(
+    parts.filter((_, i) => decisions[i].linearizable !== true),
+  );
   const decided = decideFromAnyStart(
     history,
     model,
     { found: model.onlyIn, left: model.result },
-    partsOf(history, model, isKeyed),
+    parts,
     isKeyed,
     limits,
+    decisions,
   );
   return {
     result: report({ history, model, isKeyed }, decided, limits),
@@ -143,7 +150,7 @@ export function inferRegisters(
  * Builds the check result from the search results. Violations that Knossos
  * would miss are reported separately.
  */
-function report(
+export function report(
   context: Context<string, RegisterOperation>,
   { parts, decisions: strict }: Omit<Decided<RegisterOperation>, "candidates">,
   limits: Limits,
@@ -185,8 +192,8 @@ function report(
   // To match Maelstrom's key count, exclude keys whose only operations are
   // rejected compare-and-sets.
   const keyCount =
-    parts.filter(({ calls }) =>
-      !calls.every(({ operation }) => isRefusal(operation))
+    parts.filter((part) =>
+      hasOperation(part, (operation) => !isRefusal(operation))
     ).length;
   const result = resultOf(basic, byKey, isKeyed ? keyCount : undefined);
   const wrong = [basic, forgotten, refused].flatMap((decisions) =>

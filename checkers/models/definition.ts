@@ -4,6 +4,7 @@
  * @module
  */
 import { type CheckResult } from "../result.ts";
+import { type CompactHistory } from "../compact/compact_history.ts";
 import { type Flags, type Values } from "../util/flags.ts";
 import { type History } from "../history.ts";
 import { type Schemaless } from "../normalize/normalize.ts";
@@ -54,6 +55,8 @@ export interface Judge<F extends Flags = Flags> {
   /** Returns the functions that are not expected to succeed. @default none */
   neverOk?(options: Values<F>): readonly string[] | undefined;
   check(history: History, options: Values<F>): CheckResult;
+  /** Returns the result of `check` for a history that is stored in columns. */
+  checkCompact?(history: CompactHistory, options: Values<F>): CheckResult;
 }
 
 /**

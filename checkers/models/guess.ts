@@ -7,7 +7,7 @@ import { isPair, looksKeyed } from "../util/keyed.ts";
 import { type History, NEMESIS } from "../history.ts";
 
 /** The number of events to examine. */
-const SAMPLE_SIZE = 10_000;
+export const SAMPLE_SIZE = 10_000;
 
 /**
  * Returns the name of the model that fits a history's operations, or undefined

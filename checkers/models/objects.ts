@@ -26,10 +26,10 @@ import {
   checkMultiRegisters,
   inferMultiRegisters,
 } from "../linearizability/multi_registers.ts";
-import {
-  checkLinearizableRegisters,
-  inferRegisters,
-} from "../linearizability/registers.ts";
+import { partitionOfEvents } from "../linearizability/calls.ts";
+import { partitionOf } from "../linearizability/compact_parts.ts";
+import { casRegister as registerModel } from "../linearizability/models/register.ts";
+import { RegisterStarts } from "../linearizability/register_starts.ts";
 import { checkUnorderedQueue } from "../linearizability/unordered_queues.ts";
 import { type History } from "../history.ts";
 import { type CheckResult, combine } from "../result.ts";
@@ -48,11 +48,8 @@ function checkRegisters(
   { initial }: { readonly initial?: unknown },
 ): CheckResult {
   const isKeyed = looksKeyed(history);
-  const result = checkFromInitial(initial, {
-    from: (initial, isProbe) =>
-      checkLinearizableRegisters(history, { isKeyed, initial, isProbe }),
-    fromObserved: () => inferRegisters(history, isKeyed),
-  });
+  const partition = partitionOfEvents(history, registerModel, isKeyed);
+  const result = checkFromInitial(initial, new RegisterStarts(partition));
   const hasVersions = history.some((op) => VERSION_FIELD in op);
   return hasVersions
     ? combine(result, checkVersions(history, isKeyed))
@@ -66,6 +63,11 @@ const register = judge({
   schema: schemas.register,
   flags: { initial },
   check: checkRegisters,
+  checkCompact: (history, { initial }) =>
+    checkFromInitial(
+      initial,
+      new RegisterStarts(partitionOf(history)),
+    ),
 });
 
 const casRegister = judge({

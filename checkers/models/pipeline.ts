@@ -18,8 +18,8 @@ import { type Judge, type ModelOptions } from "./definition.ts";
 import { unknownResult } from "./unknown_result.ts";
 
 /** A verdict and the history that it applies to. */
-export interface Judgment {
-  readonly history: History;
+export interface Judgment<Events = History> {
+  readonly history: Events;
   /**
    * The options that were used. They may be weaker than the requested options
    * if the history has no real-time order.

@@ -19,6 +19,8 @@ import {
 import { relative, resolve } from "node:path";
 import process from "node:process";
 import { messageOf } from "../../lib/errors.ts";
+import { CompactHistory } from "../../checkers/compact/compact_history.ts";
+import { jsonLinesOf } from "../../checkers/compact/json_lines.ts";
 import { abridge } from "../../checkers/findings/abridge.ts";
 import { combine, toStoredResult } from "../../checkers/result.ts";
 import { toEdn } from "./edn.ts";
@@ -147,7 +149,11 @@ export class Store {
   }
 
   /** Writes a run's verdict and history. */
-  keep(options: RunOptions, result: TestResult, history: History): void {
+  keep(
+    options: RunOptions,
+    result: TestResult,
+    history: History | CompactHistory,
+  ): void {
     const { storePath: _, valid, findings, stories, logged, ...rest } = result;
     const { stats, availability, workload } = rest;
     const whole = {
@@ -174,12 +180,21 @@ export class Store {
    * last, so a folder that contains it is complete. Very large values are
    * truncated in the results, but not in the history.
    */
-  write(options: object, results: object, history: History): void {
+  write(
+    options: object,
+    results: object,
+    history: History | CompactHistory,
+  ): void {
     const json = (fields: object) => [
       stringifyJson({ format: FORMAT, ...fields }, 2),
       "\n",
     ];
-    this.#write("history.jsonl", historyLines(history));
+    this.#write(
+      "history.jsonl",
+      history instanceof CompactHistory
+        ? jsonLinesOf(history)
+        : historyLines(history),
+    );
     this.#write("test.json", json(options));
     this.#write("results.json", json(abridge(results)));
     this.#release();
@@ -190,9 +205,12 @@ export class Store {
     this.#lock = undefined;
   }
 
-  #write(name: string, pieces: Iterable<string>): void {
+  #write(name: string, pieces: Iterable<string | Uint8Array>): void {
     const file = this.file(name);
-    for (const piece of pieces) file.write(piece);
+    for (const piece of pieces) {
+      if (typeof piece === "string") file.write(piece);
+      else file.writeBytes(piece);
+    }
     file.close();
   }
 

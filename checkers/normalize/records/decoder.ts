@@ -26,9 +26,9 @@ import { type Parts, type Signal } from "./parts.ts";
 const RULE = "field-names";
 
 /** Fields that checkers and reports read directly. */
-const KEPT = new Set(["node", "final", "again"]);
+export const KEPT: ReadonlySet<string> = new Set(["node", "final", "again"]);
 /** The fields of an event in the standard form. */
-const STANDARD = new Set(
+export const STANDARD: ReadonlySet<string> = new Set(
   ["type", "process", "f", "value", "time", "index", "error", ...KEPT],
 );
 /**

@@ -34,6 +34,17 @@ import {
   unusedFields,
 } from "./suggestions.ts";
 
+/** The note about a process that is used again after an `info` event. */
+export const CONTINUES_AFTER_INFO =
+  "Some processes continue after an indeterminate (info) operation, " +
+  "which may still take effect at any later time.";
+
+/** Returns the note about operations that never completed. */
+export function describeOpen(count: number): string {
+  return `The file ends with ${counted(count, "operation")} still open. ` +
+    "An open operation may or may not have happened.";
+}
+
 export class Pairing {
   readonly operations: RecordedOperation[] = [];
   /**
@@ -102,14 +113,7 @@ export class Pairing {
    */
   end(): void {
     const { size } = this.#open;
-    if (size > 0) {
-      this.#log.observe(
-        `The file ends with ${
-          counted(size, "operation")
-        } still open. An open ` +
-          "operation may or may not have happened.",
-      );
-    }
+    if (size > 0) this.#log.observe(describeOpen(size));
     if (this.#style === "completions") {
       this.#log.apply(
         "pairing",
@@ -155,12 +159,7 @@ export class Pairing {
         line,
       );
     }
-    if (this.#crashed.has(process)) {
-      this.#log.observe(
-        "Some processes continue after an indeterminate (info) operation, " +
-          "which may still take effect at any later time.",
-      );
-    }
+    if (this.#crashed.has(process)) this.#log.observe(CONTINUES_AFTER_INFO);
     this.#open.set(process, position);
     this.events.push(invocationOf(position));
   }

@@ -89,7 +89,10 @@ export class Processes {
    * Assigns final numbers to named processes, starting after the highest
    * process number in the file.
    */
-  finish(operations: readonly RecordedOperation[], log: Assumptions): void {
+  finish(
+    operations: readonly Pick<RecordedOperation, "process">[],
+    log: Assumptions,
+  ): void {
     if (!this.areRecorded) {
       log.apply(
         "processes",

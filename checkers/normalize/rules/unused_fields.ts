@@ -105,14 +105,18 @@ export const unusedFields: Rule = {
         if (role !== undefined) throw refuse(name, value, role, operation);
       }
     }
-    if (fields.size === 0) return;
-    const names = [...fields.keys()].slice(0, MAX_LISTED).map((name) =>
-      `"${name}"`
-    );
-    if (fields.size > MAX_LISTED) names.push("...");
-    context.log.observe(`These fields were not used: ${names.join(", ")}.`);
+    if (fields.size > 0) {
+      context.log.observe(describeUnused([...fields.keys()]));
+    }
   },
 };
+
+/** Returns the note that lists the unused fields. */
+export function describeUnused(names: readonly string[]): string {
+  const listed = names.slice(0, MAX_LISTED).map((name) => `"${name}"`);
+  if (names.length > MAX_LISTED) listed.push("...");
+  return `These fields were not used: ${listed.join(", ")}.`;
+}
 
 interface Field {
   readonly name: string;
@@ -130,7 +134,8 @@ function isExpectation(name: string): boolean {
   return wordsOf(name).some((word) => /^(if|expect|expected)$/.test(word));
 }
 
-function resemblanceOf(path: string): Resemblance | undefined {
+/** Returns the role that the words in a field's name suggest, if any. */
+export function resemblanceOf(path: string): Resemblance | undefined {
   const words = wordsOf(nameInPath(path));
   // Ignore a trailing "name", so that a field such as `client_name` is not
   // mistaken for a key.

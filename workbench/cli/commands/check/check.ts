@@ -47,6 +47,9 @@ import {
   type ModelOptions,
 } from "../../../../checkers/models/definition.ts";
 import { judgeRecording } from "../../../../checkers/models/pipeline.ts";
+import { judgeStandard } from "../../../../checkers/models/standard_pipeline.ts";
+import { type CompactHistory } from "../../../../checkers/compact/compact_history.ts";
+import { type Recording } from "../../../../checkers/normalize/records/interpret.ts";
 import { type TestResult } from "../../../store/test_result.ts";
 import { chooseModel } from "./choose_model.ts";
 import { dryRun } from "./dry_run.ts";
@@ -197,7 +200,7 @@ interface Checked {
   readonly judge: Judge;
   readonly own: ModelOptions;
   /** The normalized history. */
-  readonly history: History;
+  readonly history: History | CompactHistory;
   readonly verdict: Verdict;
   /**
    * The updated result, if the history belongs to a stored run. The result
@@ -219,7 +222,7 @@ export async function check(
 ): Promise<Checked> {
   showActivity(`reading ${name}`);
   const source = await readSource(name, options);
-  const { recording, run } = source;
+  const { contents, run } = source;
   const notes: string[] = [];
   const judge = options.judge ?? await chooseModel(source, notes);
   showActivity(`checking ${source.name} against ${judge.name}`);
@@ -227,6 +230,15 @@ export async function check(
     options: requestedOptions(source, judge, options, notes),
     isExplicit: options.has(MODELS),
   };
+  const { standard } = contents;
+  const compact = standard && judgeStandard(standard, judge, requested.options);
+  if (standard !== undefined && compact !== undefined) {
+    const { history, options: own, result } = compact;
+    notes.unshift(...compact.notes);
+    const verdict = verdictOn(history, result, notes, standard.hasTimes);
+    return { source, judge, own, history, verdict };
+  }
+  const { recording } = contents;
   const judgment = namingFile(
     name,
     () => judgeRecording(recording, judge, requested),
@@ -242,7 +254,7 @@ export async function check(
     checked,
     judge.neverOk?.(own),
   );
-  const verdict = verdictOn(history, checked, notes, isTimed(source));
+  const verdict = verdictOn(history, checked, notes, isTimed(recording));
   const { valid, findings } = again ?? verdict;
   return {
     source,
@@ -323,10 +335,10 @@ interface StoredPaths {
  * Returns whether the history has real timestamps rather than only the order of
  * its events.
  */
-const isTimed = ({ recording }: Source) =>
-  recording.hasRealTime && recording.timeline.hasTimes;
+const isTimed = ({ hasRealTime, timeline }: Recording) =>
+  hasRealTime && timeline.hasTimes;
 
-const formatOf = ({ recording }: Source) => recording.file.format?.name;
+const formatOf = ({ contents }: Source) => contents.format?.name;
 
 /**
  * Formats the result of checking one history, in the layout that is used for a

@@ -5,7 +5,7 @@
  */
 import { fold } from "../../../../checkers/formats/field_names.ts";
 import { NEMESIS } from "../../../../checkers/history.ts";
-import { guessModel } from "../../../../checkers/models/guess.ts";
+import { guessModel, SAMPLE_SIZE } from "../../../../checkers/models/guess.ts";
 import { type Judge } from "../../../../checkers/models/definition.ts";
 import { judges } from "../../../../checkers/models/by_name.ts";
 import { asFlags } from "../../../../checkers/normalize/mapping.ts";
@@ -42,7 +42,7 @@ export async function chooseModel(
 
 /** Like {@linkcode chooseModel}, but returns undefined instead of throwing. */
 export async function findModel(
-  { name, recording, run, setup }: Source,
+  { name, contents, run, setup }: Source,
   notes: string[],
 ): Promise<Judge | undefined> {
   if (run !== undefined) {
@@ -53,10 +53,15 @@ export async function findModel(
     }
     return workloadNamed(workload);
   }
-  const stated = recording.file.format?.model ?? setup?.workload;
+  const stated = contents.format?.model ?? setup?.workload;
   const found = stated === undefined ? undefined : judgeNamed(stated);
-  if (found !== undefined || recording.interpretation.strict) return found;
-  const guess = guessModel(namingFile(name, () => eventsOf(recording)).history);
+  const { standard } = contents;
+  const isStrict = !standard && contents.recording.interpretation.strict;
+  if (found !== undefined || isStrict) return found;
+  const guess = guessModel(
+    standard?.history.events(SAMPLE_SIZE) ??
+      namingFile(name, () => eventsOf(contents.recording)).history,
+  );
   const guessed = guess === undefined ? undefined : judgeNamed(guess);
   if (guessed === undefined) return undefined;
   notes.push(
@@ -67,7 +72,7 @@ export async function findModel(
 }
 
 /** Explains why no model was chosen, and how to choose one. */
-export function whyNoModel({ recording }: Source): string {
+export function whyNoModel({ contents: { recording } }: Source): string {
   const functions = [
     ...new Set(
       recording.operations.flatMap(({ process, f }) =>

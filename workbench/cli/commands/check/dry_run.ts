@@ -32,7 +32,7 @@ const STYLES: Record<Inspection["style"], string> = {
 export async function dryRun(options: CheckOptions): Promise<number> {
   for (const name of options.names) {
     const source = await readSource(name, options);
-    const { recording } = source;
+    const { recording } = source.contents;
     const notes: string[] = [];
     const judge = options.judge ?? await findModel(source, notes);
     if (judge === undefined) {

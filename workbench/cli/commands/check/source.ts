@@ -3,14 +3,16 @@
  *
  * @module
  */
-import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { messageOf } from "../../../../lib/errors.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
 import {
+  type FormatInfo,
   HistoryError,
   readRecords,
+  type Records,
 } from "../../../../checkers/formats/read.ts";
 import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
 import {
@@ -18,8 +20,15 @@ import {
   type Interpretation,
   type Recording,
 } from "../../../../checkers/normalize/records/interpret.ts";
+import {
+  type ReadFile,
+  readStandard,
+} from "../../../../checkers/normalize/standard/read_standard.ts";
+import { type StandardHistory } from "../../../../checkers/normalize/standard/standard_registers.ts";
+import { type Judge } from "../../../../checkers/models/definition.ts";
 import { parseJson } from "../../../../checkers/util/json.ts";
 import { type JepsenSetup } from "../../../store/jepsen_run.ts";
+import { fileChunks } from "./file_chunks.ts";
 import { authorOf } from "../../../store/run_folder.ts";
 import {
   describeTruncation,
@@ -40,9 +49,18 @@ export interface WorkbenchRun {
   readonly result: TestResult | undefined;
 }
 
+/** The contents of a history file. */
+export interface Contents {
+  readonly format: FormatInfo | undefined;
+  /** The history, if it needs no normalization and was read into columns. */
+  readonly standard?: StandardHistory;
+  /** The input of the general rules. For a standard history, it is lazy. */
+  readonly recording: Recording;
+}
+
 /** A history and its origin. */
 export interface Source {
-  readonly recording: Recording;
+  readonly contents: Contents;
   /** The path as the user typed it, or `stdin`. */
   readonly name: string;
   readonly run?: WorkbenchRun;
@@ -54,6 +72,8 @@ export interface Source {
 export interface SourceOptions extends Interpretation {
   /** The name of a format, or undefined to detect it. */
   readonly format: string | undefined;
+  /** The model, if it is known before the file is read. */
+  readonly judge?: Judge | undefined;
 }
 
 /** The argument that selects stdin. */
@@ -71,7 +91,7 @@ export async function readSource(
   if (name === STDIN) {
     return {
       name: "stdin",
-      recording: await readFrom("stdin", process.stdin, reading),
+      contents: await readFrom("stdin", process.stdin, reading),
     };
   }
   const found = statSync(name, { throwIfNoEntry: false });
@@ -79,7 +99,7 @@ export async function readSource(
     throw new RunError(`${name}: there is no such file or folder`);
   }
   if (!found.isDirectory()) {
-    return { name, recording: await readFile(name, reading) };
+    return { name, contents: await readFile(name, reading) };
   }
   const author = authorOf(name);
   if (author === "workbench") {
@@ -89,7 +109,7 @@ export async function readSource(
           `history file instead: ${join(name, "history.jsonl")}`,
       );
     }
-    const recording = await readFile(`${name}/history.jsonl`, {
+    const contents = await readFile(`${name}/history.jsonl`, {
       ...reading,
       isVerbatim: true,
     });
@@ -101,13 +121,13 @@ export async function readSource(
       )
       : {};
     const truncation = describeTruncation(
-      namingFile(name, () => eventsOf(recording)).history,
+      namingFile(name, () => eventsOf(contents.recording)).history,
       result,
     );
     if (truncation !== undefined) throw new RunError(`${name}: ${truncation}`);
     return {
       name,
-      recording,
+      contents,
       run: { options, result: runIn(result) },
     };
   }
@@ -122,7 +142,7 @@ export async function readSource(
   // Imported on demand, because it depends on much of the viewer.
   const { readJepsenSetup } = await import("../../../store/jepsen_run.ts");
   const setup = readJepsenSetup(name);
-  return { name, recording: await readFile(file, reading), setup };
+  return { name, contents: await readFile(file, reading), setup };
 }
 
 /**
@@ -143,24 +163,44 @@ const isRun = (result: Partial<TestResult>): result is TestResult =>
 async function readFile(
   path: string,
   options: SourceOptions,
-): Promise<Recording> {
-  return await readFrom(path, createReadStream(path), options);
+): Promise<Contents> {
+  return await readFrom(path, fileChunks(path), options);
 }
 
 async function readFrom(
   name: string,
   chunks: AsyncIterable<Uint8Array>,
-  { format, map, strict, isVerbatim }: SourceOptions,
-): Promise<Recording> {
+  { format, judge, map, strict, isVerbatim }: SourceOptions,
+): Promise<Contents> {
+  const interpretation = { map, strict, isVerbatim };
+  const mayBeStandard = map.length === 0 && !strict && !isVerbatim &&
+    (judge === undefined || judge.checkCompact !== undefined);
   try {
-    const file = await readRecords(chunks, format);
-    return interpret(file, { map, strict, isVerbatim });
+    const { standard, records } = mayBeStandard
+      ? await readStandard(chunks, format)
+      : withoutColumns(await readRecords(chunks, format));
+    if (standard === undefined) {
+      const recording = interpret(records(), interpretation);
+      return { format: recording.file.format, recording };
+    }
+    let recording: Recording | undefined;
+    return {
+      format: standard.format,
+      standard,
+      get recording() {
+        return recording ??= interpret(records(), interpretation);
+      },
+    };
   } catch (error) {
     const isInputError = error instanceof HistoryError ||
       error instanceof Error && "code" in error;
     if (!isInputError) throw error;
     throw new RunError(`${name}: ${messageOf(error)}`);
   }
+}
+
+function withoutColumns(file: Required<Records>): ReadFile {
+  return { standard: undefined, records: () => file };
 }
 
 function readJson<T>(path: string, read: (stored: Stored) => T): T {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { CompactHistory } from "../../../../checkers/compact/compact_history.ts";
 import { findingsOf } from "../../../../checkers/findings/from_prose.ts";
 import {
   type Reported,
@@ -13,6 +14,7 @@ import {
   type CheckResult,
   type MaelstromVerdict,
   type Quantiles,
+  quantiles,
   type Validity,
 } from "../../../../checkers/result.ts";
 import { latenciesOf } from "../../../../checkers/run/latencies.ts";
@@ -41,17 +43,22 @@ export interface Verdict extends Reported {
  * @param isTimed whether the history has real timestamps
  */
 export function verdictOn(
-  history: History,
+  history: History | CompactHistory,
   checked: CheckResult,
   notes: readonly string[],
   isTimed: boolean,
 ): Verdict {
+  const isCompact = history instanceof CompactHistory;
+  const latencies = () =>
+    isCompact ? quantiles(history.latencies()) ?? {} : latenciesOf(history);
   return {
     valid: checked.valid,
     asMaelstrom: asMaelstrom([checked]),
     checked,
-    latencies: isTimed ? latenciesOf(history) : {},
-    operations: countOperations(history),
+    latencies: isTimed ? latencies() : {},
+    operations: isCompact
+      ? history.annotations.operationCount
+      : countOperations(history),
     ...reported(findingsOf(checked)),
     notes: [...notes, ...checked.notes ?? []],
   };
