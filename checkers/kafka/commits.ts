@@ -114,8 +114,8 @@ export function findCommitAnomalies(
    */
   function* committedBy(call: Call): Iterable<[key: number, offset: Integer]> {
     for (let r = call.firstRun; r < call.endRun; r++) {
-      if (logs.runIsSend.at(r) || logs.runEnd[r] === -Infinity) continue;
-      yield [logs.runKey.at(r), logs.runEnd[r]];
+      if (logs.runIsSend.at(r) || logs.runEnd.at(r) === -Infinity) continue;
+      yield [logs.runKey.at(r), logs.runEnd.at(r)];
     }
   }
 

@@ -99,7 +99,7 @@ export function findPhantoms(
         if (writer[m] !== NONE && !(isFailed && status === Status.ok)) continue;
         anomalies.add(isFailed ? "G1a" : "garbage-read", () => {
           const key = logs.keyOf.at(m);
-          const entry = logs.entryOf(m, logs.offsets[i]);
+          const entry = logs.entryOf(m, logs.offsets.at(i));
           return {
             key: logs.keys[key],
             value: logs.values[m],

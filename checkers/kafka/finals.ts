@@ -86,9 +86,9 @@ export function findMissingAtNodes(
     if (reader === undefined) return;
     let isEmpty = true;
     for (let r = call.firstRun; r < call.endRun; r++) {
-      if (logs.runEnd[r] === -Infinity) continue;
+      if (logs.runEnd.at(r) === -Infinity) continue;
       isEmpty = false;
-      reader.positions.set(logs.runKey.at(r), successor(logs.runEnd[r]));
+      reader.positions.set(logs.runKey.at(r), successor(logs.runEnd.at(r)));
     }
     if (isEmpty) reader.empty.push(call);
     else reader.empty = [];

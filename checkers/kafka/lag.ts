@@ -37,8 +37,8 @@ export function worstLag(logs: Logs): Lag {
     if (call.status === Status.fail) continue;
     for (let r = call.firstRun; r < call.endRun; r++) {
       const { offsets, times } = growth[logs.runKey.at(r)];
-      if (!(logs.runEnd[r] > (offsets.at(-1) ?? -Infinity))) continue;
-      offsets.push(logs.runEnd[r]);
+      if (!(logs.runEnd.at(r) > (offsets.at(-1) ?? -Infinity))) continue;
+      offsets.push(logs.runEnd.at(r));
       times.push(call.op.time);
     }
   }
@@ -85,7 +85,7 @@ export function worstLag(logs: Logs): Lag {
     } else {
       for (let r = call.firstRun; r < call.endRun; r++) {
         const key = logs.runKey.at(r);
-        const offset = logs.runEnd[r];
+        const offset = logs.runEnd.at(r);
         const place = places.get(key);
         if (!(offset > (place?.offset ?? -Infinity))) continue;
         if (place) measure(process, consumer, key, place);

@@ -15,6 +15,7 @@ import { stringifyJson } from "../util/json.ts";
 import { IntList } from "../dependencies/graph.ts";
 import { Status, UncheckableError } from "../findings/anomalies.ts";
 import { shorten } from "../findings/words.ts";
+import { IdColumn, OffsetColumn } from "./columns.ts";
 
 /** The placeholder for a missing message, operation or entry. */
 export const NONE = -1;
@@ -116,19 +117,19 @@ export class Logs {
   #rankAt = new Int32Array(0);
 
   // Columns indexed by run.
-  readonly runCall = new IntList();
-  readonly runKey = new IntList();
-  readonly runIsSend = new IntList();
+  readonly runCall = new IdColumn();
+  readonly runKey = new IdColumn();
+  readonly runIsSend = new IdColumn();
   /**
    * The index in `messages` at which each run starts. Run `r` ends just before
    * `runStart[r + 1]`.
    */
-  readonly runStart = new IntList();
-  readonly messages = new IntList();
+  readonly runStart = new IdColumn();
+  readonly messages = new IdColumn();
   /** The offset of each element of `messages`, or NaN if it is unknown. */
-  readonly offsets: Integer[] = [];
+  readonly offsets = new OffsetColumn();
   /** The highest offset of each run, or -Infinity if it has none. */
-  readonly runEnd: Integer[] = [];
+  readonly runEnd = new OffsetColumn();
 
   /**
    * For each message that has several entries, the ranks of its first and last
@@ -233,7 +234,7 @@ export class Logs {
     let end: Integer = -Infinity;
     const first = this.runStart.at(this.runStart.length - 1);
     for (let i = first; i < this.messages.length; i++) {
-      if (this.offsets[i] > end) end = this.offsets[i];
+      if (this.offsets.at(i) > end) end = this.offsets.at(i);
     }
     this.runEnd.push(end);
     this.runStart.push(this.messages.length);
@@ -281,7 +282,7 @@ export class Logs {
       for (let r = call.firstRun; r < call.endRun; r++) {
         if (runIsSend.at(r) && !isIn) continue;
         for (let i = runStart.at(r); i < runStart.at(r + 1); i++) {
-          const offset = offsets[i];
+          const offset = offsets.at(i);
           if (!Number.isNaN(offset)) this.#note(messages.at(i), offset);
         }
       }
@@ -391,8 +392,8 @@ export class Logs {
       if (this.runIsSend.at(r)) continue;
       const entries: number[] = [];
       for (let i = this.runStart.at(r); i < this.runStart.at(r + 1); i++) {
-        if (Number.isNaN(this.offsets[i])) continue;
-        entries.push(this.entryOf(this.messages.at(i), this.offsets[i]));
+        if (Number.isNaN(this.offsets.at(i))) continue;
+        entries.push(this.entryOf(this.messages.at(i), this.offsets.at(i)));
       }
       polls.push({ key: this.runKey.at(r), entries });
     }
@@ -414,7 +415,7 @@ export class Logs {
     for (let r = firstRun; r < endRun; r++) {
       const i = this.runStart.at(r);
       if (!this.runIsSend.at(r) || this.messages.at(i) !== message) continue;
-      return Number.isNaN(this.offsets[i]) ? undefined : this.offsets[i];
+      return Number.isNaN(this.offsets.at(i)) ? undefined : this.offsets.at(i);
     }
     return undefined;
   }

@@ -129,7 +129,7 @@ export function findDisorder(
   }
 
   function entryAt(i: number): number {
-    return logs.entryOf(logs.messages.at(i), logs.offsets[i]);
+    return logs.entryOf(logs.messages.at(i), logs.offsets.at(i));
   }
 
   /**

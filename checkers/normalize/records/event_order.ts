@@ -71,7 +71,7 @@ export function orderEvents(
   log: Assumptions,
 ): Timeline {
   const { events, recordAt, lineAt } = file;
-  const clock = new Times(log);
+  const clock = new Times(log, events.length);
   for (let position = 0; position < events.length; position++) {
     const parts = recordAt(position);
     const boundary = isCompletion(events[position]) ? "end" : "start";
@@ -148,7 +148,8 @@ function readIndices(
   recordAt: (position: number) => Parts,
   lineAt: (position: number) => number,
 ): Indices {
-  const all: number[] = [];
+  const all = new Array<number>(length);
+  let count = 0;
   const restarts: number[] = [];
   let previous = -1;
   for (let position = 0; position < length; position++) {
@@ -162,9 +163,8 @@ function readIndices(
     }
     if (index <= previous) restarts.push(position);
     previous = index;
-    all.push(index);
+    all[count++] = index;
   }
-  const count = all.length;
   return { all: count === length ? all : undefined, count, restarts };
 }
 

@@ -46,7 +46,9 @@ const SPARSE = 10;
 
 export class Times {
   /** The times in the file's unit, relative to `#begin` if that is set. */
-  readonly #times: number[] = [];
+  readonly #times: number[];
+  /** The number of elements of `#times` that are in use. */
+  #length = 0;
   #count = 0;
   #kind: "number" | "date" | undefined;
   /**
@@ -68,8 +70,17 @@ export class Times {
   #lastField: string | undefined;
   readonly #log: Assumptions;
 
-  constructor(log: Assumptions) {
+  /**
+   * @param expected the likely number of times. Reserving their space avoids the
+   * garbage that a growing array leaves behind.
+   */
+  constructor(log: Assumptions, expected = 0) {
     this.#log = log;
+    this.#times = new Array<number>(expected);
+  }
+
+  #append(time: number): void {
+    this.#times[this.#length++] = time;
   }
 
   /** The number of events that have a time. */
@@ -83,7 +94,7 @@ export class Times {
    */
   add(time: unknown, field: string, line: number): void {
     if (time === undefined || time === null) {
-      this.#times.push(NaN);
+      this.#append(NaN);
       return;
     }
     if (field !== this.#lastField) this.#fields.add(field);
@@ -113,9 +124,9 @@ export class Times {
     if (typeof found === "bigint" && this.#count === 0) this.#begin = found;
     this.#count++;
     const begin = this.#begin;
-    if (begin === undefined) this.#times.push(Number(found));
-    else if (typeof found === "bigint") this.#times.push(Number(found - begin));
-    else this.#times.push(found - Number(begin));
+    if (begin === undefined) this.#append(Number(found));
+    else if (typeof found === "bigint") this.#append(Number(found - begin));
+    else this.#append(found - Number(begin));
   }
 
   /**
@@ -138,6 +149,7 @@ export class Times {
       );
     }
     const all = this.#times;
+    all.length = this.#length;
     const unit = this.#kind === "number" ? this.#unit() : NANOSECONDS;
     this.#chosenUnit = unit;
     this.#isUnitKnown ||= this.#kind === "date";
