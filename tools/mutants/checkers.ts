@@ -69,6 +69,14 @@ const transactionBugs: readonly CheckerBug[] = [
     test: `${TESTS}/txn/list_append_test.ts`,
   },
   {
+    name: "check-witness-lost-update",
+    bug: "the replay of a witness lets two concurrent writers of a key commit",
+    file: "checkers/txn/witness/replay.ts",
+    from: "if (storedAt > beganAt && storedAt !== now) return false;",
+    to: "if (storedAt > now) return false;",
+    test: `${TESTS}/txn/witness_test.ts`,
+  },
+  {
     name: "check-own-intermediate-read",
     bug: "a transaction that reads its own intermediate append is rejected",
     file: "checkers/txn/list/reads.ts",

@@ -7,8 +7,8 @@ import { type ListVersions } from "../list/versions.ts";
 import { type Transactions } from "../transactions.ts";
 
 /**
- * What the clients observed. No version has more than one writer, and no
- * transaction that took effect wrote null to a register.
+ * The observations of the clients. No version has more than one writer, and no
+ * transaction wrote null to a register.
  */
 export interface Observations {
   readonly txns: Transactions;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { type History } from "../../../checkers/history.ts";
+import { checkListAppend } from "../../support/oracles/txn_checkers.ts";
 import { history, op, transactionHistory } from "../../support/history.ts";
 import { describeFindings, findingTypes } from "../../support/findings.ts";
 import { loadWording } from "../../support/wording.ts";

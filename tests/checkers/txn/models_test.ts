@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import {
   canonical,
   consistencyModelNames,
   weakerThan,
 } from "../../../checkers/dependencies/consistency_models.ts";
 import { worst } from "../../../checkers/result.ts";
+import {
+  checkListAppend,
+  checkRwRegister,
+} from "../../support/oracles/txn_checkers.ts";
 import { history, transactionHistory } from "../../support/history.ts";
 import { triedOf } from "../../support/tries.ts";
 

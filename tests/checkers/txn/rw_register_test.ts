@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";
 import { type Op } from "../../../checkers/history.ts";
+import { checkRwRegister } from "../../support/oracles/txn_checkers.ts";
 import {
   type Event,
   history,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { type History, pairs } from "../../../checkers/history.ts";
+import { checkRwRegister } from "../../support/oracles/txn_checkers.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { randomTransactions } from "../../support/oracles/txn_histories.ts";
 import { trials, tries } from "../../support/tries.ts";

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
+import {
+  checkListAppend,
+  checkRwRegister,
+} from "../../support/oracles/txn_checkers.ts";
 import { transactionHistory } from "../../support/history.ts";
 import { loadWording } from "../../support/wording.ts";
 

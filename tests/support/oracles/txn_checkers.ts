@@ -1,0 +1,35 @@
+/**
+ * Wraps the transaction checkers so that a valid history is checked both with
+ * and without a witness. A witness would otherwise hide a false alarm in the
+ * anomaly searches, which do not run if a witness is found.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { type History } from "../../../checkers/history.ts";
+import { type CheckResult } from "../../../checkers/result.ts";
+import * as lists from "../../../checkers/txn/list/list_append.ts";
+import * as registers from "../../../checkers/txn/register/rw_register.ts";
+import { type TxnOptions } from "../../../checkers/txn/result.ts";
+
+type Checker = (history: History, options: TxnOptions) => CheckResult;
+
+function confirmed(check: Checker, search: Checker): Checker {
+  return (history, options) => {
+    const result = check(history, options);
+    if (result.valid === true) {
+      assert.deepEqual(search(history, options), result);
+    }
+    return result;
+  };
+}
+
+export const checkListAppend: Checker = confirmed(
+  lists.checkListAppend,
+  lists.searchListAppend,
+);
+
+export const checkRwRegister: Checker = confirmed(
+  registers.checkRwRegister,
+  registers.searchRwRegister,
+);
