@@ -31,7 +31,11 @@ const pages = ["report", "runs", "app", "editor", "worker"] as const;
  */
 export function buildGlomers(): void {
   rmSync(dist, { recursive: true, force: true });
-  bundleCommands();
+  bundleEntries(
+    readdirSync(`${root}package/entries`)
+      .map((name) => `package/entries/${name}`),
+  );
+  bundleEntries(["package/quick_check.ts"], ["--minify"]);
   for (const name of readdirSync(`${dist}/bin`)) {
     const path = `${dist}/bin/${name}`;
     writeFileSync(path, forNode(name, readFileSync(path, "utf8")));
@@ -58,9 +62,10 @@ function describeForJsr(): void {
 /**
  * Bundles each entry point into one file, with shared code in separate chunks.
  */
-function bundleCommands(): void {
-  const entries = readdirSync(`${root}package/entries`)
-    .map((name) => `package/entries/${name}`);
+function bundleEntries(
+  entries: readonly string[],
+  flags: readonly string[] = [],
+): void {
   const args = [
     "bundle",
     "--quiet",
@@ -69,6 +74,7 @@ function bundleCommands(): void {
     "--code-splitting",
     "--outdir",
     `${dist}/bin`,
+    ...flags,
     ...entries,
   ];
   const { error, status, stderr } = spawnSync(process.execPath, args, {

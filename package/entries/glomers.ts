@@ -1,73 +1,7 @@
-import { existsSync, readFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
 import process from "node:process";
-import { downloadDeno, runInDeno } from "../run_in_deno.ts";
-import { downloadDenoWith } from "../../workbench/cluster/nodes/deno_on_path.ts";
-import { workbenchCommands } from "../../workbench/cli/command_table.ts";
-import { isStageCommand } from "../../workbench/cli/project/find_project.ts";
-import { quoted } from "../../checkers/util/flags.ts";
-import { closest } from "../../checkers/util/closest.ts";
-import { wantsHelp } from "../../workbench/run/arguments.ts";
-import { callAs, calledAs } from "../../workbench/run/called_as.ts";
-import { guardOutput } from "../../workbench/cli/terminal/standard_streams.ts";
 
-/** Returns the shell text with which the user can start this program again. */
-function invocation(): string {
-  if (process.env.npm_command === "exec") return "npx glomers";
-  const isOnPath = (process.env.PATH ?? "").split(delimiter)
-    .some((folder) => existsSync(join(folder, "glomers")));
-  return isOnPath ? "glomers" : quoted([process.argv[1]]);
+const [first, second] = process.argv.slice(2);
+if ((first === "workbench" ? second : first) === "check") {
+  await import(new URL("./quick_check.js", import.meta.url).href);
 }
-
-guardOutput();
-callAs(invocation());
-downloadDenoWith(() => downloadDeno("The node's shebang line names Deno."));
-
-const [first = "--help", second] = process.argv.slice(2);
-if (process.argv.length === 2 || first === "help") {
-  process.argv.splice(2, 1, "--help");
-}
-const command = first === "workbench" ? second : first;
-
-if (first === "--version") {
-  const file = new URL("../../package.json", import.meta.url);
-  const { version }: { readonly version: string } = JSON.parse(
-    readFileSync(file, "utf8"),
-  );
-  console.log(version);
-  process.exit(0);
-}
-
-const names = workbenchCommands.map(({ name }) => name);
-const asksForHelp = wantsHelp(process.argv.slice(2));
-const isStage = isStageCommand(
-  process.argv.slice(2).filter((word) => word !== "workbench"),
-);
-const simulates = isStage || command === "simulate" || command === "watch" ||
-  (command === "status" && process.argv.includes("--check"));
-
-// Node.js has no sandbox for untrusted programs, so a command that simulates
-// must run in Deno.
-if (simulates && process.versions.deno === undefined && !asksForHelp) {
-  await runInDeno(process.argv[1], process.argv.slice(2));
-} else if (isStage || first === "workbench" || names.includes(first)) {
-  const { runWorkbench } = await import("../../workbench/cli/main.ts");
-  await runWorkbench(() => import("../../lab/server/lab.ts"));
-} else if (
-  !asksForHelp && !process.argv.some((word) => /^--bin(=|$)/.test(word))
-) {
-  const near = closest(first, names);
-  console.error(
-    `${calledAs("")}: ` +
-      (near === undefined
-        ? "--bin is missing: use it to specify the node program to test, or " +
-          `create an exercise project with ${calledAs("new")} LANGUAGE DIR`
-        : `unknown command ${first}; did you mean ${near}?`),
-  );
-  process.exit(2);
-} else {
-  const { runChallenges } = await import(
-    "../../workbench/cli/run_challenges.ts"
-  );
-  await runChallenges();
-}
+await import("../run_command.ts");
