@@ -109,7 +109,11 @@ export async function pack(run: RunDocument): Promise<string> {
   );
   const packed: Packed = {
     ...run,
-    operations: operations.map(({ result: _, ...rest }) => rest),
+    // JSON omits an undefined field, and a rest pattern would be much slower.
+    operations: operations.map((operation) => ({
+      ...operation,
+      result: undefined,
+    })),
     results: compressPrefixes(results, (i) => kindOfOperation(operations[i])),
     messages: messages && headOf(messages),
   };
