@@ -102,7 +102,8 @@ if ! has_deno; then
 fi
 
 # This configuration has only the four small packages needed to test a node.
-# The packages for reports are downloaded when the first report is written.
+# The packages for reports are downloaded when the first report is written, and
+# Deno's bundler when the first history is checked.
 judge=$root/workbench/judge.json
 
 # Commands use this path when they print a command line for the user.
