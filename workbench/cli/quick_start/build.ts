@@ -8,7 +8,7 @@ import { messageOf } from "../../../lib/errors.ts";
 import { type Manifest, stampOf } from "./manifest.ts";
 
 /** The time limit of a build, including the bundler's download, in ms. */
-const TIMEOUT = 15_000;
+const TIMEOUT = 30_000;
 
 /**
  * The minimum age of a source file, in ms. Some file systems have timestamps
@@ -44,10 +44,13 @@ const replacements = {
  * Builds the bundle in a subfolder of `cache`, and records the outcome in
  * `manifestPath`. Returns undefined if the cache is not writable, if another
  * process is building the bundle, or if a source is being edited.
+ *
+ * @param timeout the time limit of the build, in ms
  */
 export async function buildBundle(
   cache: string,
   manifestPath: string,
+  timeout: number = TIMEOUT,
 ): Promise<Manifest | undefined> {
   try {
     Deno.mkdirSync(cache, { recursive: true });
@@ -56,7 +59,7 @@ export async function buildBundle(
       write: true,
     });
     if (!lock.tryLockSync(true)) return undefined;
-    const manifest = await attemptBuild(cache);
+    const manifest = await attemptBuild(cache, timeout);
     if (manifest !== undefined) {
       Deno.writeTextFileSync(`${manifestPath}.new`, JSON.stringify(manifest));
       Deno.renameSync(`${manifestPath}.new`, manifestPath);
@@ -68,9 +71,12 @@ export async function buildBundle(
   }
 }
 
-async function attemptBuild(cache: string): Promise<Manifest | undefined> {
+async function attemptBuild(
+  cache: string,
+  timeout: number,
+): Promise<Manifest | undefined> {
   const time = Date.now();
-  const signal = AbortSignal.timeout(TIMEOUT);
+  const signal = AbortSignal.timeout(timeout);
   const bundle = `check-${time}`;
   const folder = `${cache}/${bundle}`;
   const flags = configure(folder);

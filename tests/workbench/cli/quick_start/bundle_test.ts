@@ -10,6 +10,9 @@ import { CheckFolder } from "../../../support/check_command.ts";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 
+/** A time limit that a busy machine does not reach, in ms. */
+const BUILD_TIMEOUT = 600_000;
+
 /** Runs a module, and returns its output and stored files without run names. */
 async function outcomeOf(folder: string, module: string, args: string[]) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
@@ -28,7 +31,11 @@ async function outcomeOf(folder: string, module: string, args: string[]) {
 
 Deno.test("the bundle of check behaves like the sources", async (test) => {
   using folder = new CheckFolder();
-  const manifest = await buildBundle(folder.path, `${folder.path}/check.json`);
+  const manifest = await buildBundle(
+    folder.path,
+    `${folder.path}/check.json`,
+    BUILD_TIMEOUT,
+  );
   assert.ok(manifest !== undefined, "a source was edited during the test");
   assert.equal(manifest.failure, undefined);
   const bundle = `${folder.path}/${manifest.bundle}`;
@@ -69,6 +76,23 @@ Deno.test("the bundle of check behaves like the sources", async (test) => {
       await outcomeOf(folder.path, `${ROOT}glomers.ts`, ["check", ...args]),
     );
   });
+});
+
+Deno.test("a build that times out leaves a record but no bundle", async () => {
+  using folder = new CheckFolder();
+  const manifest = await buildBundle(
+    folder.path,
+    `${folder.path}/check.json`,
+    0,
+  );
+  assert.deepEqual([manifest?.failure, manifest?.bundle], [
+    "timed out",
+    undefined,
+  ]);
+  assert.deepEqual(fs.readdirSync(folder.path).sort(), [
+    "check.json",
+    "check.json.lock",
+  ]);
 });
 
 Deno.test("the replacement of node:path agrees with the original", () => {
