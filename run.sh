@@ -24,7 +24,6 @@ root=$(CDPATH='' cd -- "$folder" && pwd -P)
 
 # Checks that the deno on PATH is at least 2.9, which the lock file requires.
 has_deno() {
-  command -v deno >/dev/null || return 1
   case $(deno --version 2>/dev/null) in
   "deno "[01].* | "deno 2."[0-8].*) return 1 ;;
   "deno "[0-9]*.[0-9]*.*) return 0 ;;
