@@ -14,3 +14,10 @@ export interface Catalog {
   /** The lesson pages, as trusted HTML generated from the project's files. */
   readonly pages: Readonly<Record<string, string>>;
 }
+
+/**
+ * Returns the paths of the programs that a node can run, which excludes the
+ * modules that a lesson's programs share.
+ */
+export const runnablePaths = (programs: Catalog["programs"]): string[] =>
+  Object.keys(programs).filter((path) => !/^lessons\/\w+\/shared\//.test(path));

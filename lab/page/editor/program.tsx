@@ -7,7 +7,7 @@
 import { basename, relative } from "pathe";
 import { useMemo } from "preact/hooks";
 import { counted } from "../../../checkers/findings/words.ts";
-import { type Catalog } from "../../run/catalog.ts";
+import { type Catalog, runnablePaths } from "../../run/catalog.ts";
 import { findStep } from "../../run/routes.ts";
 import { type Plan, programOf, unedited } from "../../run/plan.ts";
 import { type Failure, type LogLine } from "../../run/protocol.ts";
@@ -81,7 +81,7 @@ export function ProgramPanel(props: Props) {
               })
             )}
         >
-          {Object.keys(programs).map((file) => (
+          {runnablePaths(programs).map((file) => (
             <option key={file} value={file}>{nameOf(file)}</option>
           ))}
           {isModuleFile(path) && <option value={path}>{path}</option>}

@@ -3,6 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { basename, resolve } from "pathe";
+import { runnablePaths } from "../../../lab/run/catalog.ts";
 import { catalog } from "../../../lab/site/lab_page.ts";
 import { planOf } from "../../../lab/run/plan.ts";
 import {
@@ -28,7 +29,8 @@ Deno.test("program defaults: selecting a program sets its workload and clears th
     raft: "lin-kv",
     lin_kv: "lin-kv",
   };
-  for (const [path, text] of Object.entries(programs)) {
+  for (const path of runnablePaths(programs)) {
+    const text = programs[path];
     const name = /^lessons\/(\w+)\//.exec(path)?.[1] ?? basename(path, ".ts");
     const { workload, args, program } = withProgram(run, { path, text });
     assert.equal(workload, folders[name], path);
