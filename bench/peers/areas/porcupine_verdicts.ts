@@ -20,13 +20,15 @@ import { inWorkspace, type Workspace } from "../workspace.ts";
 
 const area = "porcupine_verdicts";
 
+type Generate = (shape: Shape, random: Random) => Input;
+
 /** The models to compare, each with a generator of valid histories. */
 const subjects: readonly {
   readonly model: string;
   /** Other flags of `check`. */
   readonly flags?: readonly string[];
   readonly count: number;
-  generate(shape: Shape, random: Random): Input;
+  readonly generate: Generate;
 }[] = [
   {
     model: "cas-register",
@@ -59,6 +61,17 @@ function randomShape(random: Random): Shape {
     values: random.pick([undefined, 3]),
     seed: `${random.name}/history`,
   };
+}
+
+/**
+ * Generates a valid history in which at least one operation succeeds. If none
+ * succeeded, `check` would report the verdict unknown by design.
+ */
+function validHistory(generate: Generate, random: Random): Op[] {
+  const history = [...generate(randomShape(random), random).events()];
+  return history.some(({ type }) => type === "ok")
+    ? history
+    : validHistory(generate, random.fork("retry"));
 }
 
 /** The values that a corrupted operation may return. */
@@ -103,7 +116,7 @@ function* compare(workspace: Workspace): Generator<Row> {
   for (const { model, flags = [], count, generate } of subjects) {
     const paths = Array.from({ length: count }, (_, i) => {
       const random = new Random(`${model}/${i}`);
-      const valid = [...generate(randomShape(random), random).events()];
+      const valid = validHistory(generate, random);
       const history = random.chance(CORRUPTED) ? corrupt(valid, random) : valid;
       return workspace.write({ model, events: () => history }).path;
     });
