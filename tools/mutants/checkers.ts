@@ -167,6 +167,60 @@ const counterBugs: readonly CheckerBug[] = [
   },
 ];
 
+/** Bugs in the checks that decide linearizability without the general search. */
+const monitorBugs: readonly CheckerBug[] = [
+  {
+    name: "check-register-refusal",
+    bug:
+      "a compare-and-set may be rejected although a register with unique values has the expected one",
+    file: "checkers/linearizability/monitors/register.ts",
+    from: "begin < period.from || end > period.until;",
+    to: "begin < period.from || end > period.from;",
+    test: `${TESTS}/linearizability/monitors_test.ts`,
+  },
+  {
+    name: "check-set-forked-reads",
+    bug:
+      "two reads of a linearizable set may each lack an element of the other",
+    file: "checkers/linearizability/monitors/set.ts",
+    from: "if (firstReads.size > read.elements.length) {",
+    to: "if (firstReads.size > read.elements.length + 1) {",
+    test: `${TESTS}/linearizability/monitors_test.ts`,
+  },
+  {
+    name: "check-stack-bottom",
+    bug: "an element may be popped while a later one is still on the stack",
+    file: "checkers/linearizability/monitors/nesting.ts",
+    from: "if (bottom === undefined || deadline < until) {",
+    to: "if (bottom === undefined) {",
+    test: `${TESTS}/linearizability/monitors_test.ts`,
+  },
+  {
+    name: "check-stack-one-pop-for-all",
+    bug: "one indeterminate pop may remove several elements",
+    file: "checkers/linearizability/monitors/stack.ts",
+    from: "if (anonymous.length === 0) return LINEARIZABLE;",
+    to: "if (anonymous.length <= 1) return LINEARIZABLE;",
+    test: `${TESTS}/linearizability/monitors_test.ts`,
+  },
+  {
+    name: "check-queue-one-take-for-all",
+    bug: "one indeterminate dequeue may remove several elements",
+    file: "checkers/linearizability/monitors/queue.ts",
+    from: "const assigned = withIndeterminateTakes(operations);",
+    to: "const assigned = earliest;",
+    test: `${TESTS}/linearizability/monitors_test.ts`,
+  },
+  {
+    name: "check-quick-search-reuse",
+    bug: "the quick search may apply an indeterminate write more than once",
+    file: "checkers/linearizability/search/quick_search.ts",
+    from: "if (bit === 0) this.#used.add(update);",
+    to: "if (bit !== 0) this.#used.add(update);",
+    test: `${TESTS}/linearizability/quick_search_test.ts`,
+  },
+];
+
 const queueBugs: readonly CheckerBug[] = [
   {
     name: "check-queue-overtaking",
@@ -246,5 +300,6 @@ export const checkerBugs: readonly CheckerBug[] = [
   ...setBugs,
   ...counterBugs,
   ...queueBugs,
+  ...monitorBugs,
   ...normalizeBugs,
 ];

@@ -69,7 +69,7 @@ function enter(open: Segment[], segment: Segment): void {
 }
 
 /**
- * Returns a function that tells when an element that is present at a given time
+ * Returns a function that computes when an element present at a given time
  * must be gone, so that the later pops that returned nothing are possible.
  */
 function emptyDeadlines(

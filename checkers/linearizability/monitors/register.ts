@@ -103,7 +103,7 @@ function versionsOf(
   return versions;
 }
 
-/** Adds each read to its version. Returns a violation if there is none. */
+/** Adds each read to its version, or reports a value that was not written. */
 function attachReads(
   intervals: readonly Interval<RegisterOperation>[],
   versions: ReadonlyMap<string, Version>,
