@@ -96,7 +96,20 @@ const TIME_SUFFIXES = new Set(["time", "timestamp", "ts", "at", "t", "unix"]);
 
 /** Returns a name or word in lower case, without spaces and punctuation. */
 export function fold(text: string): string {
+  if (isFolded(text)) return text;
   return text.toLowerCase().replaceAll(/[\s_:?!'-]/g, "");
+}
+
+const LOWER_A = "a".charCodeAt(0);
+const LOWER_Z = "z".charCodeAt(0);
+
+/** Checks for the common case of a word that has only lowercase letters. */
+function isFolded(text: string): boolean {
+  for (let i = 0; i < text.length; i++) {
+    const code = text.charCodeAt(i);
+    if (code < LOWER_A || code > LOWER_Z) return false;
+  }
+  return true;
 }
 
 /** Returns the name of a field that may be nested: `b` for the path `a.b`. */

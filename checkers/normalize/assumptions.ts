@@ -58,8 +58,11 @@ export class Assumptions {
         line,
       );
     }
-    const assumption = this.#applied.get(text) ?? { rule, text, lines: [] };
-    this.#applied.set(text, assumption);
+    let assumption = this.#applied.get(text);
+    if (assumption === undefined) {
+      assumption = { rule, text, lines: [] };
+      this.#applied.set(text, assumption);
+    }
     const { lines } = assumption;
     if (line !== undefined && lines.at(-1) !== line) lines.push(line);
   }

@@ -152,12 +152,17 @@ export class Mapping {
     return this.#words.get("f")?.get(fold(word));
   }
 
+  /** Whether any entry gives a meaning to a word. */
+  get hasWords(): boolean {
+    return this.#words.size > 0;
+  }
+
   /**
    * Returns a word's meaning from the first of the given scopes that defines
    * the word.
    */
   meaningOf(word: string, ...scopes: readonly string[]): Meaning | undefined {
-    if (this.#words.size === 0) return undefined;
+    if (!this.hasWords) return undefined;
     return scopes
       .map((scope) => this.#words.get(scopeOf(scope))?.get(fold(word)))
       .find(isMeaning);

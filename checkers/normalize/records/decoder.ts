@@ -22,6 +22,7 @@ import { asFlags, type Mapping, MappingError } from "../mapping.ts";
 import { asWord, meaningOfWord, type WordMeaning } from "../outcome_words.ts";
 import { isNothing, isRecord, isZeroValue } from "../values.ts";
 import { type Parts, type Signal } from "./parts.ts";
+import { Recipes } from "./recipes.ts";
 
 const RULE = "field-names";
 
@@ -81,6 +82,7 @@ export class Decoder {
    * records repeat these names, which then need no lookup.
    */
   readonly #standardNames: string[] = [];
+  readonly #recipes = new Recipes((name) => this.roleOf(name));
   readonly #mapping: Mapping;
   readonly #assumptions: Assumptions;
 
@@ -99,11 +101,16 @@ export class Decoder {
     if (!this.#mapping.hasFields && this.#isStandard(record)) {
       return record as Parts;
     }
+    const kind = this.#recipes.kindOf(record);
+    const known = kind?.decode(record);
+    if (known !== undefined) return known;
     const fields = this.#fieldsOf(record, "");
     this.#resolveTypeAndFunction(fields);
     resolveTimes(fields);
     const flattened = fields.flatMap((field) => this.#flatten(field, fields));
-    return this.#assemble(flattened, record, line);
+    const parts = this.#assemble(flattened, record, line);
+    if (isRepeatable(fields, flattened)) kind?.remember(parts);
+    return parts;
   }
 
   /**
@@ -354,6 +361,26 @@ export class Decoder {
       `(or, for the other one, ${asFlags(`ignore=${field.path}`)})`,
     );
   }
+}
+
+/**
+ * Checks whether every record of the same kind gets the same roles. This is not
+ * so if a list was taken apart, if two fields compete for a role, or if a field
+ * is kept under another name.
+ */
+function isRepeatable(
+  fields: readonly Field[],
+  flattened: readonly Field[],
+): boolean {
+  const roles = fields.flatMap(({ role }) =>
+    role !== undefined && isValueRole(role) ? [role] : []
+  );
+  return roles.includes("f") && new Set(roles).size === roles.length &&
+    fields.length === flattened.length &&
+    fields.every((field, i) =>
+      field === flattened[i] &&
+      (keptName(field.path) ?? field.path) === field.path
+    );
 }
 
 /** Returns the standard spelling of a field that checkers read directly. */

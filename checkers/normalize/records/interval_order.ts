@@ -48,23 +48,25 @@ export function orderIntervals(
   );
   closeIrregularOperations(operations, byStart, times);
 
-  const events = byStart.flatMap((position) => {
+  const events: EventId[] = [];
+  for (const position of byStart) {
     const { process, response } = operations[position];
-    return [
-      ...process === NEMESIS ? [] : [invocationOf(position)],
-      ...response === undefined ? [] : [completionOf(position)],
-    ];
-  }).sort((a, b) => times[a] - times[b]);
+    if (process !== NEMESIS) events.push(invocationOf(position));
+    if (response !== undefined) events.push(completionOf(position));
+  }
+  events.sort((a, b) => times[a] - times[b]);
 
   const ordered: EventId[] = [];
   for (let first = 0; first < events.length;) {
     let next = first + 1;
     while (times[events[next]] === times[events[first]]) next++;
-    const group = events.slice(first, next);
-    const inOrder = group.length > 1
-      ? orderSimultaneous(operations, group, log)
-      : group;
-    for (const event of inOrder) ordered.push(event);
+    if (next === first + 1) ordered.push(events[first]);
+    else {
+      const group = events.slice(first, next);
+      for (const event of orderSimultaneous(operations, group, log)) {
+        ordered.push(event);
+      }
+    }
     first = next;
   }
   return {

@@ -145,6 +145,11 @@ function decide(
   context: Context,
   assume: Assume,
 ): boolean {
+  // A lone status `ok` is the most common case, and needs no interpretation.
+  const [first] = operation.signals;
+  const isPlainOk = operation.signals.length === 1 && first.role === "status" &&
+    first.value === "ok" && !context.mapping.hasWords;
+  if (isPlainOk) return true;
   const readings = new Map<Reading, Signal>();
   for (const signal of operation.signals) {
     const reading = read(signal, operation, context, assume);

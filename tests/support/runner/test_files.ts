@@ -61,6 +61,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/normalize/interpretation_test.ts": () => import("../../../tests/checkers/normalize/interpretation_test.ts"),
   "tests/checkers/normalize/map_and_strict_test.ts": () => import("../../../tests/checkers/normalize/map_and_strict_test.ts"),
   "tests/checkers/normalize/packed_operations_test.ts": () => import("../../../tests/checkers/normalize/packed_operations_test.ts"),
+  "tests/checkers/normalize/recipes_test.ts": () => import("../../../tests/checkers/normalize/recipes_test.ts"),
   "tests/checkers/normalize/standard_test.ts": () => import("../../../tests/checkers/normalize/standard_test.ts"),
   "tests/checkers/normalize/styles_test.ts": () => import("../../../tests/checkers/normalize/styles_test.ts"),
   "tests/checkers/normalize/values_test.ts": () => import("../../../tests/checkers/normalize/values_test.ts"),
