@@ -207,7 +207,9 @@ export class Times {
   #likelyUnit(): Unit {
     let least = Infinity;
     let most = -Infinity;
-    for (const time of this.#times) {
+    const times = this.#times;
+    for (let i = 0; i < times.length; i++) {
+      const time = times[i];
       if (time < least) least = time;
       if (time > most) most = time;
     }
