@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { CompactHistory } from "../../checkers/compact/compact_history.ts";
 import { type CheckResult, type History } from "../../checkers/mod.ts";
 import { check, summaryOf } from "../../workbench/cli/commands/check/check.ts";
 import { parseCheckOptions } from "../../workbench/cli/commands/check/options.ts";
@@ -57,7 +58,9 @@ async function checkContent(
     const source = { ...checked.source, name: "history" };
     const stored = { folder: "store", page: "report.html" };
     return {
-      history: checked.history,
+      history: checked.history instanceof CompactHistory
+        ? checked.history.events()
+        : checked.history,
       result: checked.verdict.checked,
       options: checked.own,
       json: summaryOf({ ...checked, source }, stored),
