@@ -97,7 +97,7 @@ export class RpcClient {
     const timer = this.scheduler.after(timeout, () => {
       this.#timedOut.add(msgId);
       this.#settle({
-        error: tracelessError(
+        error: new RpcError(
           ErrorCode.timeout,
           `${dest} did not answer ${body.type} within ${timeout} ms`,
         ),
@@ -176,19 +176,7 @@ function errorIn(body: Body): RpcError {
     const message = typeof text === "string" || text === undefined
       ? text
       : stringifyJson(text);
-    return tracelessError(code, message ?? "");
+    return new RpcError(code, message ?? "");
   }
-  return tracelessError(NaN, stringifyJson(body));
-}
-
-/**
- * Creates an error without a stack trace. The trace would show only the
- * scheduler, and capturing it takes longer than delivering a message.
- */
-function tracelessError(code: number, text: string): RpcError {
-  const limit: unknown = Reflect.get(Error, "stackTraceLimit");
-  Reflect.set(Error, "stackTraceLimit", 0);
-  const error = new RpcError(code, text);
-  Reflect.set(Error, "stackTraceLimit", limit);
-  return error;
+  return new RpcError(NaN, stringifyJson(body));
 }
