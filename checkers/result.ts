@@ -345,7 +345,7 @@ export function explainedTypes(result: CheckResult): string[] {
  * Computes the quantiles of durations in ms, or returns undefined for an empty
  * list.
  */
-export function quantiles(values: readonly number[]): Quantiles | undefined {
+export function quantiles(values: ArrayLike<number>): Quantiles | undefined {
   if (values.length === 0) return undefined;
   const sorted = new Float64Array(values).sort();
   return Object.fromEntries(

@@ -30,16 +30,21 @@ export class IdColumn {
 
 /** A list of offsets, which may be any numbers or bigints. */
 export class OffsetColumn {
-  readonly #pages: Float64Array[] = [];
+  /** The pages, each of which has 32-bit cells until an offset does not fit. */
+  readonly #pages: (Int32Array | Float64Array)[] = [];
   /** The bigints by position. Their cells in the pages are unused. */
   #large: Map<number, bigint> | undefined;
   length = 0;
 
   push(offset: Integer): void {
     const i = this.length++;
-    if ((i & IN_PAGE) === 0) this.#pages.push(new Float64Array(PAGE_SIZE));
+    if ((i & IN_PAGE) === 0) this.#pages.push(new Int32Array(PAGE_SIZE));
     if (typeof offset === "number") {
-      this.#pages[i >> PAGE_BITS][i & IN_PAGE] = offset;
+      const page = i >> PAGE_BITS;
+      const isTooNarrow = !Object.is(offset | 0, offset) &&
+        this.#pages[page] instanceof Int32Array;
+      if (isTooNarrow) this.#pages[page] = new Float64Array(this.#pages[page]);
+      this.#pages[page][i & IN_PAGE] = offset;
     } else {
       this.#large ??= new Map();
       this.#large.set(i, offset);

@@ -12,6 +12,7 @@ import { countLeading } from "../util/count_leading.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 import { compare, type Integer } from "../util/integers.ts";
 import { stringifyJson } from "../util/json.ts";
+import { EVENTS_PER_OPERATION, ReservedList } from "../util/reserved_list.ts";
 import { IntList } from "../dependencies/graph.ts";
 import { Status, UncheckableError } from "../findings/anomalies.ts";
 import { shorten } from "../findings/words.ts";
@@ -84,31 +85,31 @@ type Pair = readonly [offset: Integer | null, message: unknown];
  */
 export class Logs {
   /** The calls in order of invocation. */
-  readonly calls: Call[] = [];
+  readonly calls: Call[];
   /**
    * The history's events in order, as `c` for the invocation of call `c` and
    * `~c` for its completion.
    */
-  readonly events = new IntList();
+  readonly events: IntList;
 
   readonly keys: string[] = [];
   readonly #keyNumbers = new Map<string, number>();
   readonly #messageNumbers: MessageNumbers[] = [];
 
   // Columns indexed by message.
-  readonly keyOf = new IntList();
+  readonly keyOf = new IdColumn();
   readonly values: unknown[] = [];
   /** The call that sent each message. */
-  readonly writer: number[] = [];
+  readonly writer: Int32Array;
   /** The first successful call that polled each message. */
-  readonly reader: number[] = [];
+  readonly reader: Int32Array;
   /** The first entry of each message. */
-  readonly #entryOf: number[] = [];
+  readonly #entryOf: Int32Array;
   /** For each message that has several entries, its entries by offset. */
   readonly moved = new Map<number, Map<Integer, number>>();
 
   // Columns indexed by entry.
-  readonly messageAt = new IntList();
+  readonly messageAt = new IdColumn();
   readonly offsetAt: Integer[] = [];
   /**
    * The rank of each entry, which is its position in its log, counted from 0
@@ -146,14 +147,21 @@ export class Logs {
    */
   constructor(history: History) {
     this.runStart.push(0);
-    this.#readCalls(history);
+    this.events = new IntList(history.length);
+    this.calls = this.#readCalls(history);
+    const messageCount = this.values.length;
+    this.writer = new Int32Array(messageCount).fill(NONE);
+    this.reader = new Int32Array(messageCount).fill(NONE);
+    this.#entryOf = new Int32Array(messageCount).fill(NONE);
+    this.#noteWritersAndReaders();
     this.#noteOffsets();
     this.#sortLogs();
   }
 
   // ---- construction
 
-  #readCalls(history: History): void {
+  #readCalls(history: History): Call[] {
+    const calls = new ReservedList<Call>(history.length / EVENTS_PER_OPERATION);
     const open = new Map<Op["process"], number>();
     for (const op of history) {
       const { process, type, f } = op;
@@ -161,18 +169,18 @@ export class Logs {
       if (!touchesMessages(f) && !assigns(f)) continue;
       let c = open.get(process);
       if (type === "invoke" || c === undefined) {
-        c = this.calls.push({
+        c = calls.add({
           invocation: op,
           op,
           status: Status.info,
           firstRun: 0,
           endRun: 0,
-        }) - 1;
+        });
         open.set(process, c);
         this.events.push(c);
       }
       if (type === "invoke") continue;
-      const call = this.calls[c];
+      const call = calls.at(c);
       call.op = op;
       call.status = Status[type];
       open.delete(process);
@@ -180,13 +188,14 @@ export class Logs {
       if (touchesMessages(f)) this.#readRuns(c, call);
     }
     for (const c of open.values()) {
-      const call = this.calls[c];
+      const call = calls.at(c);
       if (touchesMessages(call.op.f)) this.#readRuns(c, call);
     }
+    return calls.toArray();
   }
 
   #readRuns(c: number, call: Call): void {
-    const { op, status } = call;
+    const { op } = call;
     const value = op.value ?? call.invocation.value;
     call.firstRun = this.runKey.length;
     if (!Array.isArray(value)) throw malformed(op);
@@ -197,7 +206,6 @@ export class Logs {
         // Some clients do not receive an offset and record only the message.
         const [offset, value]: Pair = isPair(mop[2]) ? mop[2] : [null, mop[2]];
         const m = this.#messageNumber(key, value);
-        this.writer[m] = c;
         this.#push(m, offset ?? NaN);
         this.#endRun(c, key, 1);
       } else if (mop[0] === "poll") {
@@ -210,9 +218,6 @@ export class Logs {
           for (const pair of pairs) {
             if (!isPair(pair)) throw malformed(op);
             const m = this.#messageNumber(key, pair[1]);
-            if (status === Status.ok && this.reader[m] === NONE) {
-              this.reader[m] = c;
-            }
             this.#push(m, pair[0] ?? NaN);
           }
           this.#endRun(c, key, 0);
@@ -262,11 +267,22 @@ export class Logs {
       message = this.values.push(value) - 1;
       numbers.set(value, message);
       this.keyOf.push(key);
-      this.writer.push(NONE);
-      this.reader.push(NONE);
-      this.#entryOf.push(NONE);
     }
     return message;
+  }
+
+  #noteWritersAndReaders(): void {
+    const { calls, messages, reader, runCall, runIsSend, runStart } = this;
+    for (let r = 0; r < runCall.length; r++) {
+      const c = runCall.at(r);
+      if (runIsSend.at(r)) {
+        this.writer[messages.at(runStart.at(r))] = c;
+      } else if (calls[c].status === Status.ok) {
+        for (let i = runStart.at(r); i < runStart.at(r + 1); i++) {
+          if (reader[messages.at(i)] === NONE) reader[messages.at(i)] = c;
+        }
+      }
+    }
   }
 
   /**

@@ -11,6 +11,7 @@ import { canonicalJson } from "../util/json.ts";
 import { isPair } from "../util/keyed.ts";
 import { attachTable, NONE } from "../util/operation_table.ts";
 import { withFields } from "../util/packed_events.ts";
+import { ReservedList } from "../util/reserved_list.ts";
 import { VERSION_FIELD } from "../linearizability/register_versions.ts";
 import { type Operation } from "./operation.ts";
 import { type Recording } from "./records/interpret.ts";
@@ -57,7 +58,7 @@ export function buildHistory(
     byPosition[operation.position] = operation;
   }
   const keepsFields = options.keepsFields && style === "events";
-  const history: Op[] = [];
+  const events = new ReservedList<Op>(timeline.events.length);
   const exemptCount = options.exempt.reduce((sum, flag) => sum + flag, 0);
   const table = new TableBuilder(
     operations.length + exemptCount,
@@ -74,16 +75,16 @@ export function buildHistory(
     if (process === NEMESIS) {
       const type = isOpType(request.type) ? request.type : "info";
       const { value, error } = request;
-      history.push(
+      events.add(
         eventOf(request, { index, time, type, process, f, value, error }, true),
       );
     } else if (options.exempt[id] === 1) {
-      if (isCompletion(event)) table.complete(id, history.length);
-      else table.invoke(id, history.length, undefined);
+      if (isCompletion(event)) table.complete(id, events.length);
+      else table.invoke(id, events.length, undefined);
       const record = isCompletion(event) ? response : request;
-      history.push(placed(record, { process, index, time }));
+      events.add(placed(record, { process, index, time }));
     } else if (operation !== undefined && isCompletion(event)) {
-      table.complete(id, history.length);
+      table.complete(id, events.length);
       const completion = eventOf(response, {
         index,
         time,
@@ -97,10 +98,10 @@ export function buildHistory(
         ),
         error: operation.error,
       }, keepsFields);
-      history.push(withObservations(completion, operation));
+      events.add(withObservations(completion, operation));
     } else if (operation !== undefined) {
-      table.invoke(id, history.length, operation.key);
-      history.push(eventOf(request, {
+      table.invoke(id, events.length, operation.key);
+      events.add(eventOf(request, {
         index,
         time,
         type: "invoke",
@@ -112,6 +113,7 @@ export function buildHistory(
     }
   }
   const { isKeyed } = options;
+  const history = events.toArray();
   attachTable(history, { ...table.columns(), isKeyed, hasRealTime });
   return history;
 }

@@ -124,8 +124,7 @@ export function normalize(
   const isSchemaless = typeof schema === "string";
   const exempt = isSchemaless
     ? new Uint8Array(0)
-    : Uint8Array.from(recording.operations, (recorded) =>
-      Number(needsNoRules(recorded, schema)));
+    : exemptions(recording, schema);
   const context: Context = {
     modelName: name,
     schema: isSchemaless ? { operations: {}, keys: "inside" } : schema,
@@ -165,6 +164,13 @@ export function normalize(
     doubts: log.doubts,
     fields: new Map([...recording.fields, ...context.decoder.roles]),
   };
+}
+
+/** Returns 1 for each operation that needs no rules, and 0 for the others. */
+function exemptions({ operations }: Recording, schema: Schema): Uint8Array {
+  return new Uint8Array(operations.length).map((_, position) =>
+    Number(needsNoRules(operations[position], schema))
+  );
 }
 
 function operationsOf(

@@ -7,14 +7,16 @@ import { type Quantiles, quantiles } from "../result.ts";
  */
 export function latenciesOf(history: History): Quantiles {
   const begun = new Map<unknown, number>();
-  const latencies: number[] = [];
+  // The unused part of a typed array takes no memory.
+  const latencies = new Float64Array(history.length);
+  let count = 0;
   for (const { type, process, time } of history) {
     if (process === NEMESIS) continue;
     const begin = begun.get(process);
     if (type === "ok" && begin !== undefined) {
-      latencies.push((time - begin) / 1e6);
+      latencies[count++] = (time - begin) / 1e6;
     }
     if (type === "invoke") begun.set(process, time);
   }
-  return quantiles(latencies) ?? {};
+  return quantiles(latencies.subarray(0, count)) ?? {};
 }

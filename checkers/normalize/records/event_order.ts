@@ -29,7 +29,10 @@ const MAX_STEP_BACK = 1e9;
 
 /** The indices of a file's events. */
 interface Indices {
-  /** The index of every event, or undefined if some events have no index. */
+  /**
+   * The index of every event, or undefined if some events have no index or
+   * every index equals its position.
+   */
   readonly all: readonly number[] | undefined;
   readonly count: number;
   /** The positions at which the index does not increase. */
@@ -128,7 +131,9 @@ export function orderEvents(
       "Some events have no time, so they are given the time of the previous event.",
     );
   }
-  if (indices.count > 0 && (order !== undefined || !indices.all)) {
+  if (
+    indices.count > 0 && (order !== undefined || indices.count < events.length)
+  ) {
     log.observe("Events are renumbered from 0.");
   }
   const inOrder = <T>(items: readonly T[]) =>
@@ -148,7 +153,7 @@ function readIndices(
   recordAt: (position: number) => Parts,
   lineAt: (position: number) => number,
 ): Indices {
-  const all = new Array<number>(length);
+  let arePositions = true;
   let count = 0;
   const restarts: number[] = [];
   let previous = -1;
@@ -163,9 +168,17 @@ function readIndices(
     }
     if (index <= previous) restarts.push(position);
     previous = index;
-    all[count++] = index;
+    arePositions &&= Object.is(index, position);
+    count++;
   }
-  return { all: count === length ? all : undefined, count, restarts };
+  if (arePositions || count < length) {
+    return { all: undefined, count, restarts };
+  }
+  const all = Array.from(
+    { length },
+    (_, position) => Number(recordAt(position).index),
+  );
+  return { all, count, restarts };
 }
 
 /**

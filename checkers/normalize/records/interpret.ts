@@ -67,7 +67,12 @@ export function interpret(
   const mapping = new Mapping(interpretation.map);
   const log = new Assumptions(interpretation.strict);
   const decoder = new Decoder(mapping, log);
-  const pairing = new Pairing(mapping, log, format === undefined);
+  const pairing = new Pairing(
+    mapping,
+    log,
+    format === undefined,
+    records.length,
+  );
   for (let position = 0; position < records.length; position++) {
     const record = records[position];
     const line = lines[position];

@@ -12,6 +12,10 @@ import { fold } from "../../formats/field_names.ts";
 import { HistoryError, show } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
 import { sameJson } from "../../util/json.ts";
+import {
+  EVENTS_PER_OPERATION,
+  ReservedList,
+} from "../../util/reserved_list.ts";
 import { counted } from "../../findings/words.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { ANY_WORD, type Mapping, MappingError } from "../mapping.ts";
@@ -46,12 +50,12 @@ export function describeOpen(count: number): string {
 }
 
 export class Pairing {
-  readonly operations: RecordedOperation[] = [];
+  readonly #operations: ReservedList<RecordedOperation>;
   /**
    * The events in file order. This list is not used if each record is a whole
    * operation (style `operations`).
    */
-  readonly events: EventId[] = [];
+  readonly #events: ReservedList<EventId>;
   readonly processes = new Processes();
   #style: Style | undefined;
   /**
@@ -75,10 +79,21 @@ export class Pairing {
     mapping: Mapping,
     log: Assumptions,
     requiresInvocations: boolean,
+    recordCount: number,
   ) {
+    this.#operations = new ReservedList(recordCount / EVENTS_PER_OPERATION);
+    this.#events = new ReservedList(recordCount);
     this.#mapping = mapping;
     this.#log = log;
     this.#requiresInvocations = requiresInvocations;
+  }
+
+  get operations(): RecordedOperation[] {
+    return this.#operations.toArray();
+  }
+
+  get events(): EventId[] {
+    return this.#events.toArray();
   }
 
   get style(): Style {
@@ -92,7 +107,7 @@ export class Pairing {
   add(parts: Parts, line: number): void {
     if (parts.process === NEMESIS) {
       const position = this.#begin(NEMESIS, parts, line, parts);
-      this.events.push(completionOf(position));
+      this.#events.add(completionOf(position));
       return;
     }
     if (this.#style === undefined && isWholeOperation(parts)) {
@@ -100,9 +115,9 @@ export class Pairing {
     }
     const process = this.processes.numberOf(parts, line);
     if (this.#style === "operations") {
-      this.#begin(process ?? this.operations.length, parts, line, parts);
+      this.#begin(process ?? this.#operations.length, parts, line, parts);
     } else if (parts.type === "invoke") {
-      this.#invoke(process ?? this.operations.length, parts, line);
+      this.#invoke(process ?? this.#operations.length, parts, line);
     } else {
       this.#complete(process, parts, line);
     }
@@ -133,14 +148,14 @@ export class Pairing {
     response?: Parts,
   ): number {
     const f = this.#functionOf(request, line);
-    return this.operations.push({
+    return this.#operations.add({
       process,
       f,
       request,
       response,
       line,
       responseLine: line,
-    }) - 1;
+    });
   }
 
   #invoke(process: number, parts: Parts, line: number): void {
@@ -149,10 +164,12 @@ export class Pairing {
     const position = this.#begin(process, parts, line);
     const open = this.#open.get(process);
     if (open !== undefined) {
-      const earlier = this.operations[open];
+      const earlier = this.#operations.at(open);
       throw new HistoryError(
         `process ${this.processes.nameOf(process)} invokes ` +
-          `${this.operations[position].f} before its ${earlier.f} on line ` +
+          `${
+            this.#operations.at(position).f
+          } before its ${earlier.f} on line ` +
           `${earlier.line} has completed. A process performs one operation at ` +
           "a time, so record an info event after a timeout, and keep " +
           "separate histories in separate files",
@@ -161,7 +178,7 @@ export class Pairing {
     }
     if (this.#crashed.has(process)) this.#log.observe(CONTINUES_AFTER_INFO);
     this.#open.set(process, position);
-    this.events.push(invocationOf(position));
+    this.#events.add(invocationOf(position));
   }
 
   #complete(recorded: number | undefined, parts: Parts, line: number): void {
@@ -171,7 +188,7 @@ export class Pairing {
     const process = recorded ?? this.#matchingProcess(parts, line);
     const position = this.#open.get(process);
     if (position === undefined) return this.#addOrphan(process, parts, line);
-    const operation = this.operations[position];
+    const operation = this.#operations.at(position);
     const f = isNothing(parts.f) ? operation.f : this.#functionOf(parts, line);
     if (f !== operation.f && fold(f) !== fold(operation.f)) {
       throw new HistoryError(
@@ -184,7 +201,7 @@ export class Pairing {
     operation.responseLine = line;
     this.#open.delete(process);
     if (parts.type === "info") this.#crashed.add(process);
-    this.events.push(completionOf(position));
+    this.#events.add(completionOf(position));
   }
 
   /**
@@ -203,7 +220,8 @@ export class Pairing {
       this.#style = "completions";
     }
     const position = this.#begin(process, parts, line, parts);
-    this.events.push(invocationOf(position), completionOf(position));
+    this.#events.add(invocationOf(position));
+    this.#events.add(completionOf(position));
   }
 
   #refuseOrphan(process: number, parts: Parts, line: number): HistoryError {
@@ -255,7 +273,7 @@ export class Pairing {
   #matchingProcess(parts: Parts, line: number): number {
     const f = isNothing(parts.f) ? undefined : this.#functionOf(parts, line);
     const matches = [...this.#open.values()]
-      .map((position) => ({ position, ...this.operations[position] }))
+      .map((position) => ({ position, ...this.#operations.at(position) }))
       .filter((open) =>
         (f === undefined || open.f === f) &&
         mayComplete(open.request.key, parts.key) &&
@@ -271,7 +289,7 @@ export class Pairing {
         unusedFields(parts, isScalar),
       );
     }
-    return matches.at(0)?.position ?? this.operations.length;
+    return matches.at(0)?.position ?? this.#operations.length;
   }
 
   #functionOf(parts: Parts, line: number): string {

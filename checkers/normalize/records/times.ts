@@ -76,7 +76,10 @@ export class Times {
    */
   constructor(log: Assumptions, expected = 0) {
     this.#log = log;
-    this.#times = new Array<number>(expected);
+    // An array that starts with a float is not copied when the first large time
+    // is stored.
+    this.#times = [NaN];
+    this.#times.length = expected;
   }
 
   #append(time: number): void {

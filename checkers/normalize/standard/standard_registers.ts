@@ -188,7 +188,7 @@ export class StandardRegisters {
       valueSources: this.#valueSources,
       times: timeline.times,
       origin: originOf(timeline, log),
-      indices: unlessPositions(timeline.indices),
+      indices: timeline.indices,
       processNumbers: new Map(
         named.map(([code, { process }]) => [code, process]),
       ),
@@ -265,12 +265,6 @@ export class StandardRegisters {
       throw error;
     }
   }
-}
-
-/** Drops indices that equal the positions, so that they need no lookup. */
-function unlessPositions(indices: Timeline["indices"]): Timeline["indices"] {
-  // Indices increase and are not negative, so the last one decides.
-  return indices && indices.at(-1) === indices.length - 1 ? undefined : indices;
 }
 
 /** Checks that the `outcomes` rule would not reinterpret a completion. */

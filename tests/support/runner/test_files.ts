@@ -95,6 +95,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/util/json_test.ts": () => import("../../../tests/checkers/util/json_test.ts"),
   "tests/checkers/util/lines_test.ts": () => import("../../../tests/checkers/util/lines_test.ts"),
   "tests/checkers/util/packed_events_test.ts": () => import("../../../tests/checkers/util/packed_events_test.ts"),
+  "tests/checkers/util/reserved_list_test.ts": () => import("../../../tests/checkers/util/reserved_list_test.ts"),
   "tests/checkers/util/truncate_test.ts": () => import("../../../tests/checkers/util/truncate_test.ts"),
   "tests/checkers/workloads/bank_test.ts": () => import("../../../tests/checkers/workloads/bank_test.ts"),
   "tests/checkers/workloads/echo_test.ts": () => import("../../../tests/checkers/workloads/echo_test.ts"),
