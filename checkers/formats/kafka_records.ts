@@ -6,9 +6,16 @@
 import { EventPacker } from "../util/packed_events.ts";
 import { type Emit, type Fields } from "./format.ts";
 
+/**
+ * The number of initial records that are not packed. If many more survived, V8
+ * would allocate all parsed records in its old generation, where the discarded
+ * ones stay until a full collection.
+ */
+const UNPACKED_RECORDS = 5000;
+
 /** Returns a function that passes records on, packed if they hold Kafka steps. */
 export function packingKafkaRecords(emit: Emit): Emit {
-  const packer = new EventPacker();
+  const packer = new EventPacker(UNPACKED_RECORDS);
   return (record, line) =>
     emit(hasKafkaSteps(record) ? packer.pack(record) : record, line);
 }

@@ -41,6 +41,22 @@ export interface Requested {
 }
 
 /**
+ * A normalized history that is ready to be checked. It does not refer to its
+ * recording unless the file is ambiguous, so that the recording can be freed.
+ */
+export interface Prepared extends Omit<Judgment, "result"> {
+  /** The options to pass to the checker. */
+  readonly checkerOptions: ModelOptions;
+  /** Whether the workbench recorded the history. */
+  readonly isVerbatim: boolean;
+  /** The data for reading the file again, if it is ambiguous. */
+  readonly ambiguity?: {
+    readonly recording: Recording;
+    readonly doubts: readonly Doubt[];
+  };
+}
+
+/**
  * Normalizes a recording and checks it against a model.
  *
  * @throws {HistoryError} if the history cannot be checked against the model
@@ -50,20 +66,53 @@ export function judgeRecording(
   judge: Judge,
   requested: Requested,
 ): Judgment {
+  return judgePrepared(prepare(recording, judge, requested), judge);
+}
+
+/**
+ * Normalizes a recording and chooses the options for its check.
+ *
+ * @throws {HistoryError} if the history cannot be checked against the model
+ */
+export function prepare(
+  recording: Recording,
+  judge: Judge,
+  requested: Requested,
+): Prepared {
   const normalized = normalizeFor(recording, judge);
   const { history, doubts } = normalized;
   const notes = abridge(normalized.notes);
   const weaker = withoutRealTime(recording, judge, requested);
   const options = { ...requested.options, ...weaker };
-  const { strict, isVerbatim } = recording.interpretation;
+  const { strict, isVerbatim = false } = recording.interpretation;
   // Without an explicit initial value, the checker would also try an initial
   // value of 0. Strict mode must not make that assumption, so pass `null`.
   const assumesEmpty = strict && options.initial === undefined;
-  const checked = assumesEmpty ? { ...options, initial: null } : options;
+  const checkerOptions = assumesEmpty ? { ...options, initial: null } : options;
+  const weakened = Object.values(weaker ?? {}).flat().join(", ");
+  return {
+    history,
+    options,
+    checkerOptions,
+    isVerbatim,
+    ambiguity: doubts.length > 0 ? { recording, doubts } : undefined,
+    notes: weaker === undefined ? notes : [
+      ...notes,
+      `The history has no real-time order, so it is checked against ${weakened}. ` +
+      "Use --consistency-models to select another model.",
+    ],
+  };
+}
 
-  let result = judge.check(history, checked);
-  if (result.valid === false && doubts.length > 0) {
-    if (!isInvalidEitherWay(recording, doubts, judge, checked)) {
+/** Checks a history against the model that it was prepared for. */
+export function judgePrepared(
+  { history, options, checkerOptions, isVerbatim, ambiguity, notes }: Prepared,
+  judge: Judge,
+): Judgment {
+  let result = judge.check(history, checkerOptions);
+  if (result.valid === false && ambiguity !== undefined) {
+    const { recording, doubts } = ambiguity;
+    if (!isInvalidEitherWay(recording, doubts, judge, checkerOptions)) {
       result = inDoubt(result, doubts);
     }
   }
@@ -73,17 +122,7 @@ export function judgeRecording(
     if (!judge.comparesAsText) result = withTypes(history, result);
     result = requireSuccess(history, result);
   }
-  const weakened = Object.values(weaker ?? {}).flat().join(", ");
-  return {
-    history,
-    options,
-    result: abridge(result),
-    notes: weaker === undefined ? notes : [
-      ...notes,
-      `The history has no real-time order, so it is checked against ${weakened}. ` +
-      "Use --consistency-models to select another model.",
-    ],
-  };
+  return { history, options, result: abridge(result), notes };
 }
 
 /**

@@ -46,12 +46,17 @@ import {
   type Judge,
   type ModelOptions,
 } from "../../../../checkers/models/definition.ts";
-import { judgeRecording } from "../../../../checkers/models/pipeline.ts";
+import {
+  judgePrepared,
+  prepare,
+  type Prepared,
+} from "../../../../checkers/models/pipeline.ts";
 import { judgeStandard } from "../../../../checkers/models/standard_pipeline.ts";
 import { type CompactHistory } from "../../../../checkers/compact/compact_history.ts";
 import { type Recording } from "../../../../checkers/normalize/records/interpret.ts";
 import { type TestResult } from "../../../store/test_result.ts";
 import { chooseModel } from "./choose_model.ts";
+import { collectGarbageIfLong } from "./collect_garbage.ts";
 import { dryRun } from "./dry_run.ts";
 import {
   type CheckOptions,
@@ -131,7 +136,7 @@ export function summaryOf(
     notes,
     stories: verdict.stories && verdict.findings.map(findingToJson),
     history: source.name,
-    format: formatOf(source),
+    format: source.format,
     model: judge.name,
     options: own,
     operations,
@@ -194,9 +199,26 @@ async function checkAll(
   return valid;
 }
 
+/** The origin of a history, without the contents of its file. */
+interface Origin extends Omit<Source, "contents"> {
+  /** The name of the file's format. */
+  readonly format: string | undefined;
+}
+
+/** A history that has been read and normalized, but not yet checked. */
+interface Loaded {
+  readonly source: Origin;
+  readonly judge: Judge;
+  readonly prepared: Prepared;
+  /** The notes about the choice of the model and its options. */
+  readonly notes: readonly string[];
+  readonly hasRealTime: boolean;
+  readonly hasTimestamps: boolean;
+}
+
 /** A checked history, together with its model and verdict. */
 interface Checked {
-  readonly source: Source;
+  readonly source: Origin;
   readonly judge: Judge;
   readonly own: ModelOptions;
   /** The normalized history. */
@@ -220,9 +242,25 @@ export async function check(
   name: string,
   options: CheckOptions,
 ): Promise<Checked> {
+  const loaded = await load(name, options);
+  if ("verdict" in loaded) return loaded;
+  await collectGarbageIfLong(loaded.prepared.history);
+  return await checkLoaded(name, loaded);
+}
+
+/**
+ * Reads and normalizes a history. The result does not refer to the contents of
+ * the file, so they can be freed before the checker runs. A history that was
+ * read into columns is checked at once.
+ */
+async function load(
+  name: string,
+  options: CheckOptions,
+): Promise<Loaded | Checked> {
   showActivity(`reading ${name}`);
   const source = await readSource(name, options);
-  const { contents, run } = source;
+  const { contents, ...rest } = source;
+  const origin = { ...rest, format: contents.format?.name };
   const notes: string[] = [];
   const judge = options.judge ?? await chooseModel(source, notes);
   showActivity(`checking ${source.name} against ${judge.name}`);
@@ -236,16 +274,26 @@ export async function check(
     const { history, options: own, result } = compact;
     notes.unshift(...compact.notes);
     const verdict = verdictOn(history, result, notes, standard.hasTimes);
-    return { source, judge, own, history, verdict };
+    return { source: origin, judge, own, history, verdict };
   }
   const { recording } = contents;
-  const judgment = namingFile(
-    name,
-    () => judgeRecording(recording, judge, requested),
-  );
+  return {
+    source: origin,
+    judge,
+    prepared: namingFile(name, () => prepare(recording, judge, requested)),
+    notes,
+    hasRealTime: recording.hasRealTime,
+    hasTimestamps: isTimed(recording),
+  };
+}
+
+async function checkLoaded(name: string, loaded: Loaded): Promise<Checked> {
+  const { source, judge, prepared, hasRealTime, hasTimestamps } = loaded;
+  const { run } = source;
+  const judgment = namingFile(name, () => judgePrepared(prepared, judge));
   const { history, options: own, result: checked } = judgment;
-  notes.unshift(...judgment.notes);
-  if (checked.valid === true && recording.hasRealTime) {
+  const notes = [...judgment.notes, ...loaded.notes];
+  if (checked.valid === true && hasRealTime) {
     notes.unshift(...realTimeNotes(history, judge, own));
   }
   const again = run?.result && (await loadRunVerdict()).judgeAgain(
@@ -254,7 +302,7 @@ export async function check(
     checked,
     judge.neverOk?.(own),
   );
-  const verdict = verdictOn(history, checked, notes, isTimed(recording));
+  const verdict = verdictOn(history, checked, notes, hasTimestamps);
   const { valid, findings } = again ?? verdict;
   return {
     source,
@@ -312,7 +360,7 @@ function storeChecked(
     const { checked, asMaelstrom: _, ...rest } = verdict;
     const { anomalies, evidence } = checked;
     const { nodes: nodeIds = [], concurrency } = setup ?? {};
-    const origin = { file: source.name, fileFormat: formatOf(source) };
+    const origin = { file: source.name, fileFormat: source.format };
     store.write(
       { workload: judge.name, own, ...origin, nodeIds, concurrency },
       { ...rest, workload: toStoredResult(checked), anomalies, evidence },
@@ -338,8 +386,6 @@ interface StoredPaths {
 const isTimed = ({ hasRealTime, timeline }: Recording) =>
   hasRealTime && timeline.hasTimes;
 
-const formatOf = ({ contents }: Source) => contents.format?.name;
-
 /**
  * Formats the result of checking one history, in the layout that is used for a
  * test run.
@@ -359,7 +405,7 @@ function formatChecked(
     ...row("latency", formatQuantiles(latencies)),
   ];
   const rows = [
-    ...row("history", `${source.name}, ${formatOf(source)}`),
+    ...row("history", `${source.name}, ${source.format}`),
     ...row("checked", [judge.name, ...requested].join(", ")),
     ...isDetailed ? figures : [],
     ...isDetailed || page === undefined ? row("results", folder) : [],
