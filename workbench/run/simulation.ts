@@ -110,8 +110,43 @@ export async function simulateLoaded(
   program: SimulatedProgram,
   settings: SimulationSettings = {},
 ): Promise<Simulation> {
-  const { keepJournal = false, onMessage, log, onEvent, onEnd } = settings;
   const { uncaught, mapPaths = (trace) => trace, storePath = "" } = settings;
+  const outcome = await runCluster(workload, options, program, settings);
+  const { journal, history, mainOperations, faults, skippedFaultNotes } =
+    outcome;
+  const result = judge(options, outcome, storePath);
+  const scanner = new LogScanner();
+  for (const trace of await uncaught?.(result) ?? []) {
+    scanner.add(mapPaths(trace));
+  }
+  const logged = [...result.logged ?? [], ...scanner.finish()];
+  const hostNotes = program instanceof WebAssembly.Module
+    ? wasiNotes(result.findings, history)
+    : [];
+  return {
+    ...result,
+    notes: [...result.notes, ...hostNotes],
+    ...logged.length > 0 && { logged },
+    journal,
+    history,
+    mainOperations,
+    faults,
+    skippedFaultNotes,
+  };
+}
+
+/**
+ * Runs the simulated cluster and checks its invariants. The result does not
+ * refer to the nodes, so their memory can be freed while the history is checked.
+ */
+async function runCluster(
+  workload: Workload,
+  options: RunOptions,
+  program: SimulatedProgram,
+  settings: SimulationSettings,
+): Promise<Outcome> {
+  const { keepJournal = false, onMessage, log, onEvent, onEnd } = settings;
+  const { mapPaths = (trace) => trace } = settings;
   const scheduler = new VirtualScheduler();
   scheduler.betweenEvents = settings.betweenEvents ?? scheduler.betweenEvents;
   const random = new Random(options.seed);
@@ -187,28 +222,7 @@ export async function simulateLoaded(
         }, events);
     },
   }));
-  const { journal, history, mainOperations, faults, skippedFaultNotes } =
-    outcome;
   onEnd?.();
-  invariants.end(history);
-  const { broken } = invariants;
-  const result = judge(options, { ...outcome, broken }, storePath);
-  const scanner = new LogScanner();
-  for (const trace of await uncaught?.(result) ?? []) {
-    scanner.add(mapPaths(trace));
-  }
-  const logged = [...result.logged ?? [], ...scanner.finish()];
-  const hostNotes = program instanceof WebAssembly.Module
-    ? wasiNotes(result.findings, history)
-    : [];
-  return {
-    ...result,
-    notes: [...result.notes, ...hostNotes],
-    ...logged.length > 0 && { logged },
-    journal,
-    history,
-    mainOperations,
-    faults,
-    skippedFaultNotes,
-  };
+  invariants.end(outcome.history);
+  return { ...outcome, broken: invariants.broken };
 }
