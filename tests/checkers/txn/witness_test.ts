@@ -31,7 +31,7 @@ import { isAllowed } from "../../support/oracles/txn_oracle.ts";
 import { tries } from "../../support/tries.ts";
 
 const writes: readonly Write[] = ["w", "append"];
-const isolations = [
+const levels = [
   "strict-serializable",
   "serializable",
   "snapshot-isolation",
@@ -92,7 +92,7 @@ for (const write of writes) {
       const seed = `database ${i}`;
       const random = new Random(seed);
       const history = runDatabase({
-        isolation: random.pick(isolations),
+        isolation: random.pick(levels),
         seed,
         write,
         count: 40,
@@ -109,7 +109,7 @@ for (const write of writes) {
     let proven = 0;
     for (let i = 0; i < tries(2_000); i++) {
       const history = randomTransactions(`oracle ${i}`, write);
-      for (const model of isolations) {
+      for (const model of levels) {
         if (!hasWitness(history, write, model)) continue;
         proven++;
         assert.ok(isAllowed(history, model), `seed ${i}, ${model}`);
@@ -118,7 +118,7 @@ for (const write of writes) {
     assert.ok(proven > 50);
   });
 
-  for (const isolation of isolations) {
+  for (const isolation of levels) {
     Deno.test(`${write}: ${isolation} has a witness despite delayed replies`, () => {
       const history = runDatabase({
         isolation,
