@@ -310,6 +310,14 @@ function summarize(
     headline:
       say`${dependencies.length} transactions depend on each other in a cycle`,
   };
+  const readers = new Set(dependencies.flatMap(({ witness }) => witness ?? []));
+  // If the cycle rests on several readers, any one of them may have been right.
+  if (readers.size > 1) {
+    return {
+      headline:
+        say`The reads of ${readers.size} transactions require contradictory orders of writes`,
+    };
+  }
   const witnessed = dependencies.find(({ witness }) => witness !== undefined);
   const witness = witnessed?.witness === undefined
     ? undefined
