@@ -38,6 +38,7 @@ import { unusedFields, unusedOutcomes } from "./rules/unused_fields.ts";
 import { updateResults } from "./rules/update_results.ts";
 import { versions } from "./rules/versions.ts";
 import { type OperationSchema, type Schema } from "./schema.ts";
+import { standardCommits } from "./standard/standard_transactions.ts";
 
 /** The rules for a model with a schema, in the order in which they run. */
 const RULES: readonly Rule[] = [
@@ -124,7 +125,7 @@ export function normalize(
   const isSchemaless = typeof schema === "string";
   const exempt = isSchemaless
     ? new Uint8Array(0)
-    : exemptions(recording, schema);
+    : standardCommits(recording, schema) ?? exemptions(recording, schema);
   const context: Context = {
     modelName: name,
     schema: isSchemaless ? { operations: {}, keys: "inside" } : schema,

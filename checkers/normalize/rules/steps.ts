@@ -27,11 +27,13 @@ export const steps: Rule = {
   name: "steps",
   apply(context, assume) {
     for (const operation of context.operations) {
-      const { schema } = operation;
+      const { schema, argument, result } = operation;
       if (schema.asStep !== undefined) {
         toTransaction(operation, schema.asStep, assume);
       } else if (schema.kind === "transaction") {
-        if (hasStandardSteps(operation, schema, context)) continue;
+        const isStandard = context.style === "events" &&
+          haveStandardSteps(argument, result, schema);
+        if (isStandard) continue;
         new StepReader(operation, schema, context, assume).read();
       }
     }
@@ -48,13 +50,13 @@ export const steps: Rule = {
  * Checks whether a transaction's invocation and completion both list its steps
  * in the standard form, which leaves nothing to convert.
  */
-function hasStandardSteps(
-  { argument, result }: Operation,
+export function haveStandardSteps(
+  argument: unknown,
+  result: unknown,
   schema: Transaction,
-  { style }: Context,
 ): boolean {
-  return style === "events" && areStandard(argument, schema) &&
-    areStandard(result, schema) && argument.length === result.length;
+  return areStandard(argument, schema) && areStandard(result, schema) &&
+    argument.length === result.length;
 }
 
 function areStandard(
