@@ -51,11 +51,16 @@ export async function* decodeText(
   let decoder: TextDecoder | undefined;
   let line = 1;
   let endsInReturn = false;
+  let isAsciiSoFar = false;
   for await (const bytes of chunks) {
+    let text: string | undefined = isAsciiSoFar ? asciiText(bytes) : undefined;
+    const isFirst = decoder === undefined;
     decoder ??= decoderFor(bytes);
-    let text;
+    isAsciiSoFar = isFirst
+      ? decoder.encoding === "utf-8" && Boolean(asciiText(bytes))
+      : text !== undefined;
     try {
-      text = decoder.decode(bytes, { stream: true });
+      text ??= decoder.decode(bytes, { stream: true });
     } catch {
       const name = decoder.encoding.toUpperCase();
       throw new HistoryError(
@@ -84,6 +89,19 @@ export async function* decodeText(
   } catch {
     throw new HistoryError("the file ends in the middle of a character", line);
   }
+}
+
+const lenientDecoder = new TextDecoder();
+
+/**
+ * Decodes a chunk if it is all ASCII. A lenient decoder without streaming is
+ * several times faster than the strict one. Any other byte either shortens the
+ * text or becomes a replacement character.
+ */
+function asciiText(bytes: Uint8Array): string | undefined {
+  const text = lenientDecoder.decode(bytes);
+  const isAscii = text.length === bytes.length && !text.includes("\ufffd");
+  return isAscii ? text : undefined;
 }
 
 /**

@@ -10,7 +10,7 @@ import { standardCommits } from "../../../checkers/normalize/standard/standard_t
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { tries } from "../../support/tries.ts";
 
-const SEEDS = tries(1000);
+const SEEDS = tries(5000);
 const TRANSACTIONS = 5;
 const ODDITY_RATE = 0.06;
 
@@ -89,7 +89,7 @@ function takesShortcut(records: readonly Fields[]): boolean {
 Deno.test("standard transactions are normalized as the rules would normalize them", () => {
   let shortcuts = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
-    const records = randomRecords(new Random(seed));
+    const records = randomRecords(new Random(`${seed}`));
     if (!takesShortcut(records)) continue;
     shortcuts++;
     const general = [...records, ...NONSTANDARD];
