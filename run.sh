@@ -137,6 +137,16 @@ workbench | workbench\ * | lab | lab\ *)
   test | check | merge | clean) config=$judge ;;
   *) config=$root/deno.json ;;
   esac
+  # A history of transactions is kept as objects, so the collections that V8
+  # runs in a small heap free nothing. Registers and Kafka events are stored
+  # compactly and do not need a larger heap. The sizes are in MB, and the user's
+  # own flags take precedence.
+  case $* in
+  check\ *list-append* | check\ *rw-register*)
+    heap=--min-semi-space-size=32,--initial-old-space-size=256
+    export DENO_V8_FLAGS="${DENO_V8_FLAGS-$heap}"
+    ;;
+  esac
   exec deno run --quiet --frozen --allow-all --config "$config" \
     "$root/glomers.ts" "$@"
   ;;
