@@ -13,6 +13,7 @@ import {
 import { TestCluster } from "../../workbench/testing.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
+import { quantiles } from "../../workbench/workloads/own.ts";
 
 const weak = "--consistency-models read-uncommitted";
 const ofBoth = {
@@ -162,4 +163,10 @@ Deno.test("released: a runtime is notified when a node has pending promise jobs"
   due[0]();
   assert.equal(callCount, 1);
   await slept;
+});
+
+Deno.test("released: quantiles accepts a read-only list and leaves it unsorted", () => {
+  const values: readonly number[] = [3, 1, 2];
+  assert.equal(quantiles(values)?.["0.5"], 2);
+  assert.deepEqual(values, [3, 1, 2]);
 });

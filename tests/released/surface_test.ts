@@ -65,6 +65,9 @@ const wider: ReadonlySet<string> = new Set([
   'mod.ts: function check<State, Operation>(history: History | ReadHistory, model: HistoryModel<State, Operation>, options?: Pick<CheckOptions, "limits">): CheckResult',
   'mod.ts: function check<State>(history: History | ReadHistory, model: Model<State>, options?: Pick<CheckOptions, "limits">): CheckResult',
   "own.ts: function checkRwRegister(history: History, options: TxnOptions): CheckResult",
+  "mod.ts: HistoryModel.shortcut?(intervals: readonly Interval<Operation>[]): Shortcut | undefined",
+  "own.ts: HistoryModel.shortcut?(intervals: readonly Interval<Operation>[]): Shortcut | undefined",
+  "own.ts: function quantiles(values: readonly number[]): Quantiles | undefined",
 ]);
 
 for (const commit of ["9ad586c", "d4a792c"]) {

@@ -250,7 +250,7 @@ for (
   const program of [
     "broadcast.ts",
     "workbench/cli/run_challenges.ts",
-    "glomers.ts",
+    "workbench/cli/main.ts",
   ]
 ) {
   Deno.test(`report: ${program} starts without loading the report's modules`, () => {
