@@ -52,6 +52,8 @@ class Replay {
   readonly #bufferedAt: Int32Array;
   /** The version that each version replaced. These links form the lists. */
   readonly #previous: Int32Array;
+  /** The version that the first read of each unwritten register returned. */
+  readonly #initial = new Map<number, number>();
 
   constructor(private readonly observations: Replayed) {
     const { count, keys, values } = observations.txns;
@@ -106,7 +108,10 @@ class Replay {
     const { txns, zeros, lists } = this.observations;
     if (lists === undefined) {
       const returned = txns.version[read];
-      return returned === visible || (visible === NIL && zeros.has(returned));
+      if (visible !== NIL) return returned === visible;
+      // A key has one initial value, although it may be null or a zero.
+      return (returned === NIL || zeros.has(returned)) &&
+        this.#initial.getOrInsert(txns.key[read], returned) === returned;
     }
     const { list, elements } = txns;
     let expected = visible;

@@ -215,3 +215,18 @@ Deno.test("the replay allows write skew but no lost update under snapshot isolat
   assert.ok(overlaps("y"));
   assert.ok(!overlaps("x"));
 });
+
+Deno.test("a register that is read with two initial values has no witness", () => {
+  const history: History = [0, null].flatMap((value, i) =>
+    (["invoke", "ok"] as const).map((type, j) => ({
+      index: 2 * i + j,
+      time: 2 * i + j,
+      type,
+      process: 0,
+      f: "txn",
+      value: [["r", "x", type === "ok" ? value : null]],
+    }))
+  );
+  assert.equal(hasWitness(history, "w", "causal"), false);
+  assertSameResult(history, "w", "causal", "two initial values");
+});
