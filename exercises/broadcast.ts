@@ -158,9 +158,9 @@ export const broadcast: Exercise = {
       hints: [
         "How many hops does a value need to cross the suggested topology, " +
         "and how many times does each node receive it?",
-        "The suggested topology is a 5 by 5 grid. Its longest path takes " +
-        "800 ms, and its cycles deliver each value several times. You are " +
-        "free to choose other routes.",
+        "The suggested topology is a 5 by 5 grid. A value takes 800 ms to " +
+        "travel between opposite corners, and the grid's cycles deliver each " +
+        "value several times. You are free to choose other routes.",
         "Send each value along a shallow tree, so that it reaches every " +
         "node exactly once and within a few hops. For example, use one node " +
         "as a hub. Wait longer than the 200 ms round trip before you retry " +

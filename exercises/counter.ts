@@ -43,7 +43,7 @@ export const counter: Exercise = {
         "acknowledged addition exactly once.",
         "The nodes can keep the counter in `seq-kv`, a key-value service " +
         "that receives requests like a node. It is sequentially consistent: " +
-        "all nodes see its writes in the same order, and each node sees its " +
+        "all nodes see the writes in the same order, and each node sees its " +
         "own writes, but a read may return an old value.",
         "Partitions sometimes separate the nodes from each other. Every " +
         "node can always reach `seq-kv`.",
@@ -59,8 +59,9 @@ export const counter: Exercise = {
         "does not write.",
         "To add, read the total and `cas` it to the new total, and start " +
         "again if the `cas` fails. Before each read, write a value that you " +
-        "have never written before to another key. That write forces " +
-        "`seq-kv` to show this node its latest state.",
+        "have never written before to another key. After that write, " +
+        "`seq-kv` returns an up-to-date total to this node, although " +
+        "sequential consistency alone does not guarantee that.",
       ],
       flags: `${threeNodes} --nemesis partition --nemesis-interval 1`,
       seeds: 50,

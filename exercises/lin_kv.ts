@@ -100,7 +100,8 @@ export const linKv: Exercise = {
         "(raft.github.io/raft.pdf). Forward requests to the leader, which " +
         "appends them to its log and replies once they are committed. Vote " +
         "only for a candidate whose log is at least as up to date as yours, " +
-        "and count replicas only for entries of the current term.",
+        "and commit an entry by counting its replicas only if it is from the " +
+        "current term.",
       ],
       flags: `${threeNodes} --nemesis partition --nemesis-interval 7 ` +
         "--failover-within 5",

@@ -101,10 +101,10 @@ export const txn: Exercise = {
         "A totally available node must execute each transaction on its own " +
         "copy of the data, and replicate the writes in the background.",
         "Execute the transaction locally and reply at once. Send its writes " +
-        "to the peer, and retry until the peer acknowledges them. Tag the " +
-        "writes with a logical timestamp and the node ID, and keep the " +
-        "write with the highest tag, so that both nodes choose the same " +
-        "order.",
+        "to the peer, and retry until the peer acknowledges them. Tag all " +
+        "writes of a transaction with the same logical timestamp and node " +
+        "ID, and keep each key's write with the highest tag, so that both " +
+        "nodes choose the same order.",
       ],
       flags: `${twoNodes} ${readUncommitted} ${partitions}`,
       seeds: 40,
@@ -124,15 +124,16 @@ export const txn: Exercise = {
         "In addition to dirty writes, this level forbids three anomalies. A " +
         "transaction must not read a value from an aborted transaction " +
         "(G1a), or a value that its writer overwrote later in the same " +
-        "transaction (G1b). Transactions must also not depend on each other " +
-        "in a cycle, such as two that each read the other's write (G1c).",
+        "transaction (G1b). Transactions must also not read or overwrite " +
+        "each other's writes in a cycle, such as two that each read the " +
+        "other's write (G1c).",
         "As in stage 6b, reads may be stale, but the nodes must converge.",
       ],
       requests,
       hints: [
         "If a transaction writes the same key twice, can a reader on the " +
         "other node ever see the first value?",
-        "The writes of a transaction must become visible together, on the " +
+        "Make the writes of a transaction visible together, on the " +
         "peer as well as on the node that executed it.",
         "Collect the final value of each key that a transaction writes. " +
         "Send these values to the peer in one message, and apply that " +
