@@ -31,6 +31,7 @@ const folders = [
   "lab",
   "package",
   "lessons",
+  "exercises",
   "beyond",
   "bench",
   "tools",

@@ -1,7 +1,7 @@
 /**
  * Frees the memory that was used to read a long history, so that the checker
- * can reuse it. V8 lets a heap grow severalfold between full collections, so it
- * would usually not do this before the check ends.
+ * can reuse it. V8 lets a heap grow to several times its size between full
+ * collections, so it would usually not do this before the check ends.
  *
  * @module
  */
