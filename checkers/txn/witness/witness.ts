@@ -68,15 +68,19 @@ export function hasRegisterWitness(
 ): boolean {
   const { txns, happened, writer, zeros, second } = versions;
   // If a value has several possible sources, the verdict may be unknown.
-  if (second.some((t) => t !== NOBODY) || writesNull(txns)) return false;
+  if (second.some((t) => t !== NOBODY) || !hasUniqueWrites(txns)) return false;
   return hasWitness({ txns, happened, writer, zeros, lists: undefined }, model);
 }
 
-function writesNull({ isWrite, version }: Transactions): boolean {
+/** Checks that no write is null or repeats a value, even in one transaction. */
+function hasUniqueWrites({ isWrite, version, values }: Transactions): boolean {
+  const isWritten = new Uint8Array(values.length);
   for (let m = 0; m < version.length; m++) {
-    if (isWrite[m] === 1 && version[m] === NIL) return true;
+    if (isWrite[m] === 0) continue;
+    if (version[m] === NIL || isWritten[version[m]] === 1) return false;
+    isWritten[version[m]] = 1;
   }
-  return false;
+  return true;
 }
 
 function hasWitness(observations: Observations, model: string): boolean {

@@ -216,17 +216,32 @@ Deno.test("the replay allows write skew but no lost update under snapshot isolat
   assert.ok(!overlaps("x"));
 });
 
-Deno.test("a register that is read with two initial values has no witness", () => {
-  const history: History = [0, null].flatMap((value, i) =>
+/** Returns a history in which one client commits the given transactions. */
+function committed(...steps: unknown[][][]): History {
+  return steps.flatMap((value, i) =>
     (["invoke", "ok"] as const).map((type, j) => ({
       index: 2 * i + j,
       time: 2 * i + j,
       type,
       process: 0,
       f: "txn",
-      value: [["r", "x", type === "ok" ? value : null]],
+      value,
     }))
   );
+}
+
+Deno.test("a register that is read with two initial values has no witness", () => {
+  const history = committed([["w", "y", 1]], [["r", "y", 1], ["r", "x", 0]], [[
+    "r",
+    "x",
+    null,
+  ]]);
   assert.equal(hasWitness(history, "w", "causal"), false);
   assertSameResult(history, "w", "causal", "two initial values");
+});
+
+Deno.test("a transaction that writes one value twice has no witness", () => {
+  const history = committed([["w", "x", 1], ["w", "x", 1]], [["r", "x", 1]]);
+  assert.equal(hasWitness(history, "w", "sequential"), false);
+  assertSameResult(history, "w", "sequential", "repeated write");
 });
