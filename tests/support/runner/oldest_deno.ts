@@ -86,11 +86,14 @@ function lessonTrials(): Trial[] {
   });
 }
 
-/** Returns the paths of all files that run as a node. */
+/**
+ * Returns the paths of all files that run as a node. A lesson's shared modules
+ * are tested through the programs that import them.
+ */
 function findPrograms(): string[] {
   return ["", "beyond/", "lessons/"].flatMap(modulesBelow).filter((path) =>
     Deno.readTextFileSync(new URL(`../../../${path}`, import.meta.url))
-      .includes('/lib/maelstrom.ts";')
+      .includes('/lib/maelstrom.ts";') && !path.includes("/shared/")
   );
 }
 
