@@ -54,7 +54,7 @@ export interface Request {
   readonly type: string;
   /** The names of the request's fields. */
   readonly fields: readonly string[];
-  /** What the receiver does and how it replies. */
+  /** A description of the request's effect and of the expected reply. */
   readonly description: string;
 }
 
