@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "./support/fast_check.ts";
 import broadcast from "../broadcast.ts";
 import { canonicalJson, type Node } from "../lib/maelstrom.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";

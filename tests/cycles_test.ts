@@ -115,3 +115,11 @@ Deno.test("modules: a cycle of two modules is detected", () => {
   const imports = new Map([["a", ["b"]], ["b", ["c"]], ["c", ["b"]]]);
   assert.deepEqual(cycle(imports), ["b", "c", "b"]);
 });
+
+Deno.test("property tests import fast-check through the module that seeds it", () => {
+  const importers = modulesBelow("tests/")
+    .filter((path) =>
+      importsOf(path).some((name) => /(^|\/)fast-check$/.test(name))
+    );
+  assert.deepEqual(importers, ["tests/support/fast_check.ts"]);
+});

@@ -7,7 +7,7 @@
  * Peer messages are either correct or malformed. The solutions do not tolerate
  * Byzantine faults, so well-formed but false messages are not generated.
  */
-import fc from "fast-check";
+import fc from "./support/fast_check.ts";
 import assert from "node:assert/strict";
 import gSet from "../beyond/g_set.ts";
 import broadcast from "../broadcast.ts";

@@ -3,7 +3,7 @@
  * verdicts.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../support/fast_check.ts";
 import { checkCounter } from "../../checkers/counters/counter.ts";
 import { checkSetFull } from "../../checkers/sets/set_full.ts";
 import { checkUniqueIds } from "../../checkers/workloads/unique_ids.ts";

@@ -1,5 +1,5 @@
 /** Generates arbitrary fault scripts for property tests. */
-import fc from "fast-check";
+import fc from "./fast_check.ts";
 import { type FaultStep } from "../../workbench/cluster/nemeses/fault_script.ts";
 
 /**

@@ -24,12 +24,7 @@ export const tries = (all: number): number => Math.ceil(all / SHARE);
 export const triedOf = <T>(all: readonly T[]): readonly T[] =>
   all.filter((_, i) => i % SHARE === 0);
 
-/**
- * Returns fast-check parameters. The seed is fixed unless all cases are tried.
- */
-export const trials = (
-  all: number,
-): { readonly numRuns: number; readonly seed?: number } => ({
+/** Returns the fast-check parameters for a given total of cases. */
+export const trials = (all: number): { readonly numRuns: number } => ({
   numRuns: tries(all),
-  ...SHARE > 1 && { seed: 1 },
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { checkLinearizableCounter } from "../../../checkers/counters/linearizable_counter.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";
 import { type History } from "../../../checkers/history.ts";

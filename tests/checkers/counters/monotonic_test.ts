@@ -3,7 +3,7 @@
  * with each form of value.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { checkMonotonic } from "../../../checkers/counters/monotonic.ts";
 import { type Event, history, op } from "../../support/history.ts";
 import { loadWording } from "../../support/wording.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseEDNString } from "edn-data";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { EdnError, parseEdn } from "../../../checkers/formats/edn.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";

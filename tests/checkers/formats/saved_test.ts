@@ -2,7 +2,7 @@
  * Tests histories that were altered by editors, shells, or copying and pasting.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { formats, readRecords } from "../../../checkers/formats/read.ts";
 import { check } from "../../../checkers/mod.ts";
 import {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { checkKafka } from "../../../checkers/kafka/check.ts";
 import { type Op } from "../../../checkers/history.ts";
 import { atNodes, type Event, history, op } from "../../support/history.ts";

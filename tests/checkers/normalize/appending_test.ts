@@ -3,7 +3,7 @@
  * style.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import {
   anyFileStyle,
   anyRecordFormat,

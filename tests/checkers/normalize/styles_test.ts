@@ -2,7 +2,7 @@
  * Tests that the way in which a history is recorded never reverses its verdict.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { formats, models, readHistory } from "../../../checkers/mod.ts";
 import {
   anyFileStyle,

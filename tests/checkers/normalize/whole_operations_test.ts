@@ -1,6 +1,6 @@
 /** Tests histories in which each record is a whole operation. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import {
   jsonLines,
   readText,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";
 import { checkQueue, checkTotalQueue } from "../../../checkers/queues/queue.ts";
 import { type Event, history, op } from "../../support/history.ts";

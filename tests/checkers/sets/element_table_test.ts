@@ -1,6 +1,6 @@
 /** Tests the lookup table for the elements of a set. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { ElementTable } from "../../../checkers/sets/element_table.ts";
 
 Deno.test("element table: behaves like a map for any keys in any order", () => {

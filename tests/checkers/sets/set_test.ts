@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { checkCausalReverse } from "../../../checkers/workloads/causal_reverse.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";
 import { checkSet } from "../../../checkers/sets/set.ts";

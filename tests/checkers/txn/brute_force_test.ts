@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { type History, type Op } from "../../../checkers/history.ts";

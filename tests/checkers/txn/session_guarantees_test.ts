@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { type History, pairs } from "../../../checkers/history.ts";
 import { checkRwRegister } from "../../support/oracles/txn_checkers.ts";
 import { transactionHistory } from "../../support/history.ts";

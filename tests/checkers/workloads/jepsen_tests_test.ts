@@ -2,7 +2,7 @@
  * Tests the checkers of Jepsen's long-fork, causal, G2 and sequential tests.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { checkCausalRegister } from "../../../checkers/workloads/causal_register.ts";
 import { checkLongFork } from "../../../checkers/workloads/long_fork.ts";
 import { anomalyTypes } from "../../../checkers/result.ts";

@@ -1,7 +1,7 @@
 /** Tests of plans and their encoding in URLs. */
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import {
   addressOf,
   type Plan,

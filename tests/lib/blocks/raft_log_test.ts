@@ -1,6 +1,6 @@
 /** Tests how a Raft server recovers from the files on its disk. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../support/fast_check.ts";
 import { type Disk, integer } from "../../../lib/maelstrom.ts";
 import { RaftLog } from "../../../lib/blocks/raft_log.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";

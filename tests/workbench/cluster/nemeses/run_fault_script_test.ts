@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import fc from "../../../support/fast_check.ts";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import {
   faultPeriods,

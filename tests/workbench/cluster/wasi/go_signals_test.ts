@@ -1,6 +1,6 @@
 /** Tests that the patch removes Go's signal loop and changes nothing else. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import fc from "../../../support/fast_check.ts";
 import { withoutGoSignals } from "../../../../workbench/cluster/wasi/go_signals.ts";
 import { trials } from "../../../support/tries.ts";
 
