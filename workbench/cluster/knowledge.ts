@@ -100,13 +100,19 @@ export class Knowledge {
    * node are recorded.
    */
   watch(id: string, host: NodeHost): NodeHost {
+    // With `--down-queue unbounded`, the network also delivers to a killed node.
+    let isKilled = false;
     return {
-      start: () => host.start(),
+      start: () => {
+        isKilled = false;
+        host.start();
+      },
       deliver: (packet) => {
-        this.delivered(id, packet);
+        if (!isKilled) this.delivered(id, packet);
         host.deliver(packet);
       },
       kill: (kind) => {
+        isKilled = true;
         this.killed(id);
         host.kill(kind);
       },

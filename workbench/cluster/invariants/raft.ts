@@ -42,6 +42,9 @@ interface Server {
   safe: RaftState["log"]["safe"];
 }
 
+/** The log and the disk of one incarnation of a server. */
+type Stored = Pick<Server, "from" | "terms" | "safe">;
+
 /**
  * Checks the safety of a Raft cluster. By the Log Matching property, two logs
  * that contain an entry with the same index and term are identical up to that
@@ -52,11 +55,11 @@ interface Server {
 export class RaftInvariant implements Invariant<RaftState> {
   readonly #servers = new Map<string, Server>();
   /**
-   * For each server, the earlier incarnation that had the longest synced log.
-   * That incarnation's log shows which entries the server had stored, even if
-   * disk corruption has since destroyed them.
+   * The earlier incarnations of each server, from the oldest. Their logs show
+   * which entries the server had stored, even if it is down or disk corruption
+   * has since destroyed them.
    */
-  readonly #before = new Map<string, Server>();
+  readonly #earlier = new Map<string, Stored[]>();
   /**
    * The highest log index that each server had reported as synced when it was
    * killed.
@@ -67,6 +70,7 @@ export class RaftInvariant implements Invariant<RaftState> {
   /** The terms of committed entries, by their index. */
   readonly #committed: number[] = [0];
   readonly #leaders = new Map<number, string>();
+  #latestLeaderTerm = 0;
   /** The vote on each server's disk, for each term. */
   readonly #votes = new Map<number, Map<string, string>>();
   /**
@@ -81,7 +85,7 @@ export class RaftInvariant implements Invariant<RaftState> {
   }
 
   revealed(id: string, raft: RaftState): void {
-    const before = this.#before.get(id);
+    const before = this.#earlier.get(id)?.at(-1);
     if (before && before.safe.term > 0 && raft.lives === 1) {
       this.#wasDiskWiped = true;
     }
@@ -103,10 +107,8 @@ export class RaftInvariant implements Invariant<RaftState> {
     const server = this.#servers.get(id);
     if (server === undefined) return;
     this.#syncedAtKill.set(id, server.raft.log.safe.last);
-    const before = this.#before.get(id);
-    if (!before || server.safe.last >= before.safe.last) {
-      this.#before.set(id, server);
-    }
+    const { from, terms, safe } = server;
+    this.#earlier.getOrInsert(id, []).push({ from, terms, safe });
     this.#servers.delete(id);
   }
 
@@ -154,7 +156,7 @@ export class RaftInvariant implements Invariant<RaftState> {
     const { term, vote } = safe;
     const earlier = Math.max(
       server.safe.term,
-      this.#before.get(id)?.safe.term ?? 0,
+      this.#earlier.get(id)?.at(-1)?.safe.term ?? 0,
     );
     server.safe = safe;
     if (term < earlier) {
@@ -167,7 +169,7 @@ export class RaftInvariant implements Invariant<RaftState> {
     return `${id} voted for both ${first} and ${vote} in term ${term}`;
   }
 
-  #termAt({ from, terms }: Server, index: number): number | undefined {
+  #termAt({ from, terms }: Stored, index: number): number | undefined {
     return index <= from ? this.#committed[index] : terms[index - from - 1];
   }
 
@@ -305,23 +307,31 @@ export class RaftInvariant implements Invariant<RaftState> {
    * earlier incarnation.
    */
   #has(id: string, index: number, term: number): boolean {
-    return this.#hasSynced(this.#servers.get(id), index, term) ||
-      this.#hasSynced(this.#before.get(id), index, term);
-  }
-
-  #hasSynced(server: Server | undefined, index: number, term: number): boolean {
-    return server !== undefined && server.safe.last >= index &&
+    const hasSynced = (server: Stored | undefined) =>
+      server !== undefined && server.safe.last >= index &&
       this.#termAt(server, index) === term;
+    return hasSynced(this.#servers.get(id)) ||
+      (this.#earlier.get(id)?.some(hasSynced) ?? false);
   }
 
-  /** Checks Election Safety, Leader Completeness and the leader's match indices. */
+  /**
+   * Checks Election Safety, Leader Completeness, the leader's match indices, and
+   * that a removed leader steps down (section 4.2.2 of Ongaro's thesis).
+   */
   #checkLeader(id: string, server: Server): string | undefined {
-    const { isLeader, log: { term }, followers, members } = server.raft;
+    const { isLeader, log, commit, followers, members } = server.raft;
+    const { term } = log;
     if (!isLeader) {
       server.leads = 0;
       return undefined;
     }
-    for (const [other, { match }] of followers) {
+    if (!members.includes(id) && server.changed <= commit) {
+      return `${id} is still the leader although its removal is committed`;
+    }
+    // The leader of a later term may already have replaced a follower's entries,
+    // even before the follower has stored that term.
+    const isStale = term < this.#latestLeaderTerm;
+    for (const [other, { match }] of isStale ? [] : followers) {
       const follower = this.#servers.get(other);
       // Skip a follower that is down or in a different term, because it may
       // have accepted entries from another leader.
@@ -332,6 +342,7 @@ export class RaftInvariant implements Invariant<RaftState> {
     }
     if (server.leads === term) return undefined;
     server.leads = term;
+    this.#latestLeaderTerm = Math.max(this.#latestLeaderTerm, term);
     const first = this.#leaders.getOrInsert(term, id);
     if (first !== id) {
       return `${first} and ${id} are both leaders in term ${term}`;
@@ -344,7 +355,7 @@ export class RaftInvariant implements Invariant<RaftState> {
     // Delayed votes can make a candidate the leader of an old term after a
     // later term already has a leader. Such a stale leader may legitimately
     // lack entries that were committed in the later term.
-    if (this.#leaders.keys().some((other) => other > term)) return undefined;
+    if (isStale) return undefined;
     const { committed } = this;
     if (this.#termAt(server, committed) === this.#committed[committed]) {
       return undefined;
@@ -358,7 +369,7 @@ export class RaftInvariant implements Invariant<RaftState> {
     // The server may have voted and then moved to a later term between two
     // checks. Its vote was not observed in that case, so assume that it voted
     // for the candidate.
-    const server = this.#servers.get(id) ?? this.#before.get(id);
+    const server = this.#servers.get(id) ?? this.#earlier.get(id)?.at(-1);
     return server !== undefined && server.safe.term > term;
   }
 }

@@ -62,13 +62,17 @@ export class TxnInvariant implements Invariant<Versions> {
   readonly #keys = new Map<string, string[]>();
   /** The time of the last write that each node accepted, in any incarnation. */
   readonly #accepted = new Map<string, number>();
+  readonly #nodes = new Set<string>();
 
   revealed(id: string, versions: Versions): void {
+    this.#nodes.add(id);
     this.#copies.set(id, { versions, writes: new Map(), last: 0 });
   }
 
   killed(id: string): void {
     this.#copies.delete(id);
+    // The writes of a node without peers cannot return after a kill.
+    if (this.#nodes.size === 1) this.#accepted.delete(id);
   }
 
   check(id: string): string | undefined {

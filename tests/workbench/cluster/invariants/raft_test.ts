@@ -18,7 +18,7 @@ const members = ["n0", "n1", "n2"];
 
 /** A fake server. Its whole state is on disk unless `saved` is set. */
 class Server implements RaftState {
-  readonly members = members;
+  members = members;
   readonly followers = new Map<string, { match: number }>();
   lives = 1;
   entries: RaftEntry<unknown>[] = [];
@@ -63,7 +63,11 @@ type Servers = readonly [Server, Server, Server];
  * Creates three servers. The leader n0 has committed two entries, and n2 lacks
  * the second.
  */
-function begin(): { servers: Servers; check: () => string | undefined } {
+function begin(): {
+  servers: Servers;
+  invariant: RaftInvariant;
+  check: () => string | undefined;
+} {
   const invariant = new RaftInvariant();
   const servers: Servers = [new Server(), new Server(), new Server()];
   servers.forEach((server, i) => invariant.revealed(members[i], server));
@@ -79,7 +83,7 @@ function begin(): { servers: Servers; check: () => string | undefined } {
   assert.equal(check(), undefined);
   servers[0].commit = 2;
   assert.equal(check(), undefined);
-  return { servers, check };
+  return { servers, invariant, check };
 }
 
 type Step = (...servers: Servers) => void;
@@ -146,6 +150,9 @@ const broken: Readonly<Record<string, Step[]>> = {
       n0.followers.set("n1", { match: 3 });
     },
   ],
+  "a leader that stays after its removal is committed": [
+    (n0) => n0.members = ["n1", "n2"],
+  ],
   "an entry that is applied before it is committed": [
     (_, n1) => n1.applied = 1,
   ],
@@ -173,6 +180,46 @@ for (const [name, steps] of Object.entries(broken)) {
     wording.assert(t, violations.at(-1));
   });
 }
+
+Deno.test("raft invariant: a later leader may replace entries that a stale leader has matched", () => {
+  const { servers: [n0, n1, n2], check } = begin();
+  n2.add("b");
+  n0.add("c");
+  assert.equal(check(), undefined);
+  n2.add("c");
+  n0.followers.set("n2", { match: 3 });
+  assert.equal(check(), undefined);
+  // To keep the example small, n1 needs only its own vote. n2 then receives the
+  // new leader's entry before it has stored the new term.
+  n1.elect(2, "n1");
+  n1.members = ["n1"];
+  n1.isLeader = true;
+  n1.add("d", 2);
+  assert.equal(check(), undefined);
+  n2.entries = n1.entries;
+  assert.equal(check(), undefined);
+});
+
+Deno.test("raft invariant: a killed server counts with its last log, even if an earlier one was longer", () => {
+  const { servers: [n0, n1, n2], invariant, check } = begin();
+  const step = (change: () => void) => {
+    change();
+    assert.equal(check(), undefined);
+  };
+  step(() => ["c", "d"].forEach((command) => n0.add(command)));
+  step(() => n1.entries = n0.entries);
+  step(() => n2.add("b"));
+  invariant.killed("n1");
+  n1.lives++;
+  invariant.revealed("n1", n1);
+  step(() => n0.isLeader = false);
+  step(() => [n0, n1, n2].forEach((server) => server.elect(2, "n2")));
+  step(() => n2.isLeader = true);
+  step(() => n2.add("e", 2));
+  step(() => n1.entries = n2.entries);
+  invariant.killed("n1");
+  step(() => n2.commit = 3);
+});
 
 const write = (number: number, value: number) => ({
   command: { by: "n0", life: 1, writes: [[number, ["write", 7, value, null]]] },

@@ -51,6 +51,7 @@ Deno.test("txn invariant: a node has all of a transaction's writes, unless they 
 
 Deno.test("txn invariant: a restarted node must accept writes with later times than before", (t) => {
   const { start } = cluster();
+  start("n1");
   const dead = start("n0");
   assert.equal(dead.has(["x", 1, 5, "n0.a"]), undefined);
   dead.kill();
@@ -60,4 +61,12 @@ Deno.test("txn invariant: a restarted node must accept writes with later times t
   assert.equal(n0.has(["y", 2, 6, "n0.b"]), undefined);
   n0.kill();
   wording.assert(t, start("n0").has(["z", 1, 4, "n0.c"]));
+});
+
+Deno.test("txn invariant: a node without peers may restart its clock", () => {
+  const { start } = cluster();
+  const dead = start("n0");
+  assert.equal(dead.has(["x", 1, 5, "n0.a"]), undefined);
+  dead.kill();
+  assert.equal(start("n0").has(["x", 2, 1, "n0.b"]), undefined);
 });
