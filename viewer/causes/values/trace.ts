@@ -160,8 +160,14 @@ function reasonOf(trace: Trace, reads: readonly Read[], last: Read): Reason {
       ? { kind: "discarded", seen, missed }
       : { kind: "unknown" };
   }
-  const message = received.at(0);
-  if (message !== undefined) return { kind: "ignored", message };
+  if (received.length > 0) {
+    // A node that was killed before its next read may have kept the value.
+    const message = received.find(({ ended }) =>
+      killsOf(run, node, ended, (firstMissAfter(ended) ?? last).end).length ===
+        0
+    );
+    return message ? { kind: "ignored", message } : { kind: "unknown" };
+  }
   if (node === source) {
     return { kind: origin.type === "ok" ? "ignored" : "unknown" };
   }
