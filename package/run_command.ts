@@ -40,7 +40,8 @@ const asksForHelp = wantsHelp(process.argv.slice(2));
 const isStage = isStageCommand(
   process.argv.slice(2).filter((word) => word !== "workbench"),
 );
-const simulates = isStage || command === "simulate" || command === "watch" ||
+const simulates = isStage || command === "simulate" || command === "fuzz" ||
+  command === "watch" ||
   (command === "status" && process.argv.includes("--check"));
 
 // Node.js has no sandbox for untrusted programs, so a command that simulates

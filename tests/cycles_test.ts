@@ -26,6 +26,7 @@ const levels = {
     "workbench/store/",
     "workbench/run/",
     "workbench/search/",
+    "workbench/fuzz/",
     "workbench/",
     "workbench/cli/",
   ],

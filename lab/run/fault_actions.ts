@@ -142,5 +142,9 @@ export function describeFaultStep(step: FaultStep): string {
       return `delayed a message by ${step.by} ms`;
     case "duplicate":
       return "duplicated a message";
+    case "remove-member":
+      return `asked ${step.via} to remove ${step.node}`;
+    case "add-member":
+      return `asked ${step.via} to add ${step.node}`;
   }
 }

@@ -80,6 +80,11 @@ export const workbenchCommands: readonly WorkbenchCommand[] = [
     load: () => import("./commands/simulate/simulate.ts"),
   },
   {
+    name: "fuzz",
+    summary: "Search for a failing run without choosing settings",
+    load: () => import("./commands/fuzz/fuzz.ts"),
+  },
+  {
     name: "check",
     summary: "Check a recorded history",
     load: () => import("./commands/check/check.ts"),

@@ -25,6 +25,8 @@ export interface RunAdvice extends Pick<RunTextOptions, "hint" | "next"> {
   readonly replay?: string;
   /** Whether a replay repeated the run. Set only if a replay was made. */
   readonly reproduced?: boolean;
+  /** Additional fields for `--json`. */
+  readonly more?: Readonly<Record<string, unknown>>;
 }
 
 /**
@@ -34,7 +36,7 @@ export interface RunAdvice extends Pick<RunTextOptions, "hint" | "next"> {
 export function printRun(
   result: TestResult,
   options: ReportOptions,
-  { hint, next, replay, reproduced }: RunAdvice,
+  { hint, next, replay, reproduced, more }: RunAdvice,
 ): ReportQueue {
   const { storePath, valid, findings } = result;
   const pages = new ReportQueue();
@@ -46,7 +48,13 @@ export function printRun(
   const name = storePath === "" ? "run" : basename(dirname(storePath));
   printResult(options, {
     title: `${name}: ${verdictName(valid)}`,
-    summary: { ...summarizeRun(result, report), hint, next, reproduced },
+    summary: {
+      ...summarizeRun(result, report),
+      hint,
+      next,
+      reproduced,
+      ...more,
+    },
     text: formatRun(result, { verbose: options.verbose, hint, report, next }),
     findings,
   });

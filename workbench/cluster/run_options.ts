@@ -99,6 +99,11 @@ export interface RunOptions {
    * Scripted faults, which are injected in addition to those of the nemeses.
    */
   readonly scriptOfFaults: FaultScript | undefined;
+  /**
+   * The steps of a schedule, which replace the random requests and latencies.
+   * See `schedule_steps.ts`.
+   */
+  readonly schedule: readonly string[] | undefined;
   /** The expected hash of the journal, if this run is a replay. */
   readonly journalHash: string | undefined;
 }

@@ -45,6 +45,9 @@ export interface Pace {
  */
 const MAX_CATCH_UP = 10;
 
+/** The number of operations to generate in search of one type of operation. */
+const MAX_DRAWS = 200;
+
 /** A history event whose fields are still being set. */
 type OpenEvent = { -readonly [Field in keyof Op]: Op[Field] } & {
   [extra: string]: unknown;
@@ -235,6 +238,32 @@ export class Interpreter {
       };
       arm(start);
     });
+  }
+
+  /**
+   * Starts the generator's next operation of a given type on an idle thread,
+   * and skips the operations of other types that precede it.
+   *
+   * @param ended called asynchronously when the operation has completed
+   * @returns whether the generator produced such an operation
+   */
+  performOne(
+    index: number,
+    f: string,
+    generator: Generator,
+    ended: () => void,
+  ): boolean {
+    const thread = this.#threads.at(index);
+    if (thread === undefined) return false;
+    const context = { thread: index, process: thread.process, time: 0 };
+    for (let draw = 0; draw < MAX_DRAWS; draw++) {
+      const invocation = generator.next(context);
+      // Adding 0 to a counter could not reveal a lost or repeated update.
+      if (invocation?.f !== f || invocation.value === 0) continue;
+      this.#perform(thread, invocation, generator, ended);
+      return true;
+    }
+    return false;
   }
 
   #perform(

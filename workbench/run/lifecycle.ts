@@ -5,10 +5,15 @@
  * @module
  */
 import { type Body } from "../../lib/maelstrom.ts";
+import { type Adversary } from "../cluster/adversary/adversary.ts";
 import { Cluster } from "../cluster/cluster.ts";
 import { type History } from "../../checkers/history.ts";
 import { EventPacker } from "../../checkers/util/packed_events.ts";
-import { FaultScriptRunner } from "../cluster/nemeses/run_fault_script.ts";
+import {
+  FaultScriptRunner,
+  type ScriptReport,
+} from "../cluster/nemeses/run_fault_script.ts";
+import { type ScheduleDriver } from "./schedule/schedule_driver.ts";
 import { Interpreter } from "./interpreter.ts";
 import { type Broken } from "../cluster/invariants/invariants.ts";
 import { Journal, type JournalSink } from "../cluster/network/journal.ts";
@@ -60,6 +65,10 @@ export interface RunEnvironment {
   readonly watch?: (history: History) => void;
   /** How long the clients wait before they begin, in ms. @default 0 */
   readonly idle?: number;
+  /** A source of faults that reacts to the events of the run. */
+  readonly adversary?: Adversary;
+  /** The driver that replaces the random load, if the run has a schedule. */
+  readonly driver?: ScheduleDriver;
   host(id: string, events: NodeEvents): NodeHost;
 }
 
@@ -89,6 +98,8 @@ export interface Outcome extends RunSize {
   readonly logged: readonly LoggedProblem[];
   /** Notes on the faults that could not be injected, with the reasons. */
   readonly skippedFaultNotes: readonly string[];
+  /** The effects of the fault script, if it has any steps. */
+  readonly script?: ScriptReport;
   /**
    * The time and reason of each case in which a node stopped without being
    * killed.
@@ -162,6 +173,8 @@ export async function executeRun(
     { ...options, downQueue: boundOf(options.downQueue) },
   );
 
+  world.driver?.attach(network);
+
   let fail: (error: RunError) => void = () => {};
   const failure = new Promise<never>((_, reject) => fail = reject);
   failure.catch(() => {}); // also awaited below
@@ -226,6 +239,7 @@ export async function executeRun(
     options.scriptOfFaults?.steps ?? [],
     cluster,
     network,
+    random.fork("fault script"),
   );
 
   let interpreter: Interpreter | undefined;
@@ -256,6 +270,7 @@ export async function executeRun(
     );
     world.watch?.(interpreter.history);
     cycles = faultCycles(options.nemesis, cluster, faultRandom);
+    world.adversary?.begin(network, scriptRunner);
     extent = await load(
       options,
       world,
@@ -279,6 +294,7 @@ export async function executeRun(
   } finally {
     signal?.removeEventListener("abort", interrupt);
     for (const cycle of cycles) cycle.close?.(false);
+    scriptRunner.close(false);
     unheard = [...hosts.values()].flatMap((host) => host.outputAdvice ?? []);
     await cluster.stop();
   }
@@ -294,8 +310,10 @@ export async function executeRun(
     logged: scanner.finish(),
     skippedFaultNotes: [
       ...scriptRunner.notes,
+      ...world.driver?.notes ?? [],
       ...cycles.flatMap(({ notes }) => notes ?? []),
     ],
+    script: scriptRunner.report(),
     stops,
     ...extent,
   };
@@ -314,7 +332,7 @@ const contextOf = (node: string, rpc: RpcClient): ClientContext => ({
  */
 async function load(
   options: RunOptions,
-  { scheduler, idle = 0 }: RunEnvironment,
+  { scheduler, idle = 0, driver }: RunEnvironment,
   cycles: readonly FaultCycle[],
   faultRandom: Random,
   interpreter: Interpreter,
@@ -384,7 +402,14 @@ async function load(
   }
   const keptOps = options.keepOps && new Set(options.keepOps);
   let mainOperations = 0;
-  if (options.rate > 0) {
+  if (driver !== undefined) {
+    const { generator } = spec;
+    mainOperations = await driver.run({
+      interpreter,
+      generator,
+      faults: scriptRunner,
+    });
+  } else if (options.rate > 0) {
     mainOperations = await interpreter.phase(spec.generator, {
       gap: () => 1000 / options.rate,
       timeLimit,
@@ -397,6 +422,7 @@ async function load(
   if (spec.finalGenerator) {
     await sleep(RECOVERY * 1000);
     for (const cycle of cycles) cycle.close?.(true);
+    scriptRunner.close(true);
     const pace = {
       gap: spec.finalGap ?? (() => 1),
       timeLimit: spec.finalTimeLimit ?? RECOVERY * 1000,

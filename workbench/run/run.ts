@@ -6,7 +6,6 @@
  * @module
  */
 import { messageOf } from "../../lib/errors.ts";
-
 import { executeRun } from "./lifecycle.ts";
 import { judge } from "./verdict.ts";
 import { type History } from "../../checkers/history.ts";
@@ -168,8 +167,15 @@ export async function replay(
       log(text);
     },
   });
-  const { journal: _, history, skippedFaultNotes: __, ...rest } = simulation;
-  const { mainOperations: ___, faults: ____, ...result } = rest;
+  const {
+    history,
+    journal: _journal,
+    mainOperations: _operations,
+    faults: _faults,
+    skippedFaultNotes: _notes,
+    script: _script,
+    ...result
+  } = simulation;
   store.finish(options, result, history);
   for (const file of logs.values()) file.close();
   return {

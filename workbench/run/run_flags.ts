@@ -19,6 +19,7 @@ import {
 import { latencies } from "../cluster/latencies/by_name.ts";
 import { faults } from "../cluster/nemeses/by_name.ts";
 import { createServices } from "../cluster/network/services.ts";
+import { parseScheduleStep } from "../cluster/schedule_steps.ts";
 import { isModulePath } from "../cluster/user_file.ts";
 import { type RunOptions, type SimulatedRun } from "../cluster/run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";
@@ -456,6 +457,25 @@ export const virtualTimeFlags = {
     default: { file: "", steps: [] },
     read: (path) => ({ file: resolve(path), steps: readScript(path) }),
     write: ({ file }) => displayPath(file),
+  }),
+  "schedule": optional<readonly string[]>({
+    value: "STEPS",
+    help: "replace the random requests and latencies with these steps, which " +
+      "`fuzz --exhaustive` prints for a failure",
+    see: "[schedules](fuzzing.md#schedules)",
+    default: [],
+    read(text, name) {
+      const steps = list(text);
+      const invalid = steps.find((step) =>
+        parseScheduleStep(step) === undefined
+      );
+      if (invalid === undefined) return steps;
+      throw new UsageError(
+        `--${name} requires steps such as request:0:add, deliver:n0:n1:1, ` +
+          `drop:n0:n1:1, kill:n1 or timer, got "${invalid}"`,
+      );
+    },
+    write: (steps) => steps.join(),
   }),
   "journal-hash": text({
     value: "HASH",

@@ -5,6 +5,11 @@
  * @module
  */
 import { type Program } from "../../lib/maelstrom.ts";
+import {
+  Adversary,
+  type AdversaryReport,
+} from "../cluster/adversary/adversary.ts";
+import { type FaultPlan } from "../cluster/adversary/fault_plan.ts";
 import { jumpsOf } from "../cluster/nemeses/fault_script.ts";
 import { type History } from "../../checkers/history.ts";
 import { type Journal, type JournalSink } from "../cluster/network/journal.ts";
@@ -14,6 +19,11 @@ import { ModuleNode } from "../cluster/wasi/module_node.ts";
 import { SimulatedNode } from "../cluster/nodes/simulated_node.ts";
 import { executeRun, type Outcome, type RunSize } from "./lifecycle.ts";
 import { Invariants } from "../cluster/invariants/invariants.ts";
+import {
+  type Exploration,
+  type ExplorationReport,
+} from "./schedule/explorer.ts";
+import { ScheduleDriver } from "./schedule/schedule_driver.ts";
 import { judge } from "./verdict.ts";
 import {
   boundOf,
@@ -38,10 +48,18 @@ export type SimulatedProgram = Program | WebAssembly.Module | Launcher;
 
 /** The result of a simulated run, with its journal and history. */
 export interface Simulation
-  extends TestResult, RunSize, Pick<Outcome, "skippedFaultNotes"> {
+  extends TestResult, RunSize, Pick<Outcome, "skippedFaultNotes" | "script"> {
   readonly journal: Journal;
   readonly history: History;
+
+  /** The faults and events of a run with a fault plan. */
+  readonly adversary?: AdversaryReport;
+  /** The schedule and the untried branches of a run of an exhaustive search. */
+  readonly exploration?: ExplorationReport;
 }
+
+/** The outcome of a run, with the reports of its optional parts. */
+type SimulatedOutcome = Outcome & Pick<Simulation, "adversary" | "exploration">;
 
 /** Optional settings and callbacks of a simulated run. */
 export interface SimulationSettings {
@@ -51,6 +69,10 @@ export interface SimulationSettings {
    * @default false
    */
   readonly keepJournal?: boolean;
+  /** A plan for faults that are chosen while the run is in progress. */
+  readonly faultPlan?: FaultPlan;
+  /** The rules for continuing the run's schedule in an exhaustive search. */
+  readonly exploration?: Exploration;
   /** Called for each journal event. */
   readonly onMessage?: JournalSink;
   /**
@@ -132,6 +154,9 @@ export async function simulateLoaded(
     mainOperations,
     faults,
     skippedFaultNotes,
+    ...outcome.script && { script: outcome.script },
+    ...outcome.adversary && { adversary: outcome.adversary },
+    ...outcome.exploration && { exploration: outcome.exploration },
   };
 }
 
@@ -144,7 +169,7 @@ async function runCluster(
   options: RunOptions,
   program: SimulatedProgram,
   settings: SimulationSettings,
-): Promise<Outcome> {
+): Promise<SimulatedOutcome> {
   const { keepJournal = false, onMessage, log, onEvent, onEnd } = settings;
   const { mapPaths = (trace) => trace } = settings;
   const scheduler = new VirtualScheduler();
@@ -163,6 +188,14 @@ async function runCluster(
     );
   const logBudget = new LogBudget(() => scheduler.now());
   const memoryBudget = new MemoryBudget();
+  const adversary = settings.faultPlan &&
+    new Adversary(settings.faultPlan, options.nodeIds, scheduler);
+  const abandonment = settings.exploration && new AbortController();
+  const driver = options.schedule &&
+    new ScheduleDriver(options, scheduler, settings.exploration, () => {
+      // Other runs may not pass through the state that violated an invariant.
+      if (invariants.broken.length === 0) abandonment?.abort();
+    });
   scheduler.afterEach = () => {
     invariants.check();
     for (const recorder of recorders) recorder.check();
@@ -174,10 +207,14 @@ async function runCluster(
     idle: typeof program === "function"
       ? 0
       : MAX_IDLE * random.fork("idle").float(),
-    journalSinks: onMessage === undefined ? [] : [onMessage],
+    adversary,
+    driver,
+    journalSinks: [onMessage, adversary?.onMessage, driver?.onMessage]
+      .filter((sink) => sink !== undefined),
     host: (id, runEvents) => {
       const logged = (text: string) => runEvents.logged?.(mapPaths(text));
       const events = { ...runEvents, logged };
+      const onSync = adversary && ((ms: number) => adversary.onSync(id, ms));
       const nodeOptions = {
         args: nodeArguments(options),
         random: random.fork(id),
@@ -194,11 +231,11 @@ async function runCluster(
         return program.host(
           id,
           scheduler,
-          { ...nodeOptions, logBudget },
+          { ...nodeOptions, logBudget, onSync },
           events,
         );
       }
-      const disk = { ...options, diskSize: boundOf(options.diskSize) };
+      const disk = { ...options, diskSize: boundOf(options.diskSize), onSync };
       return program instanceof WebAssembly.Module
         ? new ModuleNode(id, scheduler, {
           ...nodeOptions,
@@ -221,8 +258,13 @@ async function runCluster(
           observer: observerOf(id),
         }, events);
     },
-  }));
+  }, abandonment?.signal));
   onEnd?.();
   invariants.end(outcome.history);
-  return { ...outcome, broken: invariants.broken };
+  return {
+    ...outcome,
+    broken: invariants.broken,
+    adversary: adversary?.report(),
+    exploration: driver?.report(),
+  };
 }

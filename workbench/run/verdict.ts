@@ -78,7 +78,7 @@ export function judge(
       // An aborted run has no final reads, so their absence is not a finding.
       ...isUnfinished
         ? []
-        : findingsOf(combined).filter(({ type }) =>
+        : violationsFirst(findingsOf(combined)).filter(({ type }) =>
           error === undefined || type !== "nothing-read"
         ),
       ...replies.trailing,
@@ -132,13 +132,25 @@ export function judgeAgain(
   };
 }
 
+/** The prefix of the type of a finding about a violated invariant. */
+const INVARIANT = "invariant-";
+
+/**
+ * Moves the violations of invariants to the front. They are proven bugs even if
+ * no request succeeded, which is otherwise listed first.
+ */
+function violationsFirst<T extends Draft>(findings: readonly T[]): T[] {
+  const rank = ({ type }: T) => Number(!type.startsWith(INVARIANT));
+  return findings.toSorted((a, b) => rank(a) - rank(b));
+}
+
 /**
  * Converts an invariant violation to a check result. Maelstrom cannot detect
  * such violations, because they concern the nodes' internal state.
  */
 function resultOf({ kind, at, text }: Broken): CheckResult {
   const paragraph = `At ${(at / 1000).toFixed(3)} s: ${text}`;
-  const type = `invariant-${kind}`;
+  const type = `${INVARIANT}${kind}`;
   return withStricterFindings(
     { valid: true },
     { type, count: 1, explanation: [paragraph] },

@@ -6,7 +6,7 @@
  */
 import { UnsupportedError } from "../cluster/nodes/node_host.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
-import { type SeedRunner } from "./seeds.ts";
+import { inOrder, type SeedRunner, type Seeds } from "./seeds.ts";
 import { type Verdict } from "./verdict.ts";
 
 const REAL_INPUTS =
@@ -60,6 +60,17 @@ export async function unknownAtLimit(run: Promise<Verdict>): Promise<Verdict> {
       faults: 0,
     };
   }
+}
+
+/**
+ * Returns a runner for the shrinker's candidates. A candidate that reaches a
+ * limit of the simulator has no anomalies, so the shrinker passes over it.
+ */
+export function ignoringLimits(pool: SeedRunner): Seeds {
+  return {
+    all: (jobs) =>
+      inOrder(jobs, (job) => unknownAtLimit(pool.run(job)), pool.size),
+  };
 }
 
 /**

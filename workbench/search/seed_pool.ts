@@ -21,6 +21,7 @@ import {
   explainTimeout,
   isMessageStorm,
   type SeedProgress,
+  wasMakingProgress,
 } from "./seed_progress.ts";
 import { inOrder, type SeedRunner } from "./seeds.ts";
 import { type SeedJob, type Unusable, type Verdict } from "./verdict.ts";
@@ -460,6 +461,7 @@ class SeedProcess {
       valid: false,
       kinds: [type],
       ...reported([textDraft(type, cause)]),
+      wasTooLong: hasTimedOut && wasMakingProgress(reach, silence),
       operations: 0,
       messages: 0,
       mainOperations: 0,

@@ -115,6 +115,20 @@ export function isMessageStorm(
 }
 
 /**
+ * Checks whether a run that timed out was merely long, as opposed to stuck in a
+ * loop or a message storm. The parameters are those of
+ * {@linkcode explainTimeout}.
+ */
+export function wasMakingProgress(
+  reach: SeedProgress | undefined,
+  silence: number,
+): boolean {
+  if (reach === undefined || reach.stuckNode !== undefined) return false;
+  return reach.isOver ||
+    silence <= MAX_SILENCE && !isMessageStorm(reach, silence);
+}
+
+/**
  * Explains why a run timed out, and what to do.
  *
  * @param reach the run's last progress report, if any

@@ -136,7 +136,8 @@ export async function perform(
 }
 
 async function performGuarded(
-  { run: options, want, wantsFigures, storePath }: SeedJob,
+  { run: options, faultPlan, exploration, want, wantsFigures, storePath }:
+    SeedJob,
   reporter: SeedProgressReporter,
 ): Promise<Verdict | Unusable> {
   denied = undefined;
@@ -201,6 +202,8 @@ async function performGuarded(
       )
       : await simulate(options, program, {
         ...settings,
+        faultPlan,
+        exploration,
         keepJournal: want === "trace",
         onMessage,
         log: (_, text) => detectDenial(text),

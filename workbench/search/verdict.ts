@@ -9,13 +9,24 @@ import { type Finding } from "../../checkers/findings/finding.ts";
 import { reported } from "../../checkers/findings/stories.ts";
 import { type MaelstromVerdict, type Validity } from "../../checkers/result.ts";
 import { kindsOf, succeededIn, type TestResult } from "../store/test_result.ts";
+import { type AdversaryReport } from "../cluster/adversary/adversary.ts";
+import { type FaultPlan } from "../cluster/adversary/fault_plan.ts";
+import { type ScriptReport } from "../cluster/nemeses/run_fault_script.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
+import {
+  type Exploration,
+  type ExplorationReport,
+} from "../run/schedule/explorer.ts";
 import { type Simulation } from "../run/simulation.ts";
 import { type RunFigures } from "./run_figures.ts";
 
 /** A request to run one seed. */
 export interface SeedJob {
   readonly run: SimulatedRun;
+  /** A plan for faults that are chosen while the run is in progress. */
+  readonly faultPlan?: FaultPlan;
+  /** The rules for continuing the run's schedule in an exhaustive search. */
+  readonly exploration?: Exploration;
   /**
    * Extra output to produce: a readable trace of the messages, or a hash of the
    * journal.
@@ -64,11 +75,25 @@ export interface Verdict {
   readonly faults: number;
   /** Notes on the faults that could not be injected, with the reasons. */
   readonly skippedFaultNotes?: readonly string[];
+  /** The effects of the fault script, if it has any steps. */
+  readonly script?: ScriptReport;
   readonly result?: TestResult;
   readonly trace?: string;
   /** SHA-256 of the journal. */
   readonly hash?: string;
   readonly figures?: RunFigures;
+  /**
+   * The faults and events of a run with a fault plan. The steps are included
+   * only if the run is invalid.
+   */
+  readonly adversary?: AdversaryReport;
+  /** The schedule and the untried branches of a run of an exhaustive search. */
+  readonly exploration?: ExplorationReport;
+  /**
+   * Whether the run was stopped at its CPU time limit although it was making
+   * progress, which indicates a long run rather than a bug.
+   */
+  readonly wasTooLong?: boolean;
 }
 
 /** The reason why a program cannot run with any seed. */
@@ -94,6 +119,13 @@ export function verdictOf(run: Simulation): Verdict {
     faults: run.faults,
     ...run.skippedFaultNotes.length > 0 &&
       { skippedFaultNotes: run.skippedFaultNotes },
+    ...run.script && { script: run.script },
+    ...run.exploration && { exploration: run.exploration },
+    ...run.adversary && {
+      adversary: valid === false
+        ? run.adversary
+        : { ...run.adversary, steps: [] },
+    },
   };
 }
 

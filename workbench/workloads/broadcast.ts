@@ -4,7 +4,7 @@ import { checkSetSessions } from "../../checkers/sets/sessions.ts";
 import { checkSetFull } from "../../checkers/sets/set_full.ts";
 import { oneOf } from "../../checkers/util/flags.ts";
 import { topologies } from "../cluster/network/topology.ts";
-import { elements, setFlags } from "./parts/elements.ts";
+import { elements, MAX_FUZZ_REQUESTS, setFlags } from "./parts/elements.ts";
 import { readOrChange } from "./parts/read_or_change.ts";
 import { failure, mix, once, workload } from "./workload.ts";
 
@@ -37,6 +37,8 @@ export const broadcast = workload({
     }),
     ...setFlags,
   },
+  variations: { topology: ["grid", "line", "tree", "total"] },
+  maxFuzzRequests: MAX_FUZZ_REQUESTS,
   create(options) {
     const { nodeIds, own } = options;
     const neighbors = topologies[own.topology](nodeIds);

@@ -2,7 +2,7 @@ import { workloads } from "../../lib/maelstrom.ts";
 import { combine } from "../../checkers/result.ts";
 import { checkSetSessions } from "../../checkers/sets/sessions.ts";
 import { checkSetFull } from "../../checkers/sets/set_full.ts";
-import { elements, setFlags } from "./parts/elements.ts";
+import { elements, MAX_FUZZ_REQUESTS, setFlags } from "./parts/elements.ts";
 import { readOrChange } from "./parts/read_or_change.ts";
 import { mix, once, workload } from "./workload.ts";
 
@@ -19,6 +19,7 @@ export const gSet = workload({
     { message: read, about: "Returns all elements that the node has." },
   ],
   flags: setFlags,
+  maxFuzzRequests: MAX_FUZZ_REQUESTS,
   create(options) {
     const next = elements(options);
     return {

@@ -15,7 +15,7 @@ import {
   type WorkloadOptions,
   type WorkloadSpec,
 } from "./workload.ts";
-import { keyFlags, keyPool } from "./parts/key_pool.ts";
+import { keyFlags, keyPool, keyVariations } from "./parts/key_pool.ts";
 
 type Offsets = Record<string, Integer>;
 /** Polled messages by key. `null` is accepted in place of an empty list. */
@@ -82,6 +82,8 @@ export const kafka = workload({
     },
   ],
   flags,
+  // Long logs make consumers read several pages.
+  variations: { ...keyVariations, maxWritesPerKey: [16, 256, 10_000] },
   create,
 });
 

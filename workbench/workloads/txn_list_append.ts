@@ -5,6 +5,7 @@ import {
   transactions,
   txnClients,
   txnFlags,
+  txnVariations,
 } from "./parts/transactions.ts";
 import { workload } from "./workload.ts";
 
@@ -22,5 +23,6 @@ export const txnListAppend = workload({
     ),
   }],
   flags: txnFlags,
+  variations: txnVariations,
   create: (options) => transactions(txn, "append", checkListAppend, options),
 });

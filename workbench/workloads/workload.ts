@@ -100,6 +100,18 @@ export interface Workload<F extends Flags = Flags> {
   readonly rpcs: readonly Rpc[];
   /** Flags that are specific to this workload. @default none */
   readonly flags?: F;
+  /**
+   * For each flag that only shapes the load, the values among which `fuzz`
+   * chooses. The keys are the flags' names in camel case. @default none
+   */
+  readonly variations?: {
+    readonly [Name in keyof Values<F>]?: readonly Values<F>[Name][];
+  };
+  /**
+   * The largest number of requests in a run of `fuzz`. Set it if the cost of a
+   * run grows faster than its length. @default 8192
+   */
+  readonly maxFuzzRequests?: number;
   /** Creates the generators, clients and checker for one run. */
   create(options: WorkloadOptions<Values<F>>): WorkloadSpec;
 }

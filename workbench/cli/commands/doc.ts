@@ -28,6 +28,7 @@ import {
 } from "../../run/arguments.ts";
 import { toggle, UsageError } from "../../../checkers/util/flags.ts";
 import { type CommandModule } from "../command_module.ts";
+import { fuzzFlags } from "./fuzz/options.ts";
 import { simulationFlags } from "./simulate/options.ts";
 import { additionalFlags, maelstromFlags } from "./test.ts";
 import { workloadFlags } from "../../run/run_flags.ts";
@@ -216,6 +217,9 @@ const parts: Readonly<Record<string, () => string | Promise<string>>> = {
   "Maelstrom's flags": () => formatFlagList(maelstromFlags),
   "our flags": () => formatFlagList(additionalFlags),
   "flags of simulate": () => formatFlagList(simulationFlags),
+  // These flags link to sections of flags.md, but are listed on another page.
+  "flags of fuzz": () =>
+    formatFlagList(fuzzFlags).replaceAll("](#", "](flags.md#"),
   "findings": findingTable,
   "anomalies of transactions": anomalyTable,
   "models": modelTable,

@@ -45,6 +45,14 @@ export class Random {
     return -mean * Math.log(1 - this.float());
   }
 
+  /**
+   * Draws a number between two positive bounds, such that its logarithm is
+   * uniformly distributed.
+   */
+  logUniform(min: number, max: number): number {
+    return min * (max / min) ** this.float();
+  }
+
   pick<T>(items: readonly T[]): T {
     return items[this.integer(items.length)];
   }

@@ -216,6 +216,11 @@ export class VirtualScheduler implements Scheduler {
    * but it must let the microtask queue drain.
    */
   betweenEvents: (next: () => void) => void = afterPromiseJobs;
+  /**
+   * A hook that runs before the clock advances. It returns true if it has
+   * scheduled further work for the current instant.
+   */
+  onIdle: (() => boolean) | undefined;
   readonly #queue = new TimeQueue<Event>();
   /**
    * The events that were scheduled without a delay. They run after any events
@@ -240,6 +245,11 @@ export class VirtualScheduler implements Scheduler {
     return this.at(this.#now + ms, callback);
   }
 
+  /** The time of the next event that was scheduled with a delay. */
+  get nextTime(): number | undefined {
+    return this.#queue.peek()?.time;
+  }
+
   #pop(): Event | undefined {
     const first = this.#queue.peek();
     if (first !== undefined && first.time <= this.#now) {
@@ -253,7 +263,7 @@ export class VirtualScheduler implements Scheduler {
       this.#immediate = [];
       this.#nextImmediate = 0;
     }
-    return this.#queue.pop();
+    return this.onIdle?.() ? this.#pop() : this.#queue.pop();
   }
 
   /** Runs events until `work` settles. */

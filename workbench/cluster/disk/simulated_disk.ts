@@ -23,6 +23,8 @@ export interface DiskOptions {
   readonly pCorrupt: number;
   /** Whether killing the node deletes all of its files. */
   readonly wipe: boolean;
+  /** Called when a sync begins, with its duration in ms. */
+  readonly onSync?: (ms: number) => void;
 }
 
 /** The timer that a disk uses to simulate latency. */
@@ -82,6 +84,7 @@ export class SimulatedDisk {
     const afterLatency = (then: () => void) =>
       new Promise<void>((resolve) => {
         const ms = this.options.diskLatency * (0.5 + this.random.float());
+        this.options.onSync?.(ms);
         clock.after(ms, () => {
           then();
           resolve();

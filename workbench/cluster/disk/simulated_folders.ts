@@ -91,8 +91,12 @@ export class SimulatedFolders {
 
   /** Draws the duration of the next sync, in ms. */
   latency(): number {
-    const { diskLatency } = this.options;
-    return diskLatency === 0 ? 0 : diskLatency * (0.5 + this.random.float());
+    const { diskLatency, onSync } = this.options;
+    const ms = diskLatency === 0
+      ? 0
+      : diskLatency * (0.5 + this.random.float());
+    onSync?.(ms);
+    return ms;
   }
 
   /**

@@ -65,7 +65,21 @@ export interface SkewStep extends Step {
   readonly by: number;
 }
 
-export type FaultStep = NodeStep | LinkStep | MessageStep | SkewStep;
+/** A step that asks a node to change the cluster's membership. */
+export interface MembershipStep extends Step {
+  readonly do: "remove-member" | "add-member";
+  /** The node to remove or add. */
+  readonly node: string;
+  /** The node that receives the request. */
+  readonly via: string;
+}
+
+export type FaultStep =
+  | NodeStep
+  | LinkStep
+  | MessageStep
+  | SkewStep
+  | MembershipStep;
 
 /** A fault script and the file that it is read from or saved to. */
 export interface FaultScript {
@@ -93,6 +107,8 @@ const fields: Readonly<Record<FaultStep["do"], readonly string[]>> = {
   delay: ["message", "by"],
   duplicate: ["message"],
   skew: ["node", "by"],
+  "remove-member": ["node", "via"],
+  "add-member": ["node", "via"],
 };
 
 const isKind = (value: unknown): value is FaultStep["do"] =>
@@ -127,18 +143,20 @@ export function checkNodes(
   nodeIds: readonly string[],
 ): void {
   for (const [i, step] of steps.entries()) {
-    const named = "node" in step
-      ? [step.node]
-      : "link" in step
-      ? step.link
-      : [];
-    const unknown = named.find((id) => !nodeIds.includes(id));
+    const unknown = nodesOf(step).find((id) => !nodeIds.includes(id));
     if (unknown === undefined) continue;
     throw new FaultScriptError(
       `line ${i + 1}: unknown node "${unknown}"; the nodes are ` +
         nodeIds.join(", "),
     );
   }
+}
+
+/** Returns the nodes that a step names. */
+export function nodesOf(step: FaultStep): readonly string[] {
+  if ("via" in step) return [step.node, step.via];
+  if ("node" in step) return [step.node];
+  return "link" in step ? step.link : [];
 }
 
 function parseStep(line: string, number: number): FaultStep {
@@ -214,6 +232,16 @@ function parseStep(line: string, number: number): FaultStep {
       const expected = "a nonzero number of ms (negative sets the clock back)";
       return { at, do: kind, node: node(), by: read("by", expected, isJump) };
     }
+    case "remove-member":
+    case "add-member": {
+      const member = node();
+      return {
+        at,
+        do: kind,
+        node: member,
+        via: read("via", "a node ID", isName),
+      };
+    }
     default: {
       const message = read("message", "a message ID from the journal", isId);
       if (kind !== "delay") return { at, do: kind, message };
@@ -263,6 +291,7 @@ export function formatStep(step: FaultStep): string {
 /** Describes a step, such as `kill n1` or `delay message 117 by 300 ms`. */
 export function describeStep(step: FaultStep): string {
   if ("link" in step) return `${step.do} ${step.link.join(" and ")}`;
+  if ("via" in step) return `${step.do} ${step.node} via ${step.via}`;
   if ("message" in step) {
     const by = step.do === "delay" ? ` by ${step.by} ms` : "";
     return `${step.do} message ${step.message}${by}`;

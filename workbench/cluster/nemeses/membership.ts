@@ -41,7 +41,17 @@ type Change = "add_member" | "remove_member";
 export const membership: Nemesis = (victim, random) =>
   new Membership(victim, random.fork("membership"));
 
-class Membership implements FaultCycle {
+/**
+ * Returns the number of nodes that must remain members. This is normally a
+ * majority, but that rule would prevent any removal in a cluster of two nodes,
+ * so such a cluster may shrink to one node.
+ */
+export function minMembers(nodeCount: number): number {
+  return Math.max(1, Math.min(majority(nodeCount), nodeCount - 1));
+}
+
+/** Sends membership requests and tracks which nodes have to be added back. */
+export class Membership implements FaultCycle {
   /**
    * Each node's membership status, as inferred from the replies to this
    * nemesis's requests. All nodes start as members.
@@ -89,13 +99,7 @@ class Membership implements FaultCycle {
     const { nodeIds } = victim;
     this.#targetRandom = random.fork("asked");
     this.#view = new Map(nodeIds.map((id) => [id, "in"]));
-    // Normally a majority of the nodes must remain members. In a two-node
-    // cluster, that rule would prevent any removal, so allow such a cluster to
-    // shrink to one node.
-    this.#minMembers = Math.max(
-      1,
-      Math.min(majority(nodeIds.length), nodeIds.length - 1),
-    );
+    this.#minMembers = minMembers(nodeIds.length);
   }
 
   begin(): FaultOperation | undefined {
@@ -137,6 +141,16 @@ class Membership implements FaultCycle {
           else this.victim.after(SETTLE_TIME, restore);
         }),
     };
+  }
+
+  /**
+   * Sends one request of a fault script, even if other requests are pending.
+   * Concurrent requests may take effect in any order, so {@linkcode end} adds
+   * back every node that a script has tried to remove.
+   */
+  request(change: Change, node: string, asked: string, record: Tell): void {
+    if (change === "remove_member") this.#maybeRemoved.add(node);
+    this.#send(change, node, asked, record, () => {});
   }
 
   /** Starts a new sequence of requests as soon as no request is pending. */
@@ -217,15 +231,31 @@ class Membership implements FaultCycle {
       this.#sequence !== sequence;
     if (isOver()) return;
     const asked = this.#targetRandom.pick(this.victim.nodeIds);
+    this.#isWaiting = true;
+    this.#send(change, node, asked, record, (isDone) => {
+      this.#isWaiting = false;
+      if (!isOver()) return next(isDone);
+      const begin = this.#next;
+      this.#next = undefined;
+      begin?.();
+    });
+  }
+
+  /** Sends a request, and records it and its outcome. */
+  #send(
+    change: Change,
+    node: string,
+    asked: string,
+    record: Tell,
+    completed: (isDone: boolean) => void,
+  ): void {
     const before = this.#view.get(node) ?? "in";
     this.#view.set(node, "perhaps");
     this.#requests++;
-    this.#isWaiting = true;
     const f = change.replace("_", "-");
     record(f, { node, asked });
     this.victim.ask(asked, { type: change, node_id: node }, (result) => {
       if (this.#isClosed) return;
-      this.#isWaiting = false;
       const ending = endingOf(result, change);
       record(f, { node, asked }, ending);
       const isDone = ending.ended === "ok";
@@ -243,10 +273,7 @@ class Membership implements FaultCycle {
           this.#unsupported = `${asked} does not handle ${change}`;
         }
       }
-      if (!isOver()) return next(isDone);
-      const begin = this.#next;
-      this.#next = undefined;
-      begin?.();
+      completed(isDone);
     });
   }
 }

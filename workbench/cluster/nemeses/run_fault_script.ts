@@ -5,16 +5,31 @@
  */
 import { type Scheduler } from "../clock/scheduler.ts";
 import { type Cluster } from "../cluster.ts";
-import { describeStep, type FaultStep, type SkewStep } from "./fault_script.ts";
+import { type Random } from "../clock/random.ts";
+import { describeStep, type FaultStep, nodesOf } from "./fault_script.ts";
+import { Membership } from "./membership.ts";
+import { type Ending } from "./nemesis.ts";
 import { type Packet } from "../network/journal.ts";
 import { type KillKind, killMark } from "./kill_kind.ts";
 import { type Network } from "../network/network.ts";
 
+/** A message on which a step has acted. */
+export interface AffectedMessage extends Pick<Packet, "id" | "src" | "dest"> {
+  readonly type: string;
+}
+
+/** The effects of a fault script on one run. */
+export interface ScriptReport {
+  /** The positions in the script of the steps that had no effect. */
+  readonly skippedSteps: readonly number[];
+  readonly messages: readonly AffectedMessage[];
+}
+
 /** Records an executed step in the history. */
 type Record = (
-  f: FaultStep["do"],
+  f: string,
   value: unknown,
-  marks?: { readonly kind?: KillKind },
+  marks?: { readonly kind?: KillKind } & Partial<Ending>,
 ) => void;
 
 /**
@@ -29,10 +44,15 @@ const MAX_NOTES = 10;
  * that are still active and skips all remaining steps except clock jumps.
  */
 export class FaultScriptRunner {
+  /** The messages that steps have dropped, delayed or duplicated. */
+  readonly #affectedMessages: AffectedMessage[] = [];
   /** The steps that have not been attempted. */
   readonly #pending: Set<FaultStep>;
-  readonly #skipped: string[] = [];
+  /** The steps that had no effect, with the reasons. */
+  readonly #skipped = new Map<FaultStep, string>();
   readonly #cuts = new Map<string, readonly [string, string]>();
+  /** The sender of membership requests. It exists once a step has needed it. */
+  #membership: Membership | undefined;
   #record: Record = () => {};
   #isOver = false;
 
@@ -40,6 +60,7 @@ export class FaultScriptRunner {
     private readonly steps: readonly FaultStep[],
     private readonly cluster: Cluster,
     private readonly network: Network,
+    private readonly random: Random,
   ) {
     this.#pending = new Set(steps);
   }
@@ -49,7 +70,10 @@ export class FaultScriptRunner {
     const late = [...this.#pending].map((step) =>
       formatSkipped(step, "the load had already ended")
     );
-    const notes = [...this.#skipped, ...late];
+    const skipped = [...this.#skipped].map(([step, reason]) =>
+      formatSkipped(step, reason)
+    );
+    const notes = [...this.#membership?.notes ?? [], ...skipped, ...late];
     const more = notes.length - MAX_NOTES;
     return more <= 0 ? notes : [
       ...notes.slice(0, MAX_NOTES),
@@ -70,19 +94,62 @@ export class FaultScriptRunner {
     }
   }
 
-  #attempt(step: FaultStep): void {
-    if (this.#isOver && step.do !== "skew") return;
-    this.#pending.delete(step);
-    const reason = this.#perform(step);
-    if (reason !== undefined) this.#skipped.push(formatSkipped(step, reason));
+  /** Reports the effects of the script, or returns undefined if it has no steps. */
+  report(): ScriptReport | undefined {
+    if (this.steps.length === 0) return undefined;
+    const skippedSteps = this.steps.flatMap((step, index) =>
+      this.#pending.has(step) || this.#skipped.has(step) ? [index] : []
+    );
+    return { skippedSteps, messages: this.#affectedMessages };
+  }
+
+  /** Whether the load phase has ended, so that no more faults are injected. */
+  get isOver(): boolean {
+    return this.#isOver;
   }
 
   /**
-   * Executes a step. Returns the reason if the step has to be skipped. A step
-   * that acts on a message may be skipped later, in which case a callback
-   * reports the reason.
+   * Executes a step that is not part of the script. A step that acts on a
+   * message must name a message that has already been sent.
+   *
+   * @returns whether the step had an effect
    */
-  #perform(step: FaultStep): string | undefined {
+  inject(step: FaultStep): boolean {
+    let hadEffect = !this.#isOver;
+    if (hadEffect) this.#perform(step, () => hadEffect = false);
+    return hadEffect;
+  }
+
+  #attempt(step: FaultStep): void {
+    if (this.#isOver && step.do !== "skew") return;
+    this.#pending.delete(step);
+    this.#perform(
+      step,
+      (reason) => this.#skipped.set(step, reason),
+    );
+  }
+
+  /**
+   * Executes a step.
+   *
+   * @param skipped receives the reason if the step has to be skipped. For a
+   * message that has not been sent yet, it may be called later.
+   */
+  #perform(step: FaultStep, skipped: (reason: string) => void): void {
+    // The script may have been written for a different cluster.
+    const unknown = nodesOf(step)
+      .find((id) => !this.cluster.nodeIds.includes(id));
+    const reason = unknown === undefined
+      ? this.#apply(step, skipped)
+      : `there is no node ${unknown}`;
+    if (reason !== undefined) skipped(reason);
+  }
+
+  /** Applies a step, or returns the reason why that is impossible. */
+  #apply(
+    step: FaultStep,
+    skippedLater: (reason: string) => void,
+  ): string | undefined {
     switch (step.do) {
       case "kill":
       case "start":
@@ -93,15 +160,30 @@ export class FaultScriptRunner {
       case "heal":
         return this.#changeLink(step.do, step.link);
       case "skew":
-        return this.#skew(step);
+        // The node's clock was given all of its scripted jumps when it was
+        // created, so the step only needs to be recorded here.
+        this.#record("skew", { node: step.node, by: step.by });
+        return undefined;
+      case "remove-member":
+      case "add-member":
+        this.#membership ??= new Membership(this.cluster, this.random);
+        this.#membership.request(
+          step.do === "add-member" ? "add_member" : "remove_member",
+          step.node,
+          step.via,
+          this.#record,
+        );
+        return undefined;
       default: {
         const by = step.do === "delay" ? { by: step.by } : {};
         this.network.injectMessageFault({
           message: step.message,
           act: step.do === "delay" ? { by: step.by } : step.do,
-          done: ({ id, src, dest }: Packet) =>
-            this.#record(step.do, { message: id, src, dest, ...by }),
-          skipped: (reason) => this.#skipped.push(formatSkipped(step, reason)),
+          done: ({ id, src, dest, body }: Packet) => {
+            this.#affectedMessages.push({ id, src, dest, type: body.type });
+            this.#record(step.do, { message: id, src, dest, ...by });
+          },
+          skipped: skippedLater,
         });
         return undefined;
       }
@@ -113,17 +195,8 @@ export class FaultScriptRunner {
     node: string,
     kind?: KillKind,
   ): string | undefined {
-    const reason = this.#findUnknownNode([node]) ??
-      this.cluster.handle(action, node, kind);
+    const reason = this.cluster.handle(action, node, kind);
     if (reason === undefined) this.#record(action, [node], killMark(kind));
-    return reason;
-  }
-
-  #skew({ node, by }: SkewStep): string | undefined {
-    const reason = this.#findUnknownNode([node]);
-    // The node's clock was given all of its scripted jumps when it was created,
-    // so the step only needs to be recorded here.
-    if (reason === undefined) this.#record("skew", { node, by });
     return reason;
   }
 
@@ -131,8 +204,6 @@ export class FaultScriptRunner {
     action: "cut" | "heal",
     [a, b]: readonly [string, string],
   ): string | undefined {
-    const unknown = this.#findUnknownNode([a, b]);
-    if (unknown !== undefined) return unknown;
     const isCut = this.network.isCut(a, b);
     if (isCut === (action === "cut")) {
       return `${a} and ${b} ${
@@ -152,17 +223,8 @@ export class FaultScriptRunner {
   }
 
   /**
-   * Returns an error message if any of the named nodes is not in the cluster,
-   * as happens when the script was written for a different cluster.
-   */
-  #findUnknownNode(names: readonly string[]): string | undefined {
-    const name = names.find((id) => !this.cluster.nodeIds.includes(id));
-    return name === undefined ? undefined : `there is no node ${name}`;
-  }
-
-  /**
-   * Heals the links that the script cut, and restarts or resumes the nodes that
-   * it killed or paused.
+   * Heals the links that the script cut, restarts or resumes the nodes that it
+   * killed or paused, and starts adding back the members that it removed.
    */
   end(): void {
     this.#isOver = true;
@@ -171,6 +233,16 @@ export class FaultScriptRunner {
     for (const step of this.cluster.recoverySteps) {
       this.#handle(step.do, step.node);
     }
+    this.#membership?.end()?.apply(this.#record);
+  }
+
+  /**
+   * Stops adding members back.
+   *
+   * @param hadTime whether the cluster was given time to recover
+   */
+  close(hadTime: boolean): void {
+    this.#membership?.close(hadTime);
   }
 }
 

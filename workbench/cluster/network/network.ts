@@ -70,7 +70,23 @@ export type Grudge = ReadonlyMap<string, ReadonlySet<string>>;
  */
 export type GrudgeKind = "partition" | "one-way";
 
+/**
+ * The longest time for which a search holds a message back, in ms. It is well
+ * below the time within which a restarted node must answer `init`.
+ */
+export const MAX_HOLD = 4000;
+
 export class Network {
+  /**
+   * A hook that takes over the messages between servers. They then arrive only
+   * through {@linkcode deliverNow}.
+   */
+  intercept: ((packet: Packet) => void) | undefined;
+  /**
+   * A hook that runs after a message has entered the network. It may apply a
+   * fault to that message with {@linkcode injectMessageFault}.
+   */
+  afterSend: ((packet: Packet) => void) | undefined;
   readonly #endpoints = new Map<string, Endpoint>();
   /** The disconnected clients, each with a callback for its late messages. */
   readonly #gone = new Map<string, (packet: Packet) => void>();
@@ -310,6 +326,7 @@ export class Network {
       return dropped?.(packet);
     }
     this.#transmit(packet, endpoint, now);
+    this.afterSend?.(packet);
     if (this.#pendingFaults.size === 0) return;
     const touches = this.#pendingFaults.get(packet.id) ?? [];
     this.#pendingFaults.delete(packet.id);
@@ -319,6 +336,7 @@ export class Network {
   #transmit(packet: Packet, endpoint: Endpoint, now: number): void {
     const { src, dest } = packet;
     if (involvesClient(packet)) return endpoint.enqueue(packet, now);
+    if (this.intercept) return this.intercept(packet);
     let delay = 0;
     for (const disturbance of this.#disturbances) {
       const found = disturbance(src, dest) ?? 0;
@@ -332,6 +350,11 @@ export class Network {
       packet.markShared();
       endpoint.enqueue(packet, now + delay + this.#drawLatency());
     }
+  }
+
+  /** Delivers a message that {@linkcode intercept} has taken over. */
+  deliverNow(packet: Packet): void {
+    this.#endpoints.get(packet.dest)?.enqueue(packet, this.scheduler.now());
   }
 
   #drawLatency(): number {

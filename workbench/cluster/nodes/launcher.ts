@@ -17,6 +17,8 @@ export interface HostOptions extends ClockOptions {
   readonly log: (text: string) => void;
   /** The log budget that all nodes of the run share. */
   readonly logBudget: LogBudget;
+  /** Called when a disk sync begins, with its duration in ms. */
+  readonly onSync?: (ms: number) => void;
 }
 
 /** Creates the hosts for the nodes of one simulated run. */

@@ -50,6 +50,8 @@ export interface MachineOptions extends Pick<System, "output"> {
   readonly random: Random;
   /** The mean duration of a disk sync, in ms. */
   readonly diskLatency: number;
+  /** Called when a sync begins, with its duration in ms. */
+  readonly onSync?: (ms: number) => void;
   nextVirtualPid(): number;
 }
 
@@ -140,6 +142,7 @@ export class Machine implements System {
 
   syncDuration(): number {
     const ms = this.#random("disk").exponential(this.options.diskLatency);
+    this.options.onSync?.(ms);
     return Math.round(ms * MILLISECOND);
   }
 

@@ -28,3 +28,9 @@ export function elements(
   let next = 0;
   return () => next++;
 }
+
+/**
+ * The largest run of `fuzz`, in requests. Every read returns all elements, so the
+ * cost of a run is quadratic in its length.
+ */
+export const MAX_FUZZ_REQUESTS = 1024;

@@ -8,7 +8,7 @@ import { consistencyModels } from "../../../checkers/models/consistency_models.t
 import { checkNothingStored } from "../../../checkers/txn/nothing_stored.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import { number, toggle, type Values } from "../../../checkers/util/flags.ts";
-import { keyFlags, keyPool } from "./key_pool.ts";
+import { keyFlags, keyPool, keyVariations } from "./key_pool.ts";
 import { MalformedReply } from "../../cluster/network/rpc_client.ts";
 import { checkReplies, findMismatch } from "./transaction_replies.ts";
 import {
@@ -38,6 +38,9 @@ export const txnFlags = {
     "require all clients to read the same values 10 s after the last fault",
   ),
 };
+
+/** The values of {@linkcode txnFlags} among which `fuzz` chooses. */
+export const txnVariations = { ...keyVariations, maxTxnLength: [1, 2, 4, 6] };
 
 /** The `clients` text in the documentation of both transactional workloads. */
 export const txnClients =

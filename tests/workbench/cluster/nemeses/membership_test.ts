@@ -7,6 +7,10 @@ import { faultPeriods, meanwhile } from "../../../../checkers/run/faults.ts";
 import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { parseRun } from "../../../../workbench/run/run_flags.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
+import {
+  formatFaultScript,
+  parseFaultScript,
+} from "../../../../workbench/cluster/nemeses/fault_script.ts";
 import { membership } from "../../../../workbench/cluster/nemeses/membership.ts";
 import {
   type Ending,
@@ -381,4 +385,27 @@ Deno.test("membership: no requests are sent after error 10 or after close", () =
   closed.pass();
   assert.equal(closed.asked.length, 1);
   assert.deepEqual(closed.endings, ["asked"]);
+});
+
+Deno.test("membership: a fault script removes a node, which is added back when the load ends", async () => {
+  const script = '{"at":1000,"do":"remove-member","node":"n1","via":"n0"}\n';
+  const steps = parseFaultScript(script);
+  assert.equal(formatFaultScript(steps), script);
+  assert.throws(() => parseFaultScript(script, ["n1"]), /n0/);
+  const options = parseRun(
+    flags(
+      "--program - --node-count 3 --rate 30 --time-limit 3 --recovers-within 2 --seed 1",
+    ),
+  );
+  const { valid, history } = await simulate({
+    ...options,
+    scriptOfFaults: { file: "", steps },
+  }, rightRegisters);
+  assert.equal(valid, true);
+  const acknowledged = requests(history).filter(({ ended }) => ended === "ok");
+  assert.deepEqual(acknowledged.map(({ f }) => f), [
+    "remove-member",
+    "add-member",
+  ]);
+  assert.deepEqual(acknowledged[0].value, { node: "n1", asked: "n0" });
 });

@@ -97,6 +97,11 @@ export function checkFlags(run: SimulatedRun, host: Host): void {
         "instead.",
     );
   }
+  if (host !== "typescript" && run.schedule !== undefined) {
+    throw new UsageError(
+      "--schedule requires a TypeScript program, as fuzz --exhaustive does.",
+    );
+  }
   if (host !== "traced") return;
   const diskFlags = [
     ...run.diskSize === "unbounded" ? [] : ["--disk-size"],

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { resolve } from "node:path";
 import {
   number,
   optional,
@@ -17,8 +16,6 @@ import {
   maelstromRunFlags,
   nodeFlags,
   program,
-  runOptions,
-  simulatedRun,
   virtualTimeFlags,
   withWorkload,
   workbenchRunFlags,
@@ -28,6 +25,7 @@ import { type Shard } from "../../../search/shards/tally.ts";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
+import { runOfProgram } from "./prepare_program.ts";
 
 /** The options of `simulate`. */
 export interface SimulateOptions extends SimulatedRun, ReportOptions {
@@ -115,18 +113,7 @@ export const simulateSyntax: Command = {
 /** @throws {UsageError} */
 export function parseSimulateOptions(args: readonly string[]): SimulateOptions {
   const given = new Arguments(args, withWorkload(simulateSyntax, args));
-  const { bin } = given.values(executable);
-  if (given.has("bin") === given.has("program")) {
-    throw new UsageError(
-      given.has("bin")
-        ? "--bin and --program cannot be used together; pass only one of them"
-        : "--bin or --program is required: the path of the node's executable " +
-          "or source code",
-    );
-  }
-  const run: SimulatedRun = bin === undefined
-    ? simulatedRun(given)
-    : { ...runOptions(given), program: resolve(bin), isExecutable: true };
+  const run = runOfProgram(given);
   const search = given.values(searchFlags);
   const isOneSeed = given.has("seed") && search.seeds === undefined;
   if (search.shrink && !isOneSeed) {

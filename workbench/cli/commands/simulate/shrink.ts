@@ -11,13 +11,14 @@ import {
 } from "../../../cluster/nemeses/fault_script.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
 import {
+  ignoringLimits,
   isRepeatable,
   REPLAY_DIFFERS,
   unknownAtLimit,
 } from "../../../search/confirm_failure.ts";
 import { describeSeed } from "../../../search/describe.ts";
 import { exitCode } from "../../../run/exit_code.ts";
-import { inOrder, type SeedRunner, type Seeds } from "../../../search/seeds.ts";
+import { type SeedRunner } from "../../../search/seeds.ts";
 import { type Failure, Shrinker } from "../../../search/shrinker.ts";
 import { say } from "../../../cluster/terminal.ts";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";
@@ -97,17 +98,6 @@ export async function shrink(
     findings,
   });
   return exitCode(verdict);
-}
-
-/**
- * Returns a runner for the shrinker's candidates. A candidate that reaches a
- * limit of the simulator has no anomalies, so the shrinker passes over it.
- */
-export function ignoringLimits(pool: SeedRunner): Seeds {
-  return {
-    all: (jobs) =>
-      inOrder(jobs, (job) => unknownAtLimit(pool.run(job)), pool.size),
-  };
 }
 
 /**

@@ -4,15 +4,13 @@
  *
  * @module
  */
-import process from "node:process";
 import {
   findingToJson,
   formatFindings,
 } from "../../../../checkers/findings/text.ts";
 import { UnsupportedError } from "../../../cluster/nodes/node_host.ts";
-import { isModulePath } from "../../../cluster/user_file.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { say, warn } from "../../../cluster/terminal.ts";
+import { say } from "../../../cluster/terminal.ts";
 import { commandFor, simulateCommandFor } from "../../../run/run_flags.ts";
 import {
   explainTracedMismatch,
@@ -27,7 +25,6 @@ import { shortHash, type Verdict } from "../../../search/verdict.ts";
 import { Store } from "../../../store/store.ts";
 import { type TestResult } from "../../../store/test_result.ts";
 import { loadWorkload } from "../../../workloads/load.ts";
-import { buildProgram } from "../../build/build_program.ts";
 import { type CommandModule } from "../../command_module.ts";
 import { type ReportQueue } from "../../report_queue.ts";
 import { adviseWorkload } from "../../missing_workload.ts";
@@ -40,13 +37,7 @@ import {
   type ReportOptions,
 } from "../../terminal/output.ts";
 import { suggestAlternatives } from "./alternatives.ts";
-import { checkExecutable } from "./check_executable.ts";
-import {
-  CAN_TRACE,
-  checkFlags,
-  chooseHost,
-  explainChoice,
-} from "./choose_host.ts";
+import { checkFlags, chooseHost } from "./choose_host.ts";
 import {
   DEFAULT_SEEDS,
   parseSimulateOptions,
@@ -54,6 +45,7 @@ import {
   simulateSyntax,
   SUGGESTED_TRACED_SEEDS,
 } from "./options.ts";
+import { type PreparedProgram, prepareProgram } from "./prepare_program.ts";
 import { search } from "./search.ts";
 import { shrink } from "./shrink.ts";
 
@@ -106,10 +98,15 @@ export async function simulateCommand(
   };
   checkFlags(options, host);
   try {
-    if (options.isExecutable) requireTracer(options.program);
-    const choice = explainChoice(given, host);
-    if (choice !== undefined) warn(choice);
-    return await runSeeds(options, args, signal, printReplay, openPool);
+    using program = prepareProgram(given, host);
+    return await runSeeds(
+      options,
+      program,
+      args,
+      signal,
+      printReplay,
+      openPool,
+    );
   } catch (error) {
     if (!(error instanceof UnsupportedError)) throw error;
     throw new UnsupportedError(
@@ -118,26 +115,10 @@ export async function simulateCommand(
   }
 }
 
-/**
- * Checks that an executable can run traced on this machine.
- *
- * @throws {UsageError} if the file cannot be started
- * @throws {UnsupportedError} if the machine has no tracer
- */
-export function requireTracer(executable: string): void {
-  checkExecutable(executable);
-  if (CAN_TRACE) return;
-  throw new UnsupportedError(
-    "Executables and scripts can be simulated only on Linux on x86-64, and " +
-      `this machine runs ${process.platform} on ${process.arch}. Go, Rust ` +
-      "and C can be simulated on any machine if you pass the source code to " +
-      "--program.",
-  );
-}
-
 /** Searches, shrinks or replays, and returns the exit code. */
 async function runSeeds(
   options: SimulateOptions,
+  { path, poolOptions }: PreparedProgram,
   args: readonly string[],
   signal: AbortSignal,
   printReplay: ReplayPrinter,
@@ -145,15 +126,9 @@ async function runSeeds(
 ): Promise<number> {
   const { name } = await loadWorkload(options.workload);
   const isReplay = options.seeds === undefined && !options.shrink;
-  using built = options.isExecutable
-    ? undefined
-    : buildProgram(options.program);
-  const path = built?.path ?? options.program;
   const store = isReplay ? Store.make(name) : undefined;
   await using pool = openPool({
-    programs: built ? modulesOf({ ...options, program: path }) : [],
-    built: built && { source: options.program, module: path },
-    tracesExecutables: options.isExecutable,
+    ...poolOptions,
     storePath: store?.path || undefined,
     size: isReplay ? 1 : undefined,
     timeout: options.seedTimeout,
@@ -163,8 +138,14 @@ async function runSeeds(
       options.logNetRecv,
     signal,
   });
+  // A shrunk run may have no successful write, whatever the node implements.
+  const isReduced =
+    (options.keepOps ?? options.scriptOfFaults ?? options.schedule) !==
+      undefined;
   const advise = (verdict: Verdict) =>
-    adviseWorkload(simulateSyntax.name, args, options.program, verdict);
+    isReduced
+      ? undefined
+      : adviseWorkload(simulateSyntax.name, args, options.program, verdict);
   try {
     if (options.shrink) {
       return await shrink({ ...options, journalHash: undefined }, pool);
@@ -217,12 +198,6 @@ async function runSeeds(
   }
 }
 
-/** Returns the paths of the user-supplied modules that a run imports. */
-function modulesOf(run: SimulatedRun): string[] {
-  const { program, workload, nemesis, latencyDist } = run;
-  return [program, ...[workload, ...nemesis, latencyDist].filter(isModulePath)];
-}
-
 /**
  * Suggests the next command: more seeds after a valid run, or shrinking after
  * an invalid run. If the verdict is unknown or the run has already been shrunk,
@@ -238,7 +213,7 @@ function nextCommand(
     const seeds = run.isExecutable ? SUGGESTED_TRACED_SEEDS : DEFAULT_SEEDS;
     return simulateCommandFor(whole, ["--seeds", `${seeds}`]);
   }
-  if (valid === false && run.keepOps === undefined) {
+  if (valid === false && (run.keepOps ?? run.schedule) === undefined) {
     return simulateCommandFor(run, ["--shrink"]);
   }
   return run.logNetSend ? undefined : commandFor({ ...run, logNetSend: true });

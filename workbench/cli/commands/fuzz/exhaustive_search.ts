@@ -1,0 +1,132 @@
+/**
+ * Implements `fuzz --exhaustive`.
+ *
+ * @module
+ */
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { ExhaustiveSearch } from "../../../fuzz/exhaustive.ts";
+import { type SearchSpace } from "../../../fuzz/search_space.ts";
+import { numberedNodeIds } from "../../../run/run_flags.ts";
+import { loadWorkload } from "../../../workloads/load.ts";
+import { type FuzzOptions } from "./options.ts";
+import { reportAborted, reportFailure } from "./report_failure.ts";
+import { reportPass } from "./report_pass.ts";
+import { type SearchContext } from "./search_context.ts";
+import { SearchProgress } from "./search_progress.ts";
+import {
+  countOf,
+  explainUnknown,
+  formatBounds,
+  formatLevel,
+} from "./summary_text.ts";
+
+const DEFAULT_NODES = 2;
+/** Two clients per node let a node handle concurrent requests. */
+const DEFAULT_CLIENTS_PER_NODE = 2;
+
+/** Returns the run whose schedules are searched. It has no random faults. */
+function runOf(
+  { base, fixed, clientsPerNode = DEFAULT_CLIENTS_PER_NODE }: SearchSpace,
+): SimulatedRun {
+  const nodeIds = fixed.includes("nodeIds")
+    ? base.nodeIds
+    : numberedNodeIds(DEFAULT_NODES);
+  return {
+    ...base,
+    nodeIds,
+    concurrency: fixed.includes("concurrency")
+      ? base.concurrency
+      : clientsPerNode * nodeIds.length,
+    // A sync that takes time would use up a timer firing.
+    diskLatency: base.disk && !fixed.includes("diskLatency")
+      ? 0
+      : base.diskLatency,
+    nemesis: [],
+    pLoss: 0,
+  };
+}
+
+/** Runs the search, prints its result, and returns the exit code. */
+export async function searchExhaustively(
+  context: SearchContext,
+  { bounds, warmUp }: NonNullable<FuzzOptions["exhaustive"]>,
+): Promise<number> {
+  const { options } = context;
+  const run = runOf(options.space);
+  const workload = await loadWorkload(run.workload);
+  const search = new ExhaustiveSearch({ run, workload, bounds, warmUp });
+  const { levels } = search;
+  const total = (count: "schedules" | "valid" | "truncated") =>
+    levels.reduce((sum, level) => sum + level[count], 0);
+  await using pool = context.openPool();
+  using progress = new SearchProgress(options);
+  const scope = `on ${countOf(run.nodeIds.length, "node")}, with ${
+    formatBounds(bounds)
+  }`;
+  progress.say(
+    `seed ${run.seed}: trying every schedule of up to ${
+      countOf(bounds.requests, "request")
+    } ${scope}`,
+  );
+  let runs = 0;
+  const isStopped = () => !progress.allows(runs + 1);
+  for await (const _ of search.run(pool, isStopped)) {
+    runs++;
+    progress.show(
+      () =>
+        `${countOf(total("schedules"), "schedule")}, now with ${
+          countOf(levels.length, "request")
+        }`,
+      runs,
+    );
+  }
+  progress.erase();
+  const { failure } = search;
+  const { seconds } = progress;
+  const isFinished = levels.every((level) => level.isFinished);
+  const isComplete = isFinished && total("truncated") === 0;
+  const fields = { seconds, runs, bounds, levels, complete: isComplete };
+  if (failure === undefined) {
+    const count = countOf(total("schedules"), "schedule");
+    const time = `(${seconds.toFixed(1)} s)`;
+    const lines = levels.map((level) => formatLevel(level, bounds));
+    if (search.firstUnknown !== undefined) {
+      lines.push(explainUnknown(search.firstUnknown));
+    }
+    const advice = isFinished
+      ? "Raise --max-steps"
+      : "Allow more time or runs, or lower the bounds";
+    return reportPass(
+      context,
+      {
+        text: `\n${lines.join("\n")}`,
+        fields,
+      },
+      isComplete
+        ? `Valid: no failure in all ${count} ${scope} ${time}.`
+        : `Valid, but incomplete: no failure in ${count} ${time}. ${advice}.`,
+      total("valid") === 0 ? search.firstUnknown : undefined,
+    );
+  }
+  const { schedule = [] } = failure.run;
+  const { steps } = failure.verdict.exploration ?? {};
+  if (steps === undefined) {
+    const text =
+      `\nA run whose schedule begins with ${schedule.join()} was aborted.`;
+    reportAborted(context, failure.verdict, { text, fields });
+    return 1;
+  }
+  const heading = isFinished
+    ? "The shortest failing schedule with the fewest requests has"
+    : "The search was stopped early. The shortest failing schedule so far has";
+  const lines = [
+    `\n${heading} ${countOf(steps.length, "step")}:`,
+    ...steps.map((text, i) => `${`${i + 1}`.padStart(4)}. ${text}`),
+    "After these steps, timers fire and messages arrive as usual.",
+  ];
+  await reportFailure(context, failure, {
+    text: lines.join("\n"),
+    fields: { ...fields, schedule },
+  });
+  return 1;
+}

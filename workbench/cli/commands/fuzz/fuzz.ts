@@ -1,0 +1,72 @@
+/**
+ * The `fuzz` command, which searches for a failing run without hand-picked
+ * settings.
+ *
+ * @module
+ */
+import { UsageError } from "../../../../checkers/util/flags.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { displayPath } from "../../../run/run_flags.ts";
+import { SeedPool } from "../../../search/seed_pool.ts";
+import { type CommandModule } from "../../command_module.ts";
+import { loadCustomWorkload } from "../../custom_workload.ts";
+import { workloadHelp } from "../../run_command_flags.ts";
+import { prepareOutput } from "../../terminal/output.ts";
+import { checkFlags, chooseHost } from "../simulate/choose_host.ts";
+import { prepareProgram } from "../simulate/prepare_program.ts";
+import { searchExhaustively } from "./exhaustive_search.ts";
+import { fuzzSyntax, parseFuzzOptions } from "./options.ts";
+import { searchRandomly } from "./random_search.ts";
+import { type SearchContext } from "./search_context.ts";
+
+export const command: CommandModule = {
+  syntax: fuzzSyntax,
+  moreHelp: workloadHelp,
+  run: fuzzCommand,
+};
+
+/**
+ * Runs the command and returns its exit code.
+ *
+ * @throws {UsageError}
+ * @throws {RunError} if the program cannot be run at all
+ */
+async function fuzzCommand(
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
+  await loadCustomWorkload(args);
+  const given = parseFuzzOptions(args);
+  prepareOutput(given);
+  const host = chooseHost(given.space.base);
+  const base: SimulatedRun = {
+    ...given.space.base,
+    isExecutable: host === "traced" || undefined,
+  };
+  checkFlags(base, host);
+  const { exhaustive } = given;
+  if (exhaustive !== undefined && host !== "typescript") {
+    throw new UsageError(
+      `--exhaustive requires a TypeScript program, but ${
+        displayPath(base.program)
+      } ` +
+        "runs as an executable or as WebAssembly. Omit --exhaustive to search at random.",
+    );
+  }
+  using program = prepareProgram(given.space.base, host);
+  const context: SearchContext = {
+    options: { ...given, space: { ...given.space, base } },
+    args,
+    signal,
+    openPool: (overrides) =>
+      new SeedPool({
+        ...program.poolOptions,
+        timeout: given.seedTimeout,
+        signal,
+        ...overrides,
+      }),
+  };
+  return exhaustive === undefined
+    ? await searchRandomly(context)
+    : await searchExhaustively(context, exhaustive);
+}

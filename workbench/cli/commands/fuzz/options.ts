@@ -1,0 +1,238 @@
+/**
+ * Defines and parses the command-line options of `fuzz`.
+ *
+ * @module
+ */
+import {
+  number,
+  optional,
+  toggle,
+  UsageError,
+} from "../../../../checkers/util/flags.ts";
+import { searchSpaceFlags, searchSpaceOf } from "../../../fuzz/fuzz_flags.ts";
+import { type SearchSpace } from "../../../fuzz/search_space.ts";
+import { Arguments, type Command } from "../../../run/arguments.ts";
+import {
+  executable,
+  program,
+  withWorkload,
+  workload,
+} from "../../../run/run_flags.ts";
+import { type Bounds } from "../../../run/schedule/explorer.ts";
+import { type Shard } from "../../../search/shards/tally.ts";
+import { workloadSpecs } from "../../../workloads/mod.ts";
+import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
+import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
+import { runOfProgram } from "../simulate/prepare_program.ts";
+
+/** The options of `fuzz`. */
+export interface FuzzOptions extends ReportOptions {
+  readonly space: SearchSpace;
+  /** The time after which no further run starts, in seconds. */
+  readonly duration: number;
+  readonly maxRuns: number;
+  /** The time limit of shrinking, in seconds. */
+  readonly shrinkTime: number;
+  readonly shard: Shard | undefined;
+  /** The CPU time that one run may take, in seconds. */
+  readonly seedTimeout: number;
+  /** The settings of an exhaustive search, if one was requested. */
+  readonly exhaustive:
+    | { readonly bounds: Bounds; readonly warmUp: number }
+    | undefined;
+}
+
+const DEFAULT_DURATION = 60;
+
+const limitFlags = {
+  "duration": number("positive", {
+    value: "S",
+    help: "how long to search, in seconds; runs in progress are finished first",
+    default: DEFAULT_DURATION,
+    defaultText: `${DEFAULT_DURATION}, or unlimited with \`--runs\``,
+  }),
+  "runs": optional(number("count", {
+    value: "N",
+    help: "stop after this many runs; with `--seed`, the result is then the " +
+      "same on every machine",
+    default: 1000,
+    defaultText: "unlimited",
+  })),
+  "shrink-time": number("notNegative", {
+    value: "S",
+    help: "how long to shrink a failure at most, in seconds",
+    default: 40,
+  }),
+  "shard": {
+    ...shardFlags.shard,
+    help: "search as the Ith of N machines, each of which tries different " +
+      "runs; `auto` takes I and N from Slurm, GitLab, Kubernetes or GitHub. " +
+      "Requires `--seed`",
+  },
+  "seed-timeout": number("count", {
+    value: "S",
+    help: "CPU time limit of one run, in seconds",
+    default: 30,
+  }),
+};
+
+const boundFlags = {
+  "requests": number("count", {
+    value: "N",
+    help: "with `--exhaustive`: largest number of client requests",
+    default: 2,
+  }),
+  "max-drops": optional(number("natural", {
+    value: "N",
+    help: "with `--exhaustive`: largest number of dropped messages",
+    default: 0,
+    defaultText: "1 if `--p-loss` is above 0, otherwise 0",
+  })),
+  "max-kills": optional(number("natural", {
+    value: "N",
+    help:
+      "with `--exhaustive`: largest number of kills, each followed by a restart",
+    default: 0,
+    defaultText: "1 with `--nemesis kill`, otherwise 0",
+  })),
+  "max-timers": number("natural", {
+    value: "N",
+    help: "with `--exhaustive`: largest number of timer firings",
+    default: 1,
+  }),
+  "max-steps": number("count", {
+    value: "N",
+    help: "with `--exhaustive`: largest number of steps in a schedule",
+    default: 100,
+  }),
+  "warm-up": number("notNegative", {
+    value: "S",
+    help: "with `--exhaustive`: how long the cluster runs before a schedule " +
+      "begins, in simulated seconds",
+    default: 2,
+  }),
+};
+
+/** The flags of the random search that have no meaning in an exhaustive search. */
+const RANDOM_ONLY_FLAGS = [
+  "vary",
+  "shard",
+  "shrink-time",
+  "p-duplicate",
+  "clock-skew",
+  "recovers-within",
+  "time-limit",
+  "rate",
+  "latency",
+  "latency-dist",
+  "delivery",
+  "down-queue",
+  "p-crash",
+] as const;
+
+const modeFlag = {
+  "exhaustive": toggle(
+    "try every order of events for a few requests, instead of random runs",
+    "[exhaustive search](fuzzing.md#exhaustive-search)",
+  ),
+};
+
+/** The flags of `fuzz`, except those for the workload, the program and the output. */
+export const fuzzFlags = {
+  ...limitFlags,
+  ...searchSpaceFlags,
+  ...modeFlag,
+  ...boundFlags,
+};
+
+const replacements: ReadonlyMap<string, string> = new Map([
+  ["seeds", "--seeds is a flag of simulate; fuzz uses --runs or --duration"],
+  ["shrink", "fuzz shrinks a failure without --shrink; see --shrink-time"],
+  [
+    "nemesis-interval",
+    "fuzz chooses the timing of faults itself, so omit --nemesis-interval",
+  ],
+]);
+
+/** The syntax of `fuzz`, excluding workload-specific flags. */
+export const fuzzSyntax: Command = {
+  name: "workbench fuzz",
+  synopsis:
+    "-w WORKLOAD (--bin FILE | --program FILE) [FLAGS] [-- NODE ARGUMENTS]",
+  description:
+    "Searches for a failing run under virtual time, and shrinks it. " +
+    "State the faults that the node tolerates with `--nemesis` and the loss " +
+    "flags. The fuzzer never exceeds them, and chooses the cluster size, load, " +
+    "latency and timing unless a flag fixes them.",
+  flags: {
+    "workload": { ...workload.workload, defaultText: "none" },
+    ...executable,
+    ...program,
+    ...fuzzFlags,
+    ...reportFlags,
+  },
+  takesNodeArguments: true,
+  explainUnknownFlag: (name) => replacements.get(name),
+};
+
+/** @throws {UsageError} */
+export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
+  const given = new Arguments(args, withWorkload(fuzzSyntax, args));
+  if (!given.has("workload")) {
+    const names = Object.keys(workloadSpecs).join(", ");
+    throw new UsageError(
+      `-w is required: one of ${names}, or a file with a custom workload`,
+    );
+  }
+  const space = searchSpaceOf(given, runOfProgram(given));
+  const { duration, runs, shrinkTime, shard, seedTimeout } = given.values(
+    limitFlags,
+  );
+  const exhaustive = exhaustiveOptions(given, space);
+  checkShardFlags(given);
+  return {
+    ...given.values(reportFlags),
+    space,
+    duration: runs === undefined || given.has("duration") ? duration : Infinity,
+    maxRuns: runs ?? Infinity,
+    shrinkTime,
+    shard,
+    seedTimeout,
+    exhaustive,
+  };
+}
+
+/** @throws {UsageError} if a flag does not suit the kind of search */
+function exhaustiveOptions(
+  given: Arguments,
+  { base }: SearchSpace,
+): FuzzOptions["exhaustive"] {
+  if (!given.has("exhaustive")) {
+    const misplaced = Object.keys(boundFlags).find((name) => given.has(name));
+    if (misplaced === undefined) return undefined;
+    throw new UsageError(`--${misplaced} requires --exhaustive`);
+  }
+  const misplaced = RANDOM_ONLY_FLAGS.find((name) => given.has(name));
+  if (misplaced !== undefined) {
+    throw new UsageError(
+      `--${misplaced} applies only to the random search; omit it or --exhaustive`,
+    );
+  }
+  const unsupported = base.nemesis.find((name) => name !== "kill");
+  if (unsupported !== undefined) {
+    throw new UsageError(
+      `--exhaustive cannot inject the fault ${unsupported}; its only nemesis is ` +
+        "kill. Use --max-drops for lost messages. Delays are always included",
+    );
+  }
+  const { requests, maxDrops, maxKills, maxTimers, maxSteps, warmUp } = given
+    .values(boundFlags);
+  const bounds = {
+    requests,
+    drops: maxDrops ?? Number(base.pLoss > 0),
+    kills: maxKills ?? Number(base.nemesis.includes("kill")),
+    timers: maxTimers,
+    steps: maxSteps,
+  };
+  return { bounds, warmUp };
+}

@@ -1,0 +1,150 @@
+/**
+ * Replays, stores and prints the failure that a search has found.
+ *
+ * @module
+ */
+import {
+  findingToJson,
+  formatFindings,
+} from "../../../../checkers/findings/text.ts";
+import { quoted } from "../../../../checkers/util/flags.ts";
+import { formatFaultScript } from "../../../cluster/nemeses/fault_script.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { commandArgumentsOf } from "../../../run/arguments.ts";
+import { calledAs } from "../../../run/called_as.ts";
+import { commandFor, displayPath, flagTextIn } from "../../../run/run_flags.ts";
+import { REPLAY_DIFFERS } from "../../../search/confirm_failure.ts";
+import { NOT_DETERMINISTIC } from "../../../search/describe.ts";
+import { type Failure } from "../../../search/shrinker.ts";
+import { type Verdict } from "../../../search/verdict.ts";
+import { Store } from "../../../store/store.ts";
+import { loadWorkload } from "../../../workloads/load.ts";
+import { printRun } from "../../print_run.ts";
+import { printResult } from "../../terminal/output.ts";
+import { fuzzSyntax } from "./options.ts";
+import { type SearchContext } from "./search_context.ts";
+
+/** The name of the fault script in a run's folder. */
+const SCRIPT_FILE = "faults.jsonl";
+
+/** An account of how the failure was found. */
+export interface Discovery {
+  /** The paragraphs to print before the findings. */
+  readonly text: string;
+  /** Additional fields for `--json`. */
+  readonly fields: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * Replays a failure in a fresh worker, stores the run with its fault script, and
+ * prints the findings and the command that replays the run.
+ */
+export async function reportFailure(
+  context: SearchContext,
+  failure: Failure,
+  { text, fields }: Discovery,
+): Promise<void> {
+  const store = Store.make((await loadWorkload(failure.run.workload)).name);
+  const { run, advice } = saveScript(failure.run, store);
+  await using pool = context.openPool({
+    size: 1,
+    storePath: store.path || undefined,
+  });
+  const { result, kinds } = await pool.run({ run, storePath: store.path });
+  const reproduced = result?.valid === false &&
+    kinds.includes(failure.verdict.kinds[0]);
+  const replay = commandFor(run);
+  // The hint is text for the terminal, so the JSON omits it.
+  const more = {
+    ...fields,
+    hint: undefined,
+    replay,
+    faultScript: run.scriptOfFaults,
+  };
+  if (!reproduced) {
+    const warning = run.isExecutable ? REPLAY_DIFFERS : NOT_DETERMINISTIC;
+    return printUnstored(context, failure.verdict, replay, {
+      text: [text, advice, warning].filter(Boolean).join("\n\n"),
+      fields: { ...more, reproduced },
+    });
+  }
+  const hint = [text, advice].filter(Boolean).join("\n\n");
+  const reports = printRun(result, context.options, {
+    hint,
+    replay,
+    next: replay,
+    reproduced,
+    more,
+  });
+  if (!context.signal.aborted) await reports.writeAll();
+}
+
+/**
+ * Prints a failure that killed its worker, as a busy loop does. The faults of
+ * that run were lost with the worker, so only the search can repeat it.
+ */
+export function reportAborted(
+  context: SearchContext,
+  verdict: Verdict,
+  discovery: Discovery,
+): void {
+  const { args, options: { space } } = context;
+  const seed = flagTextIn(args, "seed") === undefined
+    ? ["--seed", space.base.seed]
+    : [];
+  const words = args.toSpliced(commandArgumentsOf(args).length, 0, ...seed);
+  const replay = `${calledAs(fuzzSyntax.name)} ${quoted(words)}`;
+  printUnstored(context, verdict, replay, discovery);
+}
+
+function printUnstored(
+  { options }: SearchContext,
+  { kinds, findings, explanation }: Verdict,
+  replay: string,
+  { text, fields }: Discovery,
+): void {
+  printResult(options, {
+    title: "fuzz",
+    summary: {
+      valid: false,
+      kinds,
+      findings: explanation,
+      stories: findings.map(findingToJson),
+      ...fields,
+      replay,
+    },
+    text: [
+      text,
+      ...formatFindings(findings, options),
+      `Invalid: ${kinds.join(", ")}\nreplay it:  ${replay}`,
+    ].join("\n\n"),
+    findings,
+  });
+}
+
+/**
+ * Writes a run's fault script to its folder. If there is no folder, returns
+ * advice that contains the script.
+ */
+function saveScript(
+  run: SimulatedRun,
+  store: Store,
+): { run: SimulatedRun; advice?: string } {
+  if (run.scriptOfFaults === undefined) return { run };
+  const { steps } = run.scriptOfFaults;
+  const script = formatFaultScript(steps);
+  const file = store.path === ""
+    ? `./${SCRIPT_FILE}`
+    : `${store.path}/${SCRIPT_FILE}`;
+  const writer = store.file(SCRIPT_FILE);
+  writer.write(script);
+  writer.close();
+  return {
+    run: { ...run, scriptOfFaults: { file, steps } },
+    advice: store.path === ""
+      ? `Before replaying, save this fault script as ${
+        displayPath(file)
+      }:\n\n${script.trimEnd()}`
+      : undefined,
+  };
+}

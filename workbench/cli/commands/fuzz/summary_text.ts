@@ -1,0 +1,127 @@
+/**
+ * Describes what a search has covered.
+ *
+ * @module
+ */
+import { plain } from "../../../../checkers/findings/sentence.ts";
+import { type Level } from "../../../fuzz/exhaustive.ts";
+import { type Range, type Totals } from "../../../fuzz/statistics.ts";
+import { type Bounds } from "../../../run/schedule/explorer.ts";
+import { type Verdict } from "../../../search/verdict.ts";
+import { row } from "../../terminal/summary.ts";
+
+/** Formats a count with thousands separators and its noun: `1,200 runs`. */
+export const countOf = (count: number, noun: string): string =>
+  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
+
+/** The steps that begin a fault, with their nouns. */
+const faultNouns = [
+  ["kill", "kill"],
+  ["pause", "pause"],
+  ["cut", "cut link"],
+  ["remove-member", "removal request"],
+  ["delay", "delayed message"],
+  ["drop", "dropped message"],
+  ["duplicate", "duplicated message"],
+] as const;
+
+function formatRange([min, max]: Range = [0, 0]): string {
+  return min === max ? `${min}` : `${min} to ${max}`;
+}
+
+/** Formats the totals of a random search as rows of a summary. */
+export function formatTotals(
+  totals: Totals,
+  checksLiveness: boolean,
+): string[] {
+  const { runs, validRuns, ranges, steps, otherFaults } = totals;
+  const faults = [
+    ...faultNouns.flatMap(([kind, noun]) =>
+      steps[kind] ? countOf(steps[kind], noun) : []
+    ),
+    ...otherFaults > 0 ? [countOf(otherFaults, "one-way or custom fault")] : [],
+  ];
+  const format = (count: number) => count.toLocaleString("en");
+  const unknown = runs === validRuns
+    ? ""
+    : `, ${format(runs - validRuns)} unknown`;
+  return [
+    ...row("runs", `${format(validRuns)} valid${unknown}`),
+    ...row(
+      "operations",
+      `${format(totals.operations)}, with ${
+        countOf(totals.messages, "message")
+      }`,
+    ),
+    ...row(
+      "nodes",
+      `${formatRange(ranges.nodes)}, with ${
+        formatRange(ranges.clients)
+      } clients`,
+    ),
+    ...row(
+      "load",
+      `${formatRange(ranges.rate)} requests per second, for ${
+        formatRange(ranges.timeLimit)
+      } s`,
+    ),
+    ...row("latency", `${formatRange(ranges.latency)} ms`),
+    ...row("faults", faults.join(", ") || "none"),
+    ...row(
+      "liveness",
+      checksLiveness
+        ? `checked in ${countOf(totals.livenessRuns, "run")}`
+        : undefined,
+    ),
+    ...row(
+      "behaviors",
+      `${format(totals.behaviors)}, the newest from run ${
+        format(totals.lastNewBehavior)
+      }`,
+    ),
+  ];
+}
+
+/** Explains what an unknown verdict means, with one example. */
+export function explainUnknown({ findings }: Verdict): string {
+  const meaning =
+    "An unknown verdict means that a run had no anomaly but proved too little";
+  return findings.length === 0
+    ? `${meaning}.`
+    : `${meaning}, for example:\n  ${plain(findings[0].headline)}`;
+}
+
+/** Describes the bounds, as in `at most 1 dropped message, no kills and …`. */
+export function formatBounds({ drops, kills, timers }: Bounds): string {
+  const limit = (count: number, noun: string) =>
+    count === 0 ? `no ${noun}s` : `at most ${countOf(count, noun)}`;
+  return `${limit(drops, "dropped message")}, ${limit(kills, "kill")} and ${
+    limit(timers, "timer firing")
+  }`;
+}
+
+/** Describes the schedules that were tried with one number of requests. */
+export function formatLevel(
+  { requests, schedules, valid, truncated, isFinished }: Level,
+  { steps }: Bounds,
+): string {
+  const count = countOf(schedules, "schedule");
+  const parts = [
+    isFinished
+      ? `${schedules === 1 ? "the only schedule" : `all ${count}`}`
+      : `stopped after ${count}, with more remaining`,
+  ];
+  if (truncated > 0) {
+    parts.push(
+      `${
+        truncated.toLocaleString("en")
+      } reached --max-steps ${steps}, and only one order of their later events was tried`,
+    );
+  }
+  if (valid < schedules) {
+    parts.push(
+      `${(schedules - valid).toLocaleString("en")} had an unknown verdict`,
+    );
+  }
+  return `${countOf(requests, "request")}: ${parts.join("; ")}`;
+}

@@ -1,0 +1,106 @@
+/**
+ * Prepares a node program for a pool of workers. `simulate` and `fuzz` accept
+ * the same kinds of program because both use this module.
+ *
+ * @module
+ */
+import { resolve } from "node:path";
+import process from "node:process";
+import { UsageError } from "../../../../checkers/util/flags.ts";
+import { UnsupportedError } from "../../../cluster/nodes/node_host.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { warn } from "../../../cluster/terminal.ts";
+import { isModulePath } from "../../../cluster/user_file.ts";
+import { type Arguments } from "../../../run/arguments.ts";
+import {
+  executable,
+  runOptions,
+  simulatedRun,
+} from "../../../run/run_flags.ts";
+import { type SeedPoolOptions } from "../../../search/seed_pool.ts";
+import { buildProgram } from "../../build/build_program.ts";
+import { checkExecutable } from "./check_executable.ts";
+import { CAN_TRACE, explainChoice, type Host } from "./choose_host.ts";
+
+/** A program that is ready to run. Disposing of it deletes any build output. */
+export interface PreparedProgram extends Disposable {
+  /** The path of the program, or of the module that was built from it. */
+  readonly path: string;
+  /** The options with which a pool can run the program. */
+  readonly poolOptions: Pick<
+    SeedPoolOptions,
+    "programs" | "built" | "tracesExecutables"
+  >;
+}
+
+/**
+ * Builds the options of a run whose program is given by `--bin` or `--program`.
+ *
+ * @throws {UsageError}
+ */
+export function runOfProgram(given: Arguments): SimulatedRun {
+  if (given.has("bin") === given.has("program")) {
+    throw new UsageError(
+      given.has("bin")
+        ? "--bin and --program cannot be used together; pass only one of them"
+        : "--bin or --program is required: the path of the node's executable " +
+          "or source code",
+    );
+  }
+  const { bin } = given.values(executable);
+  return bin === undefined
+    ? simulatedRun(given)
+    : { ...runOptions(given), program: resolve(bin), isExecutable: true };
+}
+
+/**
+ * Checks that an executable can run traced on this machine.
+ *
+ * @throws {UsageError} if the file cannot be started
+ * @throws {UnsupportedError} if the machine has no tracer
+ */
+export function requireTracer(executable: string): void {
+  checkExecutable(executable);
+  if (CAN_TRACE) return;
+  throw new UnsupportedError(
+    "Executables and scripts can be simulated only on Linux on x86-64, and " +
+      `this machine runs ${process.platform} on ${process.arch}. Go, Rust ` +
+      "and C can be simulated on any machine if you pass the source code to " +
+      "--program.",
+  );
+}
+
+/**
+ * Checks an executable or builds source code.
+ *
+ * @param given the run as the user's flags describe it
+ * @throws {RunError} if the program cannot be built or started
+ */
+export function prepareProgram(
+  given: SimulatedRun,
+  host: Host,
+): PreparedProgram {
+  const { program, workload, nemesis, latencyDist } = given;
+  if (host === "traced") requireTracer(program);
+  const choice = explainChoice(given, host);
+  if (choice !== undefined) warn(choice);
+  if (host === "traced") {
+    return {
+      path: program,
+      poolOptions: { programs: [], tracesExecutables: true },
+      [Symbol.dispose]() {},
+    };
+  }
+  const built = buildProgram(program);
+  const customModules = [workload, ...nemesis, latencyDist].filter(
+    isModulePath,
+  );
+  return {
+    path: built.path,
+    poolOptions: {
+      programs: [built.path, ...customModules],
+      built: { source: program, module: built.path },
+    },
+    [Symbol.dispose]: () => built[Symbol.dispose](),
+  };
+}
