@@ -1,27 +1,33 @@
 /**
  * `deno task mutants` injects one-line bugs, called mutants, into copies of the
  * project, one at a time. A bug in a solution or the library must be caught by
- * a simulation, and a bug in a checker must be caught by a test file.
+ * the fuzzer, and a bug in a checker must be caught by a test file.
  * `--update` writes the results to docs/data/mutants.md.
  *
  * @module
  */
-import { allMutants, type Mutant } from "./mutants/list.ts";
-import { plant, root } from "./mutants/planting.ts";
+import { searchSpaceOfTarget } from "./fuzz_targets.ts";
+import { type Bug } from "./mutants/bug.ts";
+import { allMutants } from "./mutants/list.ts";
+import { ProjectCopy, root } from "./mutants/planting.ts";
 import { huntWithTests, type TestCatch } from "./mutants/run_tests.ts";
 import { runCommand } from "../workbench/cli/command.ts";
 import { Arguments, type Command, usage } from "../workbench/run/arguments.ts";
 import { number, toggle, UsageError } from "../checkers/util/flags.ts";
-import { parseRun } from "../workbench/run/run_flags.ts";
+import {
+  Fuzzer,
+  type FuzzResult,
+  isFailure,
+} from "../workbench/fuzz/fuzzer.ts";
 import { SeedPool } from "../workbench/search/seed_pool.ts";
-import { type SeedJob, type Verdict } from "../workbench/search/verdict.ts";
+import { type Verdict } from "../workbench/search/verdict.ts";
 import { say } from "../workbench/cluster/terminal.ts";
 
 const commandFlags = {
   "seeds": number("count", {
     value: "N",
-    help: "maximum number of seeds per mutant",
-    default: 1000,
+    help: "maximum number of runs per mutant",
+    default: 20_000,
   }),
   "update": toggle("write the results to docs/data/mutants.md"),
 };
@@ -31,7 +37,7 @@ export const syntax: Command = {
   name: "mutants",
   synopsis: "[--seeds N] [--update] [NAME ...]",
   description:
-    "Injects one-line bugs and searches for a seed that detects each bug.",
+    "Injects one-line bugs and fuzzes each mutant until a run fails.",
   flags: commandFlags,
   takesPositionals: true,
 };
@@ -42,89 +48,80 @@ export function parseMutantsOptions(args: readonly string[]) {
   return { ...given.values(commandFlags), names: given.words };
 }
 
-/**
- * The share of the simulated mutants that must be caught. It is below 100%
- * because the seeds are random, so a search may miss a rare bug.
- */
-const MUST_BE_CAUGHT = 0.95;
-
-/** The result of searching for a seed that exposes a mutant's bug. */
+/** The result of fuzzing a mutant. */
 export interface Catch {
-  readonly mutant: Mutant;
-  /**
-   * The number of seeds that ran. If `verdict` is set, the last seed caught the
-   * bug.
-   */
+  readonly mutant: Bug;
+  /** The number of runs. If `verdict` is set, the last run caught the bug. */
   readonly seeds: number;
   readonly verdict?: Verdict;
-  /** The number of those seeds that also fail without the bug. */
+  /** 1 if that run also fails without the bug, and otherwise 0. */
   readonly falseAlarms: number;
 }
 
-function* jobs(
-  { script, flags, name }: Mutant,
-  folder: string,
-  seeds: number,
-): Generator<SeedJob> {
-  const run = parseRun([
-    "--program",
-    `${folder}/${script}`,
-    ...flags.split(" "),
-  ]);
-  for (let i = 1; i <= seeds; i++) {
-    yield { run: { ...run, seed: `${name}/${i}` } };
-  }
-}
+/** The CPU time limit of one run, in seconds. */
+const TIMEOUT = 60;
 
 /**
- * Runs seeds until one fails, and then reruns the same seeds without the bug to
- * detect false alarms.
+ * Fuzzes a mutant until a run fails, and then repeats that run without the bug to
+ * detect a false alarm. The mutant's name is the seed.
  *
  * @throws {UnusableProgram} if the mutated program cannot run
  */
 export async function hunt(
-  mutant: Mutant,
-  seeds: number,
+  mutant: Bug,
+  maxRuns: number,
+  copy: ProjectCopy,
   signal?: AbortSignal,
 ): Promise<Catch> {
-  const folder = await Deno.makeTempDir({ prefix: "mutant-" });
-  try {
-    await plant(mutant, folder);
-    const { count, verdict } = await firstFailure(
-      jobs(mutant, folder, seeds),
-      new SeedPool({
-        programs: [`${folder}/${mutant.script}`],
-        timeout: 60,
-        project: folder,
-        signal,
-      }),
-    );
-    let falseAlarms = 0;
-    await using pool = new SeedPool({
-      programs: [`${root}/${mutant.script}`],
-      timeout: 60,
-      signal,
-    });
-    for await (const [, { valid }] of pool.all(jobs(mutant, root, count))) {
-      if (valid === false) falseAlarms++;
-    }
-    return { mutant, seeds: count, verdict, falseAlarms };
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
+  await copy.plant(mutant);
+  const { number, job, verdict } = await lastRun(
+    mutant,
+    maxRuns,
+    copy.folder,
+    signal,
+  );
+  if (!isFailure(verdict)) return { mutant, seeds: number, falseAlarms: 0 };
+  const { program } =
+    searchSpaceOfTarget(mutant.target, root, mutant.name).base;
+  await using pool = new SeedPool({
+    programs: [program],
+    timeout: TIMEOUT,
+    signal,
+  });
+  const control = await pool.run({ ...job, run: { ...job.run, program } });
+  return {
+    mutant,
+    seeds: number,
+    verdict,
+    falseAlarms: Number(isFailure(control)),
+  };
 }
 
-async function firstFailure(
-  jobs: Iterable<SeedJob>,
-  pool: SeedPool,
-): Promise<{ count: number; verdict?: Verdict }> {
-  await using _ = pool;
-  let count = 0;
-  for await (const [, verdict] of pool.all(jobs)) {
-    count++;
-    if (verdict.valid === false) return { count, verdict };
+/** Fuzzes a copy of the project, and returns the failure or else the last run. */
+async function lastRun(
+  { target, name, beyondClaims }: Bug,
+  maxRuns: number,
+  project: string,
+  signal: AbortSignal | undefined,
+): Promise<FuzzResult> {
+  const space = searchSpaceOfTarget(target, project, name, beyondClaims);
+  const programs = [space.base.program];
+  await using pool = new SeedPool({
+    programs,
+    timeout: TIMEOUT,
+    project,
+    signal,
+  });
+  let last: FuzzResult | undefined;
+  for await (
+    const result of new Fuzzer(space).run(pool, (number) => number <= maxRuns)
+  ) {
+    last = result;
   }
-  return { count };
+  if (last === undefined) {
+    throw new RangeError("a search needs at least one run");
+  }
+  return last;
 }
 
 function isCaught(result: Catch | TestCatch): boolean {
@@ -144,16 +141,16 @@ function describe(result: Catch | TestCatch): string {
 
 /**
  * The outcome of the search for a mutant's bug, and the text to add if the same
- * seeds or test also fail without the bug.
+ * run or test also fails without the bug.
  */
 type Description = readonly [outcome: string, alarm: string];
 
-function describeSeeds({ seeds, verdict, falseAlarms }: Catch): Description {
+function describeSeeds({ seeds, verdict }: Catch): Description {
   return [
     verdict
-      ? `seed ${String(seeds).padStart(4)}  ${verdict.kinds.join(", ")}`
-      : `NOT CAUGHT by ${seeds} seeds`,
-    `${falseAlarms} of these seeds fail without the bug`,
+      ? `run ${String(seeds).padStart(5)}  ${verdict.kinds.join(", ")}`
+      : `NOT CAUGHT by ${seeds} runs`,
+    "this run also fails without the bug",
   ];
 }
 
@@ -222,10 +219,11 @@ async function main(signal: AbortSignal): Promise<number> {
   const { seeds, update, names } = parseMutantsOptions(Deno.args);
   const chosen = chosenMutants(names);
   const results: (Catch | TestCatch)[] = [];
+  await using copy = await ProjectCopy.create();
   for (const mutant of chosen) {
     const result = "test" in mutant
       ? await huntWithTests(mutant, signal)
-      : await hunt(mutant, seeds, signal);
+      : await hunt(mutant, seeds, copy, signal);
     results.push(result);
     say(describe(result));
   }
@@ -234,13 +232,9 @@ async function main(signal: AbortSignal): Promise<number> {
     await Deno.writeTextFile(PAGE, updatePage(page, results));
   }
   say(`\n${results.filter(isCaught).length} of ${chosen.length} caught`);
-  const simulated = results.filter((result) => "seeds" in result);
-  const tested = results.filter((result) => "failedTest" in result);
-  const isEnough = tested.every(isCaught) &&
-    simulated.filter(isCaught).length >= MUST_BE_CAUGHT * simulated.length;
-  return isEnough && results.every((result) => result.falseAlarms === 0)
-    ? 0
-    : 1;
+  const isGood = (result: Catch | TestCatch) =>
+    isCaught(result) && result.falseAlarms === 0;
+  return results.every(isGood) ? 0 : 1;
 }
 
 if (import.meta.main) {

@@ -149,21 +149,6 @@ const subjects: readonly Subject[] = [
       "--rate 100 --check-convergence",
   },
   {
-    name: "kafka, logs of several pages",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w kafka --program kafka.ts --node-count 3 --concurrency 8n " +
-      "--rate 200 --key-count 1 --max-writes-per-key 10000 " +
-      "--check-convergence",
-  },
-  {
-    name: "kafka, 300 s",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w kafka --program kafka.ts --node-count 3 --concurrency 2n " +
-      "--rate 100 --check-convergence --time-limit 300",
-    mixes: ["kill", "all"],
-    every: 5,
-  },
-  {
     name: "kafka, 100,000 messages",
     recoversWithin: COORDINATED_RECOVERY,
     flags: "-w kafka --program kafka.ts --node-count 3 --concurrency 20n " +
@@ -224,35 +209,6 @@ const subjects: readonly Subject[] = [
       "--concurrency 2n --rate 100 --disk",
     hasMembers: true,
     every: 2,
-  },
-  {
-    name: "lin-kv, small snapshots, short timeouts",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 4 " +
-      "--concurrency 2n --rate 100 --disk",
-    hasMembers: true,
-    nodeArguments: ["--snapshot-every", "10", "--election-timeout", "200"],
-  },
-  {
-    name: "lin-kv, 2 nodes, late duplicates",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 2 " +
-      "--concurrency 2n --rate 100 --disk --disk-latency 20 " +
-      "--p-duplicate 0.2 --nemesis-interval 3 --time-limit 60",
-    hasMembers: true,
-    // With all faults combined, the two nodes may never be available at the
-    // same time.
-    mixes: ["pause", "kill", "members"],
-  },
-  {
-    name: "lin-kv, 6 nodes, slow disks",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 6 " +
-      "--concurrency 2n --rate 50 --disk --disk-latency 200 " +
-      "--nemesis-interval 1 --time-limit 40",
-    hasMembers: true,
-    mixes: ["members"],
-    nodeArguments: ["--election-timeout", "3000"],
   },
   {
     name: "lin-kv, no disk",

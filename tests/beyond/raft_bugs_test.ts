@@ -8,6 +8,9 @@ import { cpSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import linKv from "../../beyond/lin_kv.ts";
 import { TestCluster } from "../../workbench/testing.ts";
+import { type Bug } from "../../tools/mutants/bug.ts";
+import { mutate } from "../../tools/mutants/planting.ts";
+import { subtleRaftBugs } from "../../tools/mutants/subtle_raft.ts";
 import { play } from "../support/golden.ts";
 import { kindsOf } from "../../workbench/store/test_result.ts";
 import { runOf } from "../support/raft_runs.ts";
@@ -203,120 +206,22 @@ const compareTrace = (file: string): Detector => async ({ folder }) => {
   return isSame ? undefined : `the trace differs from ${file}`;
 };
 
-interface Bug {
-  readonly name: string;
-  readonly file: string;
-  readonly from: string;
-  readonly to: string;
-  readonly detector: Detector;
-}
-
-const bugs: readonly Bug[] = [
-  {
-    name: "a vote is sent before it is persisted",
-    file: "lib/blocks/raft.ts",
-    from: `    return this.#whenSaved(() =>
-      this.#node.send(from, voted({ term: this.#log.term, pre, granted }))
-    );`,
-    to: `    return this.#node.send(
-      from,
-      voted({ term: this.#log.term, pre, granted }),
-    );`,
-    detector: askedTwice,
-  },
-  {
-    name: "a restarted server forgets its vote",
-    file: "lib/blocks/raft_log.ts",
-    from: "[this.#term, this.#vote, this.#lives] = [term, vote, lives + 1];",
-    to:
-      "[this.#term, this.#vote, this.#lives] = [term, vote && undefined, lives + 1];",
-    detector: askedTwice,
-  },
-  {
-    name: "a server votes for several candidates in one term",
-    file: "lib/blocks/raft.ts",
-    from: "(vote === undefined || vote === from);",
-    to: "(vote === undefined || vote !== this.#node.id);",
-    detector: elections,
-  },
-  {
-    name: "an entry of an earlier term is committed by counting (Figure 8)",
-    file: "lib/blocks/raft.ts",
-    from:
-      "if (index <= this.#commit || this.#log.termAt(index) !== this.#log.term) {",
-    to: "if (index <= this.#commit) {",
-    detector: compareTrace("raft_figure8.txt"),
-  },
-  {
-    name: "a delayed append truncates newer entries",
-    file: "lib/blocks/raft.ts",
-    from: "const same = fresh.findIndex((entry, i) =>",
-    to: "const same = fresh.findIndex((entry, i) => true ||",
-    detector: elections,
-  },
-  {
-    name:
-      "entries are accepted after an entry that conflicts with the leader's",
-    file: "lib/blocks/raft.ts",
-    from: "if (skipped === 0 && log.termAt(index) !== prev[1]) {",
-    to: "if (skipped === 0 && log.termAt(index) === undefined) {",
-    detector: elections,
-  },
-  {
-    name: "a pre-vote is counted as a vote",
-    file: "lib/blocks/raft.ts",
-    from: 'if (this.#role !== "candidate" || pre !== this.#isPreVote) return;',
-    to: 'if (this.#role !== "candidate") return;',
-    detector: elections,
-  },
-  {
-    name: "an old snapshot replaces a newer log",
-    file: "lib/blocks/raft.ts",
-    from: "if (index > this.#commit) {\n      this.#log.install",
-    to: "if (index > 0) {\n      this.#log.install",
-    detector: snapshots,
-  },
-  {
-    name: "a restart forgets the members that are in the snapshot",
-    file: "lib/blocks/raft_log.ts",
-    from: "(last && this.at(last)?.members) || this.#snapshot?.members;",
-    to: "(last && this.at(last)?.members) || undefined;",
-    detector: restarted,
-  },
-  {
-    name: "members change before an entry of the leader's term is committed",
-    file: "lib/blocks/raft.ts",
-    from:
-      "await this.confirm();\n    this.#checkLeads(leadership);\n    if (this.#change",
-    to:
-      "if (!this.isLeader) throw noLeader();\n    this.#checkLeads(leadership);\n    if (this.#change",
-    detector: changedEarly,
-  },
-  {
-    name: "two membership changes run concurrently",
-    file: "lib/blocks/raft.ts",
-    from:
-      "if (this.#change !== undefined || this.#log.changedAt > this.#commit)",
-    to: "if (this.#log.changedAt < 0)",
-    detector: changedTwice,
-  },
-  {
-    name: "a membership change continues after its leader is deposed",
-    file: "lib/blocks/raft.ts",
-    from: "if (leadership !== this.#leadership) throw noLeader();",
-    to: `if (leadership !== this.#leadership) {
-      Object.assign(leadership, { term: this.#log.term });
-    }`,
-    detector: changedLate,
-  },
-  {
-    name: "a removed leader does not step down",
-    file: "lib/blocks/raft.ts",
-    from: "this.#sendAll();\n    this.#follow(this.#log.term);",
-    to: "this.#sendAll();",
-    detector: compareTrace("raft_members.txt"),
-  },
-];
+/** The check that detects each bug. */
+const detectors: Readonly<Record<string, Detector>> = {
+  "subtle-vote-before-sync": askedTwice,
+  "subtle-vote-forgotten": askedTwice,
+  "subtle-votes-twice": elections,
+  "subtle-figure-8": compareTrace("raft_figure8.txt"),
+  "subtle-late-append-truncates": elections,
+  "subtle-conflict-ignored": elections,
+  "subtle-pre-vote-counted": elections,
+  "subtle-old-snapshot-installed": snapshots,
+  "subtle-members-forgotten": restarted,
+  "subtle-change-before-commit": changedEarly,
+  "subtle-concurrent-changes": changedTwice,
+  "subtle-change-after-deposal": changedLate,
+  "subtle-removed-leader-stays": compareTrace("raft_members.txt"),
+};
 
 /**
  * Copies the sources that `lin_kv.ts` needs and plants `bug` in the copy, if
@@ -329,13 +234,7 @@ async function copyOf(bug?: Bug): Promise<Copy> {
   }
   if (bug !== undefined) {
     const path = `${folder}/${bug.file}`;
-    const parts = (await Deno.readTextFile(path)).split(bug.from);
-    assert.equal(
-      parts.length,
-      2,
-      `${bug.file} must contain exactly one: ${bug.from}`,
-    );
-    await Deno.writeTextFile(path, parts.join(bug.to));
+    await Deno.writeTextFile(path, mutate(await Deno.readTextFile(path), bug));
   }
   const { default: program }: { default: LinKv } = await import(
     `file://${folder}/beyond/lin_kv.ts`
@@ -364,9 +263,9 @@ async function detect(
   }
 }
 
-for (const bug of bugs) {
-  Deno.test(`raft: a bug is detected when ${bug.name}`, async () => {
-    assert.notEqual(await detect(bug.detector, bug), undefined);
+for (const bug of subtleRaftBugs) {
+  Deno.test(`raft: a bug is detected when ${bug.bug}`, async () => {
+    assert.notEqual(await detect(detectors[bug.name], bug), undefined);
   });
 }
 

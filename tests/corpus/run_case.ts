@@ -62,12 +62,13 @@ export function runCase(
       const all = flags.replace(/(?= -- )|$/, ` ${overrides}`);
       const parsed = parseRun(["--program", "-", ...all.trim().split(/ +/)]);
       const options = { ...parsed, seed: seed ?? parsed.seed };
-      return await complete(options, await load());
+      return await completeRun(options, await load());
     },
   };
 }
 
-async function complete(
+/** Simulates a run and derives all of its outputs. */
+export async function completeRun(
   options: RunOptions,
   program: Program,
 ): Promise<CompletedRun> {

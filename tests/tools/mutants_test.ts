@@ -5,9 +5,10 @@ import {
   hunt,
   updatePage,
 } from "../../tools/mutants.ts";
+import { type Bug } from "../../tools/mutants/bug.ts";
 import { checkerBugs } from "../../tools/mutants/checkers.ts";
 import { allMutants, mutants } from "../../tools/mutants/list.ts";
-import { mutate } from "../../tools/mutants/planting.ts";
+import { mutate, ProjectCopy } from "../../tools/mutants/planting.ts";
 import { huntWithTests } from "../../tools/mutants/run_tests.ts";
 import { assertMentions } from "../support/mentions.ts";
 import { loadWording } from "../support/wording.ts";
@@ -15,6 +16,11 @@ import { loadWording } from "../support/wording.ts";
 const wording = await loadWording(import.meta.url);
 
 const root = new URL("../../", import.meta.url);
+
+async function huntInCopy(mutant: Bug, maxRuns: number): Promise<Catch> {
+  await using copy = await ProjectCopy.create();
+  return await hunt(mutant, maxRuns, copy);
+}
 
 function named(name: string) {
   return mutants.find((mutant) => mutant.name === name) ?? assert.fail(name);
@@ -38,8 +44,8 @@ Deno.test("mutants: a replacement that matches twice is an error", () => {
   );
 });
 
-Deno.test("mutants: a bug is caught by seeds that pass without it", async () => {
-  const { seeds, verdict, falseAlarms } = await hunt(
+Deno.test("mutants: a bug is caught by a run that passes without it", async () => {
+  const { seeds, verdict, falseAlarms } = await huntInCopy(
     named("ids-without-node"),
     20,
   );
@@ -54,13 +60,13 @@ Deno.test("mutants: a harmless change is not caught", async () => {
     from: "let count = 0;",
     to: "let count = 1;",
   };
-  const { seeds, verdict } = await hunt(harmless, 2);
+  const { seeds, verdict } = await huntInCopy(harmless, 2);
   assert.equal(verdict, undefined);
   assert.equal(seeds, 2);
 });
 
 Deno.test("mutants: a bug in the library is caught by running a solution", async () => {
-  const { verdict, falseAlarms } = await hunt(
+  const { verdict, falseAlarms } = await huntInCopy(
     named("lib-cas-writes"),
     20,
   );
@@ -90,7 +96,7 @@ Deno.test("mutants: docs/data/mutants.md has exactly one entry for each mutant",
   assert.deepEqual([...entries.keys()], allMutants.map(({ name }) => name));
   for (const { name, bug } of allMutants) {
     const [head, ...lines] = entries.get(name)?.split("\n") ?? [];
-    assert.match(head, / {2}(seed +\d+ {2}\S|tests\/|NOT CAUGHT by)/);
+    assert.match(head, / {2}(run +\d+ {2}\S|tests\/|NOT CAUGHT by)/);
     const hint = `deno task mutants --update ${name}`;
     assert.deepEqual(
       lines,

@@ -4,12 +4,6 @@
  * @module
  */
 import { type Bug } from "./bug.ts";
-import { all, late, noKills, slow } from "./faults.ts";
-
-const broadcast = `-w broadcast --node-count 5 --rate 30 ${noKills}`;
-const killed =
-  `-w broadcast --node-count 5 --rate 30 --allow-loss-on-kill ${all}`;
-const durable = `-w broadcast --node-count 5 --rate 30 ${all}`;
 
 export const broadcastBugs: readonly Bug[] = [
   {
@@ -20,7 +14,7 @@ export const broadcastBugs: readonly Bug[] = [
       "sequence.known = union(sequence.known, [start, start + values.length]);",
     to:
       "sequence.known = [0, Math.max(sequence.known[1] ?? 0, start + values.length)];",
-    flags: broadcast,
+    target: "broadcast",
   },
   {
     name: "broadcast-repair-off-by-one",
@@ -30,7 +24,7 @@ export const broadcastBugs: readonly Bug[] = [
       "const run: Run<T> = [origin, lacking[i], []];\n        for (let n = lacking[i]; n",
     to:
       "const run: Run<T> = [origin, lacking[i] + 1, []];\n        for (let n = lacking[i] + 1; n",
-    flags: broadcast,
+    target: "broadcast",
   },
   {
     name: "broadcast-repair-ignored",
@@ -38,7 +32,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "lib/blocks/anti_entropy.ts",
     from: "node.on(digest, ({ have }, { src }) => this.push(src, have));",
     to: "node.on(digest, () => {});",
-    flags: broadcast,
+    target: "broadcast",
   },
   {
     name: "broadcast-below-holes",
@@ -47,7 +41,7 @@ export const broadcastBugs: readonly Bug[] = [
     from: "difference(offered, rangesIn(theirs, origin))",
     to:
       "difference(offered[0] ? [] : offered.slice(0, 2), rangesIn(theirs, origin))",
-    flags: killed,
+    target: "broadcast",
   },
   {
     name: "broadcast-former-lives",
@@ -56,7 +50,7 @@ export const broadcastBugs: readonly Bug[] = [
     from: "this.#known.missing(peerVector, { limit, among });",
     to:
       "this.#known.missing(peerVector, { limit, among }).filter(([origin]) => !origin.startsWith(`${peer}.`));",
-    flags: killed,
+    target: "broadcast",
   },
   {
     name: "broadcast-sent-once",
@@ -64,7 +58,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "broadcast.ts",
     from: "antiEntropy.push(peer, has, pushOnly);",
     to: "",
-    flags: broadcast,
+    target: "broadcast",
   },
   {
     name: "broadcast-transfer-once",
@@ -73,7 +67,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "lib/blocks/anti_entropy.ts",
     from: "this.#transferNumber++;",
     to: "",
-    flags: killed,
+    target: "broadcast",
   },
   {
     name: "broadcast-recovery-uncounted",
@@ -81,7 +75,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "broadcast.ts",
     from: "    releaseHeld();\n    // None",
     to: "    releaseHeld(); nextNumber = 0;\n    // None",
-    flags: `${durable} -- --durable`,
+    target: "broadcast-durable",
   },
   {
     name: "broadcast-no-dedup",
@@ -89,7 +83,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "broadcast.ts",
     from: "if (!values.has(key)) values.set(key, value);",
     to: "values.set(`${values.size}`, value);",
-    flags: `${durable} -- --durable`,
+    target: "broadcast-durable",
   },
   {
     name: "broadcast-one-origin",
@@ -97,7 +91,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "lib/node.ts",
     from: "this.#incarnation = `${this.id}.${word()}.${word()}`;",
     to: "this.#incarnation = this.id;",
-    flags: killed,
+    target: "broadcast",
   },
   {
     name: "broadcast-ack-before-write",
@@ -105,7 +99,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "broadcast.ts",
     from: "if (log) await log.append(message);",
     to: "if (log) log.append(message);",
-    flags: `${durable} -- --durable`,
+    target: "broadcast-durable",
   },
   {
     name: "broadcast-slot-taken",
@@ -113,7 +107,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "lib/blocks/write_ahead_log.ts",
     from: "if (by === mine.by) return;",
     to: "return;",
-    flags: `-w broadcast --node-count 5 --rate 30 ${late} -- --durable`,
+    target: "broadcast-durable",
   },
   {
     name: "broadcast-no-recovery",
@@ -121,7 +115,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "lib/blocks/write_ahead_log.ts",
     from: "recover(found.flatMap(({ values }) => values));",
     to: "",
-    flags: `${durable} -- --durable`,
+    target: "broadcast-durable",
   },
   {
     name: "broadcast-deaf",
@@ -130,7 +124,7 @@ export const broadcastBugs: readonly Bug[] = [
     from: "for (const [, , runValues] of fresh) runValues.forEach(store);",
     to:
       'if (node.id !== "n0") for (const [, , runValues] of fresh) runValues.forEach(store);',
-    flags: broadcast,
+    target: "broadcast",
   },
   {
     name: "broadcast-shows-late",
@@ -138,7 +132,7 @@ export const broadcastBugs: readonly Bug[] = [
     file: "broadcast.ts",
     from: "if (!values.has(key)) values.set(key, value);",
     to: "node.sleep(100).then(() => values.set(key, value));",
-    flags: `${broadcast} --check-sessions`,
+    target: "broadcast",
   },
   {
     name: "broadcast-phantom",
@@ -147,7 +141,7 @@ export const broadcastBugs: readonly Bug[] = [
     from: "if (!values.has(key)) values.set(key, value);",
     to:
       "values.set(key, value).set(`${Number(value) + 1}`, Number(value) + 1);",
-    flags: broadcast,
+    target: "broadcast",
   },
   {
     name: "broadcast-one-root",
@@ -155,8 +149,10 @@ export const broadcastBugs: readonly Bug[] = [
     file: "broadcast.ts",
     from: "const TAKEOVER_TICKS = 6;",
     to: "const TAKEOVER_TICKS = Infinity;",
-    flags: "-w broadcast --node-count 5 --rate 30 --nemesis partition " +
-      `--nemesis-interval 2 --clock-skew 20000 ${slow} --time-limit 10`,
+    target: "broadcast",
+    // Within the claims, the bug only increases latency. A clock has to be set
+    // back by more than the recovery time before a final read misses a value.
+    beyondClaims: "--clock-skew 20000",
   },
   {
     name: "lib-asks-once",
@@ -164,6 +160,6 @@ export const broadcastBugs: readonly Bug[] = [
     file: "lib/kv.ts",
     from: "return retry ? this.#retry.ask(once, others) : once(others);",
     to: "return once(retry ? others : others);",
-    flags: `${durable} -- --durable`,
+    target: "broadcast-durable",
   },
 ];

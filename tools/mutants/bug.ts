@@ -1,3 +1,5 @@
+import { type TargetName } from "../fuzz_targets.ts";
+
 /** A deliberate bug, expressed as one text replacement in one source file. */
 export interface Replacement {
   readonly name: string;
@@ -8,15 +10,22 @@ export interface Replacement {
   /** The text to replace. It must occur exactly once in the file. */
   readonly from: string;
   /**
-   * The replacement text, which must have the same number of lines as `from`.
+   * The replacement text. In a mutant, it must have the same number of lines as
+   * `from`.
    */
   readonly to: string;
 }
 
 /** A bug in a solution or the library, which a simulation must detect. */
 export interface Bug extends Replacement {
-  /** The flags with which `simulate` should detect the bug. */
-  readonly flags: string;
+  /** The configuration of a solution that contains the faulty code. */
+  readonly target: TargetName;
+  /**
+   * Flags for a bug that changes no verdict under the target's own faults. The
+   * correct solution also fails some runs with these flags, so the fuzzing
+   * benchmark does not use them.
+   */
+  readonly beyondClaims?: string;
 }
 
 /** A bug in a checker, which a test must detect. */

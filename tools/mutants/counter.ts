@@ -4,9 +4,6 @@
  * @module
  */
 import { type Bug } from "./bug.ts";
-import { all, late, recovery } from "./faults.ts";
-
-const counter = `-w g-counter --node-count 3 --rate 50 ${all}`;
 
 export const counterBugs: readonly Bug[] = [
   {
@@ -15,7 +12,7 @@ export const counterBugs: readonly Bug[] = [
     file: "counter.ts",
     from: "if (sum[0] <= (sums.get(owner) ?? NO_SUM)[0]) return;",
     to: "if (sum[0] === (sums.get(owner) ?? NO_SUM)[0]) return;",
-    flags: counter,
+    target: "g-counter",
   },
   {
     name: "counter-own-sum-hidden",
@@ -23,7 +20,7 @@ export const counterBugs: readonly Bug[] = [
     file: "counter.ts",
     from: "exactSum([from[1], ...deltas]), me];",
     to: "exactSum([from[1], ...deltas]), me]; sums.delete(id);",
-    flags: `${counter} --concurrency 2n --check-sessions`,
+    target: "g-counter",
   },
   {
     name: "counter-merge-with-min",
@@ -31,7 +28,7 @@ export const counterBugs: readonly Bug[] = [
     file: "counter.ts",
     from: "if (sum[0] <= (sums.get(owner) ?? NO_SUM)[0]) return;",
     to: "if (sum[0] >= (sums.get(owner) ?? [Infinity])[0]) return;",
-    flags: counter,
+    target: "g-counter",
   },
   {
     name: "counter-ack-before-write",
@@ -39,7 +36,7 @@ export const counterBugs: readonly Bug[] = [
     file: "counter.ts",
     from: "await add(delta);",
     to: "add(delta);",
-    flags: counter,
+    target: "g-counter",
   },
   {
     name: "counter-double-add",
@@ -47,7 +44,7 @@ export const counterBugs: readonly Bug[] = [
     file: "counter.ts",
     from: "if (version >= to[0] && by === me) return;",
     to: "",
-    flags: counter,
+    target: "g-counter",
   },
   {
     name: "counter-no-recovery",
@@ -56,7 +53,7 @@ export const counterBugs: readonly Bug[] = [
     from:
       "node.holdRequests(sync().then(() => Promise.all(node.ids.map(fetch))));",
     to: "node.holdRequests(Promise.resolve());",
-    flags: counter,
+    target: "g-counter",
   },
   {
     name: "counter-waits-for-ever",
@@ -64,8 +61,7 @@ export const counterBugs: readonly Bug[] = [
     file: "counter.ts",
     from: "await fetch(id);\n      const [version",
     to: "\n      const [version",
-    flags: `-w g-counter --node-count 3 --rate 50 --p-loss 0.05 ` +
-      `--nemesis partition ${recovery}`,
+    target: "g-counter",
   },
   {
     name: "lib-ids-restart",
@@ -73,6 +69,6 @@ export const counterBugs: readonly Bug[] = [
     file: "lib/node.ts",
     from: "this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);",
     to: "this.#lastMsgId = 0;",
-    flags: `-w g-counter --node-count 3 --rate 50 ${late}`,
+    target: "g-counter",
   },
 ];

@@ -4,10 +4,6 @@
  * @module
  */
 import { type Bug } from "./bug.ts";
-import { all } from "./faults.ts";
-
-const set = `-w g-set --node-count 5 --rate 30 --check-sessions ` +
-  `--allow-loss-on-kill ${all}`;
 
 export const setBugs: readonly Bug[] = [
   {
@@ -16,7 +12,7 @@ export const setBugs: readonly Bug[] = [
     file: "beyond/g_set.ts",
     from: "node.on(state, ({ elements }) => merge(elements));",
     to: "node.on(state, ({ elements }) => (set.clear(), merge(elements)));",
-    flags: set,
+    target: "g-set",
   },
   {
     name: "g-set-unacknowledged-delta",
@@ -25,6 +21,6 @@ export const setBugs: readonly Bug[] = [
     file: "beyond/g_set.ts",
     from: "state({ elements: elements() })",
     to: "state({ elements: elements().slice(-10) })",
-    flags: set,
+    target: "g-set",
   },
 ];

@@ -4,19 +4,6 @@
  * @module
  */
 import { type Bug } from "./bug.ts";
-import { all, recovery } from "./faults.ts";
-
-const kafka = `-w kafka --node-count 3 --concurrency 2n --rate 100 ` +
-  `--check-convergence ${all}`;
-/**
- * Flags that produce logs so long that a consumer needs several polls to read
- * them.
- */
-const longKafka = `-w kafka --node-count 3 --concurrency 8n --rate 200 ` +
-  `--key-count 1 --max-writes-per-key 10000 --check-convergence ${all}`;
-/** Flags for a run that is long enough to fill several log segments. */
-const kafkaSegments = kafka.replace("--rate 100", "--rate 300")
-  .replace("--time-limit 20", "--time-limit 40");
 
 export const kafkaBugs: readonly Bug[] = [
   {
@@ -25,7 +12,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "kafka.ts",
     from: "push(message) - 1;",
     to: "push(message);",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-poll-skips",
@@ -33,7 +20,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "kafka.ts",
     from: ".slice(from, from + POLL_SIZE);",
     to: ".slice(++from, from + POLL_SIZE);",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-no-dedup",
@@ -41,7 +28,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/state_machine.ts",
     from: "number <= (this.#applied.get(lane) ?? 0);",
     to: "number < 0 * (this.#applied.get(lane) ?? 0);",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-lost-race",
@@ -49,7 +36,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/state_machine.ts",
     from: "if (isChosen) {",
     to: "{",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-ack-before-write",
@@ -58,7 +45,7 @@ export const kafkaBugs: readonly Bug[] = [
     from: "const chosen = await this.#slots.claim(slot, [name, entry]);",
     to: "const chosen = [name, entry] as const;" +
       " this.#slots.claim(slot, [name, entry]);",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-gaps-skipped",
@@ -66,7 +53,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/replicated_log.ts",
     from: "if (slot < this.#next) return;",
     to: "this.#next = slot;",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-local-commits",
@@ -74,7 +61,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "kafka.ts",
     from: "const advanced = Object.entries(offsets)",
     to: "apply(offsets); const advanced = Object.entries(offsets)",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-no-commits",
@@ -82,7 +69,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "kafka.ts",
     from: "offset > (committed.get(key) ?? -1)",
     to: "key < offset",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-commit-not-awaited",
@@ -90,7 +77,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "kafka.ts",
     from: "await machine.submit(Object.fromEntries(advanced))",
     to: "machine.submit(Object.fromEntries(advanced))",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-newest-page",
@@ -98,7 +85,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "kafka.ts",
     from: ".slice(from, from + POLL_SIZE);",
     to: ".slice(from).slice(-POLL_SIZE);",
-    flags: longKafka,
+    target: "kafka",
   },
   {
     name: "kafka-offset-left-out",
@@ -107,7 +94,7 @@ export const kafkaBugs: readonly Bug[] = [
     from: "page.map((msg, i) => [from + i, msg])",
     to: "page.map((msg, i) => [from + i, msg])" +
       ".filter(([offset]) => offset !== 300)",
-    flags: longKafka,
+    target: "kafka",
   },
   {
     name: "kafka-segment-without-dedup",
@@ -115,7 +102,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/state_machine.ts",
     from: "return [...lanes].map(",
     to: "return [...lanes].slice(0, 1).map(",
-    flags: kafkaSegments,
+    target: "kafka",
   },
   {
     name: "kafka-segment-too-far",
@@ -123,7 +110,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/replicated_log.ts",
     from: "this.#next += SEGMENT_SLOTS;",
     to: "this.#next += SEGMENT_SLOTS + 1;",
-    flags: kafkaSegments,
+    target: "kafka",
   },
   {
     name: "kafka-segment-without-commits",
@@ -131,7 +118,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/state_machine.ts",
     from: "[lane, n, i === 0 ? merged : []]",
     to: "[lane, n, i === 0 ? merged.filter(Array.isArray) : []]",
-    flags: kafkaSegments,
+    target: "kafka",
   },
   {
     name: "kafka-segment-of-all",
@@ -139,7 +126,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/replicated_log.ts",
     from: "this.#unsaved.set(segment, []);",
     to: "this.#unsaved.set(segment, this.#unsaved.get(segment - 1) ?? []);",
-    flags: kafkaSegments,
+    target: "kafka",
   },
   {
     name: "kafka-segment-unordered",
@@ -147,7 +134,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/state_machine.ts",
     from: "merge(slots.flat())",
     to: "merge(slots.flat().reverse())",
-    flags: kafkaSegments,
+    target: "kafka",
   },
   {
     name: "kafka-incarnations-alike",
@@ -155,7 +142,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/state_machine.ts",
     from: "this.#number = timestamp * INCARNATION;",
     to: "this.#number = timestamp * 0;",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-late-batch-of-dead-life",
@@ -164,11 +151,7 @@ export const kafkaBugs: readonly Bug[] = [
     from: "return number <= (this.#applied.get(lane) ?? 0);",
     to: "const last = this.#applied.get(lane) ?? 0; return number <= last && " +
       "Math.floor(number / INCARNATION) === Math.floor(last / INCARNATION);",
-    // The bug appears only if the node that writes batches to the log is paused
-    // and, after resuming, processes batches from nodes that were killed during
-    // the pause.
-    flags: "-w kafka --node-count 2 --concurrency 2n --rate 20 --latency 5 " +
-      "--nemesis pause,kill --nemesis-interval 3 --time-limit 300",
+    target: "kafka",
   },
   {
     name: "kafka-lower-commits",
@@ -177,7 +160,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "kafka.ts",
     from: "Math.max(offset, committed.get(key) ?? 0)",
     to: "offset",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-old-message-ends-log",
@@ -187,7 +170,7 @@ export const kafkaBugs: readonly Bug[] = [
     from: "this.#reading = this.#readToEnd();",
     to: "this.#reading = this.#early.size > 0 ? this.#fillGaps() : " +
       "this.#readToEnd();",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "kafka-waits-for-owner",
@@ -196,8 +179,7 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/blocks/state_machine.ts",
     from: "this.#writers.timedOut(writer);",
     to: "this.#starting = new Promise(() => {});",
-    flags: "-w kafka --node-count 3 --concurrency 2n --rate 100 " +
-      `--nemesis partition ${recovery}`,
+    target: "kafka",
   },
   {
     name: "lib-cas-writes",
@@ -206,7 +188,7 @@ export const kafkaBugs: readonly Bug[] = [
     from:
       "const request = cas({ key, from, to, create_if_not_exists: create });",
     to: "const request = write({ key, value: [from, create, to][2] });",
-    flags: kafka,
+    target: "kafka",
   },
   {
     name: "lib-ids-reused",
@@ -215,6 +197,6 @@ export const kafkaBugs: readonly Bug[] = [
     file: "lib/node.ts",
     from: "const id = ++this.#lastMsgId;",
     to: "const id = ++this.#lastMsgId % 2;",
-    flags: kafka,
+    target: "kafka",
   },
 ];

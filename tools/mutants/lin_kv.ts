@@ -4,51 +4,6 @@
  * @module
  */
 import { type Bug } from "./bug.ts";
-import { all, recovery } from "./faults.ts";
-
-const raft = `-w lin-kv --node-count 5 --concurrency 2n --rate 100 --disk ` +
-  `${all} --nemesis-interval 2`;
-/**
- * Flags for an even number of nodes, so that a partition can split them into
- * equal halves.
- */
-const evenRaft = raft.replace("--node-count 5", "--node-count 4");
-/** Flags for a single node, so that no replica can supply a lost entry. */
-const alone = `-w lin-kv --node-count 1 --concurrency 4 --rate 100 --disk ` +
-  `--disk-latency 20 --nemesis kill --nemesis-interval 1 --time-limit 20`;
-const snapshots = `${raft} -- --snapshot-every 5`;
-/**
- * Flags for disks so slow that a membership change takes longer than its
- * client's timeout.
- */
-const members = "-w lin-kv --node-count 5 --concurrency 2n --rate 20 --disk " +
-  "--disk-latency 700 --latency 20 --nemesis membership " +
-  "--nemesis-interval 0.5 --time-limit 30 -- --election-timeout 3000";
-/**
- * Flags that trigger leader elections while a membership change is in progress.
- */
-const changes = "-w lin-kv --node-count 3 --concurrency 2n --rate 20 --disk " +
-  "--latency 50 --nemesis pause,membership --nemesis-interval 0.5 " +
-  "--time-limit 60 -- --election-timeout 200";
-/** Flags that make a disk sync take longer than an election. */
-const slowDisks = raft.replace("--disk", "--disk --disk-latency 100") +
-  " -- --election-timeout 100";
-/**
- * Flags for process crashes during slow syncs, followed by power failures.
- * These flags expose a bug that skips a sync. The request rate is low because
- * syncing a later entry would also persist the earlier entries and hide the
- * bug.
- */
-const crashes = "-w lin-kv --node-count 3 --concurrency 2n --rate 2 --disk " +
-  "--disk-latency 100 --nemesis kill --nemesis-interval 0.3 --p-process-crash 0.5 " +
-  "--time-limit 60";
-/**
- * Flags for disk corruption. The logs are kept short so that the corruption
- * often hits the last record.
- */
-const rot = "-w lin-kv --node-count 3 --concurrency 2n --rate 5 --disk " +
-  "--nemesis kill --nemesis-interval 2 --p-corrupt 0.3 --time-limit 20 " +
-  "-- --snapshot-every 2";
 
 export const raftBugs: readonly Bug[] = [
   {
@@ -59,7 +14,7 @@ export const raftBugs: readonly Bug[] = [
       if (this.#lostUpTo > 0`,
     to: `    return Promise.resolve().then(() => {
       if (this.#lostUpTo > 0`,
-    flags: raft,
+    target: "lin-kv",
   },
   {
     name: "raft-change-early",
@@ -70,7 +25,7 @@ export const raftBugs: readonly Bug[] = [
       "await this.confirm();\n    this.#checkLeads(leadership);\n    if (this.#change",
     to:
       "await this.#log.saved();\n    this.#checkLeads(leadership);\n    if (this.#change",
-    flags: changes,
+    target: "lin-kv",
   },
   {
     name: "raft-done-twice",
@@ -78,7 +33,7 @@ export const raftBugs: readonly Bug[] = [
     file: "beyond/lin_kv.ts",
     from: "const answer = answers.get(number) ?? this.do(op);",
     to: "const answer = this.do(op);",
-    flags: raft,
+    target: "lin-kv",
   },
   {
     name: "raft-elects-once",
@@ -86,8 +41,7 @@ export const raftBugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from: "if (this.#silence < this.#electionTicks || isGone) return;",
     to: "if (this.#silence < ELECTION || isGone || this.#log.term > 0) return;",
-    flags: "-w lin-kv --node-count 5 --concurrency 2n --rate 100 --disk " +
-      `--nemesis kill ${recovery}`,
+    target: "lin-kv",
   },
   {
     name: "raft-half-is-enough",
@@ -95,7 +49,7 @@ export const raftBugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from: "return Math.floor(this.members.length / 2) + 1;",
     to: "return Math.ceil(this.members.length / 2);",
-    flags: evenRaft,
+    target: "lin-kv",
   },
   {
     name: "raft-install-not-synced",
@@ -107,7 +61,7 @@ export const raftBugs: readonly Bug[] = [
     to: `    return Promise.resolve(
       this.#node.send(from, appended({ term, round, match: index }))
     );`,
-    flags: snapshots,
+    target: "lin-kv",
   },
   {
     name: "raft-leader-counts-unsynced",
@@ -115,7 +69,7 @@ export const raftBugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from: "const index = this.#reached(this.#saved,",
     to: "const index = this.#reached(this.#log.last[0],",
-    flags: alone,
+    target: "lin-kv",
   },
   {
     name: "raft-log-ends-before-snapshot",
@@ -124,7 +78,7 @@ export const raftBugs: readonly Bug[] = [
     from:
       "if (snapshot && this.last[0] < snapshot.at[0]) this.install(snapshot);",
     to: "",
-    flags: rot,
+    target: "lin-kv-corruption",
   },
   {
     name: "raft-read-before-its-term",
@@ -132,7 +86,7 @@ export const raftBugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from: "const at = Math.max(this.#commit, this.#first);",
     to: "const at = this.#commit;",
-    flags: raft,
+    target: "lin-kv",
   },
   {
     name: "raft-read-without-a-quorum",
@@ -141,7 +95,7 @@ export const raftBugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from: "const isReady = read.round <= round && read.index <= this.#applied;",
     to: "const isReady = read.index <= this.#applied + 0 * round;",
-    flags: raft,
+    target: "lin-kv",
   },
   {
     name: "raft-reopen-not-synced",
@@ -149,7 +103,7 @@ export const raftBugs: readonly Bug[] = [
     file: "lib/blocks/disk_log.ts",
     from: "await this.#disk.sync(file);",
     to: "",
-    flags: crashes,
+    target: "lin-kv",
   },
   {
     name: "raft-says-it-later",
@@ -157,7 +111,7 @@ export const raftBugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from: "if (this.#log.term === term) then();",
     to: "if (this.#log.term >= term) then();",
-    flags: slowDisks,
+    target: "lin-kv",
   },
   {
     name: "raft-snapshot-not-restored",
@@ -166,7 +120,7 @@ export const raftBugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from: "this.#machine.restore(snapshot.state);",
     to: "",
-    flags: snapshots,
+    target: "lin-kv",
   },
   {
     name: "raft-snapshot-without-sessions",
@@ -174,7 +128,7 @@ export const raftBugs: readonly Bug[] = [
     file: "beyond/lin_kv.ts",
     from: "      sessions: sessions.map(",
     to: "      sessions: sessions.slice(0, 0).map(",
-    flags: snapshots,
+    target: "lin-kv",
   },
   {
     name: "raft-two-changes",
@@ -183,7 +137,7 @@ export const raftBugs: readonly Bug[] = [
     from:
       "if (this.#change !== undefined || this.#log.changedAt > this.#commit) {",
     to: "if (this.#log.changedAt < 0) {",
-    flags: members,
+    target: "lin-kv",
   },
   {
     name: "raft-vote-not-synced",
@@ -195,7 +149,7 @@ export const raftBugs: readonly Bug[] = [
     to: `    return Promise.resolve(
       this.#node.send(from, voted({ term: this.#log.term, pre, granted }))
     );`,
-    flags: raft,
+    target: "lin-kv",
   },
   {
     name: "raft-votes-for-the-short",
@@ -203,6 +157,6 @@ export const raftBugs: readonly Bug[] = [
     file: "lib/blocks/raft.ts",
     from: "last[1] === lastTerm && last[0] >= index;",
     to: "last[1] === lastTerm;",
-    flags: raft,
+    target: "lin-kv",
   },
 ];

@@ -4,13 +4,6 @@
  * @module
  */
 import { type Bug } from "./bug.ts";
-import { all, noKills } from "./faults.ts";
-
-const lists = `-w txn-list-append --node-count 3 --concurrency 2n --rate 100`;
-/** Flags that add partitions and 30% message loss. */
-const lossyLists = `${lists} --check-convergence ${noKills} --p-loss 0.3 ` +
-  "--consistency-models read-committed -- --consistency read-committed";
-const registers = lists.replace("list-append", "rw-register");
 
 export const listBugs: readonly Bug[] = [
   {
@@ -20,8 +13,7 @@ export const listBugs: readonly Bug[] = [
     from: "let isConflict = snapshot === null;",
     to: "let isConflict: boolean = snapshot === null; snapshot ??= position;" +
       " snapshot += 1000;",
-    flags: `${lists} --consistency-models snapshot-isolation ${all}` +
-      " -- --consistency snapshot-isolation",
+    target: "lists-snapshots",
   },
   {
     name: "ladder-reads-are-old",
@@ -29,7 +21,7 @@ export const listBugs: readonly Bug[] = [
     file: "beyond/list_append.ts",
     from: "return serve(ordered().strictly);",
     to: "return serve(ordered().onSnapshot);",
-    flags: `${lists} ${all}`,
+    target: "lists-strict",
   },
   {
     name: "ladder-effects-before-causes",
@@ -37,8 +29,7 @@ export const listBugs: readonly Bug[] = [
     file: "beyond/list_append.ts",
     from: "every(([by, n]) => n <= (visible.get(by) ?? 0));",
     to: "every(([by, n]) => n < Infinity || visible.has(by));",
-    flags: `${registers} --consistency-models causal-cerone ${noKills}` +
-      " -- --consistency causal",
+    target: "registers-causal",
   },
   {
     name: "ladder-append-not-settled",
@@ -46,8 +37,7 @@ export const listBugs: readonly Bug[] = [
     file: "beyond/list_append.ts",
     from: "stamp[0] >= horizon",
     to: "stamp[0] >= horizon + 5",
-    flags: `${lists} --consistency-models monotonic-atomic-view ${noKills}` +
-      " -- --consistency monotonic-atomic-view",
+    target: "lists-atomic-view",
   },
   {
     name: "ladder-later-and-later",
@@ -55,7 +45,7 @@ export const listBugs: readonly Bug[] = [
     file: "beyond/list_append.ts",
     from: "max: MAX_GAP,",
     to: "",
-    flags: lossyLists,
+    target: "lists-read-committed",
   },
   {
     name: "ladder-register-goes-back",
@@ -64,8 +54,7 @@ export const listBugs: readonly Bug[] = [
     file: "beyond/list_append.ts",
     from: "compare(last, stamp) <= 0",
     to: "compare(last, stamp) < Infinity",
-    flags: `${registers} --consistency-models read-committed ${noKills}` +
-      " -- --consistency read-committed",
+    target: "registers-read-committed",
   },
   {
     name: "ladder-unheard-is-received",
@@ -73,7 +62,7 @@ export const listBugs: readonly Bug[] = [
     file: "beyond/list_append.ts",
     from: "count: receivedCounts.get(by) ?? 0",
     to: "count: 1 + (receivedCounts.get(by) ?? 0)",
-    flags: lossyLists,
+    target: "lists-read-committed",
   },
   {
     name: "ladder-units-twice",
@@ -81,6 +70,6 @@ export const listBugs: readonly Bug[] = [
     file: "beyond/list_append.ts",
     from: "units.slice(Math.max(0, known - first))",
     to: "units.slice(0)",
-    flags: lossyLists,
+    target: "lists-read-committed",
   },
 ];

@@ -41,21 +41,38 @@ export function mutate(
 }
 
 /**
- * Copies the project into an empty folder and injects the bug into the copy.
- *
- * @param extra additional folders to copy
+ * A temporary copy of the project that contains one bug at a time. Reusing a copy
+ * for several bugs lets Deno reuse its compiled modules.
  */
-export async function plant(
-  bug: Replacement,
-  folder: string,
-  extra: readonly string[] = [],
-): Promise<void> {
-  for (const path of [...SOURCES, ...extra]) await copy(path, folder);
-  for await (const { name, isFile } of Deno.readDir(root)) {
-    if (isFile && name.endsWith(".ts")) await copy(name, folder);
+export class ProjectCopy {
+  /** The file that currently differs from the project. */
+  #changedFile: string | undefined;
+
+  private constructor(readonly folder: string) {}
+
+  /** @param extra additional folders to copy */
+  static async create(extra: readonly string[] = []): Promise<ProjectCopy> {
+    const folder = await Deno.makeTempDir({ prefix: "mutant-" });
+    for (const path of [...SOURCES, ...extra]) await copy(path, folder);
+    for await (const { name, isFile } of Deno.readDir(root)) {
+      if (isFile && name.endsWith(".ts")) await copy(name, folder);
+    }
+    return new ProjectCopy(folder);
   }
-  const source = await Deno.readTextFile(`${folder}/${bug.file}`);
-  await Deno.writeTextFile(`${folder}/${bug.file}`, mutate(source, bug));
+
+  /** Injects a bug, and removes the previous one. */
+  async plant(bug: Replacement): Promise<void> {
+    if (this.#changedFile !== undefined) {
+      await copy(this.#changedFile, this.folder);
+    }
+    this.#changedFile = bug.file;
+    const source = await Deno.readTextFile(`${root}/${bug.file}`);
+    await Deno.writeTextFile(`${this.folder}/${bug.file}`, mutate(source, bug));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Deno.remove(this.folder, { recursive: true });
+  }
 }
 
 async function copy(path: string, folder: string): Promise<void> {

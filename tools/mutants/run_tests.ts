@@ -4,7 +4,7 @@
  * @module
  */
 import { type CheckerBug } from "./bug.ts";
-import { plant, root } from "./planting.ts";
+import { ProjectCopy, root } from "./planting.ts";
 
 /** The outcome of a mutant's test file. */
 export interface TestCatch {
@@ -29,17 +29,13 @@ export async function huntWithTests(
   mutant: CheckerBug,
   signal?: AbortSignal,
 ): Promise<TestCatch> {
-  const folder = await Deno.makeTempDir({ prefix: "mutant-" });
-  try {
-    await plant(mutant, folder, ["tests"]);
-    const failedTest = await firstFailedTest(folder, [mutant.test], signal);
-    if (failedTest === undefined) return { mutant, failedTest, falseAlarms: 0 };
-    const control = ["--filter", failedTest, mutant.test];
-    const alarm = await firstFailedTest(root, control, signal);
-    return { mutant, failedTest, falseAlarms: alarm === undefined ? 0 : 1 };
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
+  await using copy = await ProjectCopy.create(["tests"]);
+  await copy.plant(mutant);
+  const failedTest = await firstFailedTest(copy.folder, [mutant.test], signal);
+  if (failedTest === undefined) return { mutant, failedTest, falseAlarms: 0 };
+  const control = ["--filter", failedTest, mutant.test];
+  const alarm = await firstFailedTest(root, control, signal);
+  return { mutant, failedTest, falseAlarms: alarm === undefined ? 0 : 1 };
 }
 
 async function firstFailedTest(

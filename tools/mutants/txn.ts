@@ -4,14 +4,6 @@
  * @module
  */
 import { type Bug } from "./bug.ts";
-import { noKills } from "./faults.ts";
-
-const txn = `-w txn-rw-register --node-count 3 --concurrency 2n --rate 100 ` +
-  `--check-convergence --consistency-models causal-cerone,strong-session-read-committed ${noKills}`;
-const sessions = txn.replace(
-  "strong-session-read-committed",
-  "PRAM",
-);
 
 export const txnBugs: readonly Bug[] = [
   {
@@ -20,7 +12,7 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "else if (writes.has(key)) op[2] = writes.get(key);",
     to: "",
-    flags: txn,
+    target: "txn",
   },
   {
     name: "txn-clock-stands",
@@ -28,11 +20,7 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "clock = Math.max(clock, time[0]);",
     to: "",
-    // At this rate, conflicts are so rare that the solution without the bug
-    // produces serializable histories. A serializability violation therefore
-    // indicates the bug.
-    flags: "-w txn-rw-register --node-count 3 --rate 2 --time-limit 40 " +
-      "--consistency-models strong-session-serializable -- --interval 1",
+    target: "txn",
   },
   {
     name: "txn-gap-merged",
@@ -40,7 +28,7 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "if (since > link.received) return reportGap(link, serial);",
     to: "",
-    flags: txn,
+    target: "txn",
   },
   {
     name: "txn-any-incarnation",
@@ -50,7 +38,7 @@ export const txnBugs: readonly Bug[] = [
     from: "if (since > link.received) return reportGap(link, serial);",
     to: "const all = links.get(src)!.map(({ received }) => received); " +
       "if (since > Math.max(...all)) return reportGap(link, serial);",
-    flags: txn.replace("partition,pause", "partition,pause,kill"),
+    target: "txn",
   },
   {
     name: "txn-shared-after-restart",
@@ -58,7 +46,7 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "version.time[1] !== incarnation",
     to: 'version.time[1].split(".")[0] !== incarnation.split(".")[0]',
-    flags: txn.replace("partition,pause", "partition,pause,kill"),
+    target: "txn",
   },
   {
     name: "txn-clock-restarts",
@@ -66,7 +54,7 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "clock = Math.max(clock, start * TICKS_PER_START);",
     to: "void start;",
-    flags: txn.replace("partition,pause", "partition,pause,kill"),
+    target: "txn",
   },
   {
     name: "txn-last-arrival-wins",
@@ -74,7 +62,7 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "if (old && !isAfter(time, old.time)) return;",
     to: "if (old?.time[1] === time[1] && !isAfter(time, old.time)) return;",
-    flags: txn,
+    target: "txn",
   },
   {
     name: "txn-torn-batches",
@@ -82,7 +70,7 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "for (const [key, value, time] of writes) write(key, value, time);",
     to: "for (const entry of writes.slice(1)) write(...entry);",
-    flags: txn,
+    target: "txn",
   },
   {
     name: "txn-stores-nothing",
@@ -90,10 +78,7 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "for (const [key, value] of writes) write(key, value, time);",
     to: "",
-    // This is fly.io's challenge 6c with a lower rate.
-    flags: "-w txn-rw-register --node-count 2 --rate 100 --time-limit 20 " +
-      "--concurrency 2n --consistency-models read-committed " +
-      "--availability total --nemesis partition",
+    target: "txn",
   },
   {
     name: "txn-own-writes-late",
@@ -102,7 +87,7 @@ export const txnBugs: readonly Bug[] = [
     from: "for (const [key, value] of writes) write(key, value, time);",
     to:
       "node.sleep(100).then(() => writes.forEach((v, k) => write(k, v, time)));",
-    flags: sessions,
+    target: "txn-sessions",
   },
   {
     name: "txn-halves",
@@ -111,7 +96,7 @@ export const txnBugs: readonly Bug[] = [
     from: "for (const [key, value, time] of writes) write(key, value, time);",
     to: "for (const entry of writes.splice(0, 1)) write(...entry); " +
       "node.sleep(100).then(() => writes.forEach((entry) => write(...entry)));",
-    flags: sessions,
+    target: "txn-sessions",
   },
   {
     name: "txn-last-lost",
@@ -119,6 +104,6 @@ export const txnBugs: readonly Bug[] = [
     file: "txn.ts",
     from: "if (isChosen) sendProgress(poll, currentLink(peer));",
     to: "",
-    flags: txn,
+    target: "txn",
   },
 ];

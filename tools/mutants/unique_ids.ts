@@ -4,9 +4,6 @@
  * @module
  */
 import { type Bug } from "./bug.ts";
-import { all } from "./faults.ts";
-
-const ids = `-w unique-ids --node-count 3 --rate 100 ${all}`;
 
 export const idsBugs: readonly Bug[] = [
   {
@@ -15,7 +12,7 @@ export const idsBugs: readonly Bug[] = [
     file: "unique_ids.ts",
     from: "node.incarnation",
     to: "node.id",
-    flags: ids,
+    target: "unique-ids",
   },
   {
     name: "ids-without-node",
@@ -23,6 +20,6 @@ export const idsBugs: readonly Bug[] = [
     file: "unique_ids.ts",
     from: "id: `${node.incarnation}-${++count}`,",
     to: "id: `${++count}`,",
-    flags: ids,
+    target: "unique-ids",
   },
 ];

@@ -1,26 +1,45 @@
 /**
- * Verifies runs of one solution and prints their tally as JSON. It runs in a copy
- * of the project, because some mutants change the library that the simulator uses.
+ * Fuzzes one solution, verifies the findings of the failures, and prints their
+ * tally as JSON. It runs in a copy of the project, because some mutants change the
+ * library that the simulator uses.
  *
- * The arguments are the mutant's name, its solution, its flags and the seeds.
+ * The arguments are the mutant's name, its target, the maximum number of runs, and
+ * the seeds.
  *
  * @module
  */
-import { runCase } from "../../corpus/run_case.ts";
+import {
+  searchSpaceOfTarget,
+  type TargetName,
+} from "../../../tools/fuzz_targets.ts";
+import { Fuzzer, isFailure } from "../../../workbench/fuzz/fuzzer.ts";
+import { withScript } from "../../../workbench/fuzz/minimize.ts";
+import { completeRun, type RunCase } from "../../corpus/run_case.ts";
+import { sequentialRunner } from "../../support/fuzzing.ts";
 import { addTally, emptyTally, verifyRun } from "./tally.ts";
 
-const [name, script, flags, ...seeds] = Deno.args;
+const [name, target, maxRuns, ...seeds] = Deno.args;
 // As in `simulate`, a mutant's unhandled rejection does not end the process.
 addEventListener("unhandledrejection", (event) => {
   event.preventDefault();
   console.error(`${name}: unhandled rejection: ${event.reason}`);
 });
-const url = new URL(`../../../${script}`, import.meta.url);
-const subject = runCase(
-  name,
-  flags,
-  async () => (await import(url.href)).default,
-);
+const project = `${import.meta.dirname}/../../..`;
 const total = emptyTally();
-for (const seed of seeds) addTally(total, await verifyRun(subject, seed));
+for (const seed of seeds) {
+  const space = searchSpaceOfTarget(target as TargetName, project, seed);
+  const { default: program } = await import(`file://${space.base.program}`);
+  const results = new Fuzzer(space)
+    .run(sequentialRunner(program), (number) => number <= Number(maxRuns));
+  for await (const { job, verdict } of results) {
+    if (!isFailure(verdict)) continue;
+    const options = withScript({ run: job.run, verdict });
+    const subject: RunCase = {
+      kind: "run",
+      name,
+      run: () => completeRun(options, program),
+    };
+    addTally(total, await verifyRun(subject, seed));
+  }
+}
 console.log(JSON.stringify(total));

@@ -4,49 +4,46 @@
  * @module
  */
 import { entriesOf } from "../../../tools/mutants.ts";
-import { type Mutant } from "../../../tools/mutants/list.ts";
-import { mutate, plant, root } from "../../../tools/mutants/planting.ts";
+import { type Bug } from "../../../tools/mutants/bug.ts";
+import { ProjectCopy, root } from "../../../tools/mutants/planting.ts";
 import { type Tally } from "./tally.ts";
 
+/** The number of runs within which the fuzzer must find a failure to verify. */
+const MAX_RUNS = 60;
+
 /**
- * Yields the tally of each mutant. All mutants use the same copy of the project
- * in turn, so that it is compiled only once.
+ * Yields the tally of each mutant. The first seed is skipped for a mutant that it
+ * is known to catch only after many runs.
  */
 export async function* verifyMutants(
-  mutants: readonly Mutant[],
+  mutants: readonly Bug[],
   seedCount: number,
 ): AsyncGenerator<Tally> {
   if (mutants.length === 0) return;
   const page = await Deno.readTextFile(`${root}/docs/data/mutants.md`);
   const entries = entriesOf(page);
-  const folder = await Deno.makeTempDir({ prefix: "evidence-" });
-  try {
-    await plant(mutants[0], folder, ["tests"]);
-    for (const mutant of mutants) {
-      const { name, file } = mutant;
-      const first = detectingSeed(entries.get(name) ?? "");
-      const seeds = Array.from(
-        { length: seedCount },
-        (_, i) => `${name}/${first + i}`,
-      );
-      const source = await Deno.readTextFile(`${root}/${file}`);
-      await Deno.writeTextFile(`${folder}/${file}`, mutate(source, mutant));
-      yield await simulateIn(folder, mutant, seeds);
-      await Deno.writeTextFile(`${folder}/${file}`, source);
-    }
-  } finally {
-    await Deno.remove(folder, { recursive: true });
+  await using copy = await ProjectCopy.create(["tests", "tools"]);
+  for (const mutant of mutants) {
+    const { name } = mutant;
+    const seeds = Array.from(
+      { length: seedCount },
+      (_, i) => i === 0 ? name : `${name}-${i}`,
+    );
+    if (detectingRun(entries.get(name) ?? "") > MAX_RUNS) seeds.shift();
+    if (seeds.length === 0 || mutant.beyondClaims !== undefined) continue;
+    await copy.plant(mutant);
+    yield await simulateIn(copy.folder, mutant, seeds);
   }
 }
 
-/** Returns the number of the seed that is known to detect a mutant, or else 1. */
-function detectingSeed(entry: string): number {
-  return Number(/^\S+ +seed +(\d+)/.exec(entry)?.[1] ?? 1);
+/** Returns the number of the run that is known to detect a mutant, or else 1. */
+function detectingRun(entry: string): number {
+  return Number(/^\S+ +run +(\d+)/.exec(entry)?.[1] ?? 1);
 }
 
 async function simulateIn(
   folder: string,
-  { name, script, flags }: Mutant,
+  { name, target }: Bug,
   seeds: readonly string[],
 ): Promise<Tally> {
   const { success, stdout } = await new Deno.Command(Deno.execPath(), {
@@ -57,8 +54,8 @@ async function simulateIn(
       `--config=${root}/deno.json`,
       `${folder}/tests/evidence/sweep/mutant_process.ts`,
       `mutants/${name}`,
-      script,
-      flags,
+      target,
+      `${MAX_RUNS}`,
       ...seeds,
     ],
     stderr: "inherit",
