@@ -14,6 +14,7 @@ import {
   shortHash,
   type Verdict,
 } from "../../workbench/search/verdict.ts";
+import { fuzz } from "./fuzzing.ts";
 import { type ProgramSource } from "./protocol.ts";
 import { Search, type SearchOptions } from "./search.ts";
 import { type Shrinking } from "./shrinking.ts";
@@ -83,7 +84,14 @@ export class Hunter {
       }
     };
     try {
-      await Promise.all(Array.from({ length: runs.size }, lane));
+      if (options.isFuzzing) {
+        await fuzz(search, runs, () => {
+          search.took = this.now() - begun;
+          this.#notify();
+        });
+      } else {
+        await Promise.all(Array.from({ length: runs.size }, lane));
+      }
     } catch (error) {
       // Stopping the search cancels its jobs, which then reject. Ignore those
       // errors.

@@ -5,6 +5,7 @@
  */
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { type Measured } from "../../workbench/store/figures.ts";
+import { type FaultPlan } from "../../workbench/cluster/adversary/fault_plan.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Verdict } from "../../workbench/search/verdict.ts";
 
@@ -24,6 +25,8 @@ export interface ProgramSource {
 /** A run for a worker to perform. */
 export interface Job {
   readonly run: SimulatedRun;
+  /** A plan for faults that are chosen while the run is in progress. */
+  readonly faultPlan?: FaultPlan;
   readonly source: ProgramSource;
   /**
    * The output to return in addition to the verdict: the data that the page

@@ -18,6 +18,11 @@ export interface SearchOptions {
   readonly count: number;
   /** Whether to stop starting new runs once a run has been found invalid. */
   readonly stopsAtFirst: boolean;
+  /**
+   * Whether the fuzzer chooses the settings and faults of each run. Such a search
+   * always stops at the first failure. @default false
+   */
+  readonly isFuzzing?: boolean;
 }
 
 /**
@@ -47,6 +52,8 @@ export class Search {
    * string if there is no such error.
    */
   error = "";
+  /** The runs that the fuzzer has chosen, by index. */
+  readonly #fuzzedRuns: SimulatedRun[] = [];
   #next = 0;
 
   constructor(private readonly options: SearchOptions) {
@@ -65,11 +72,18 @@ export class Search {
    * Returns the run at an index. Seeds are numbered as in `simulate --seeds`.
    */
   seedOf(at: number): SimulatedRun {
-    return { ...this.run, seed: `${this.run.seed}/${at + 1}` };
+    return this.#fuzzedRuns[at] ??
+      { ...this.run, seed: `${this.run.seed}/${at + 1}` };
   }
 
   /** Returns the index of a run, if it belongs to this search. */
   indexOf(run: SimulatedRun): number | undefined {
+    if (this.options.isFuzzing) {
+      const at = this.#fuzzedRuns.findIndex((other) =>
+        other.seed === run.seed && isSameRun(other, run)
+      );
+      return at < 0 ? undefined : at;
+    }
     const base = `${this.run.seed}/`;
     if (!run.seed.startsWith(base)) return undefined;
     const at = Number(run.seed.slice(base.length)) - 1;
@@ -86,6 +100,15 @@ export class Search {
     if (this.isOver || hasEnough || this.#next >= this.count) return undefined;
     this.running.add(this.#next);
     return this.#next++;
+  }
+
+  /** Records a run that the fuzzer has chosen. */
+  addFuzzed(run: SimulatedRun, verdict: Verdict): void {
+    const at = this.#fuzzedRuns.push(run) - 1;
+    // Heavy faults make many runs inconclusive, which is not the program's fault.
+    if (verdict.valid !== "unknown") return this.end(at, verdict);
+    this.verdicts[at] = verdict;
+    this.unknown++;
   }
 
   end(at: number, verdict: Verdict): void {

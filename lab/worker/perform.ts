@@ -130,6 +130,7 @@ async function performOnce(
   let simulation: Simulation;
   try {
     simulation = await simulateLoaded(workload, run, program, {
+      faultPlan: job.faultPlan,
       keepJournal: want === "trace",
       onMessage,
       onLogRecord: document?.onLogRecord,
@@ -163,6 +164,8 @@ async function performOnce(
   const took = clock() - begun;
   const verdict: Verdict = {
     ...verdictOf(simulation),
+    // The page can open any run, so it needs the steps of valid runs too.
+    adversary: simulation.adversary,
     figures: job.wantsFigures && figuresOfRun(simulation),
     hash: sha && bytesToHex(sha.digest()),
     trace: want === "trace"

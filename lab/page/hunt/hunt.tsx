@@ -121,9 +121,13 @@ function HuntForm(
   const { search } = hunter;
   const [count, setCount] = useState(`${search?.count ?? DEFAULT_RUNS}`);
   const [stopsAtFirst, setStopsAtFirst] = useState(false);
+  const [wantsFuzzing, setWantsFuzzing] = useState(false);
   const isOver = search?.isOver ?? true;
   const path = programOf(plan.run);
   const steps = run.scriptOfFaults?.steps ?? [];
+  // The fuzzer injects its own faults, so it cannot keep the user's.
+  const canFuzz = steps.length === 0;
+  const isFuzzing = wantsFuzzing && canFuzz;
   return (
     <form
       class="narrative"
@@ -138,6 +142,7 @@ function HuntForm(
           run: seeded,
           count: Number(count),
           stopsAtFirst,
+          isFuzzing,
         });
       }}
     >
@@ -220,12 +225,24 @@ function HuntForm(
         <label class="stop">
           <input
             type="checkbox"
-            checked={stopsAtFirst}
+            checked={stopsAtFirst || isFuzzing}
+            disabled={isFuzzing}
             onChange={({ currentTarget: { checked } }) =>
               setStopsAtFirst(checked)}
           />{" "}
           Stop at the first failure
         </label>
+        {canFuzz && (
+          <label class="stop">
+            <input
+              type="checkbox"
+              checked={wantsFuzzing}
+              onChange={({ currentTarget: { checked } }) =>
+                setWantsFuzzing(checked)}
+            />{" "}
+            Fuzz: also vary the load, latency and fault timing
+          </label>
+        )}
         <OutdatedNotice hunter={hunter} run={run} source={source} />
         <p class="acts">
           <button type="submit" class="do">

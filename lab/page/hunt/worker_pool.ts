@@ -51,11 +51,11 @@ export class WorkerPool implements SeedRunnerPool {
 
   /** Runs one seed like {@linkcode run} and also returns its measurements. */
   async measure(
-    { run, want }: SeedJob,
+    { run, faultPlan, want }: SeedJob,
     source = this.source,
   ): Promise<SeedOutcome> {
     try {
-      return await this.#queue.run({ run, want, source });
+      return await this.#queue.run({ run, faultPlan, want, source });
     } catch (error) {
       if (!(error instanceof JobFailed && error.isSeedSpecific)) throw error;
       return { verdict: abortedVerdict(error.message) };

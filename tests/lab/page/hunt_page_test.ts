@@ -147,6 +147,10 @@ testRun(
         await page.getByRole("checkbox", { name: "Stop at the first" }).check();
         const [passed, failed] = await hunt(page, 10_000);
         assert.ok(failed > 0 && passed + failed < 500, `${passed} ${failed}`);
+        await page.getByRole("checkbox", { name: "Fuzz" }).check();
+        assert.equal((await hunt(page, 10_000))[1], 1);
+        await page.getByRole("button", { name: "See how it happened" }).click();
+        await seeVerdict(page, "invalid");
       },
     );
   },

@@ -15,6 +15,8 @@ import {
   type SeedJob,
   type Verdict,
 } from "../../../workbench/search/verdict.ts";
+import tellAll from "../../../lessons/broadcast/1_tell_all.ts";
+import { sequentialRunner } from "../../support/fuzzing.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);
@@ -286,4 +288,21 @@ Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", a
   assert.ok(shrinking?.isOver && fake.isClosed);
   assert.equal(shrinking.found.length, 3);
   assert.equal(shrinking.error, undefined);
+});
+
+Deno.test("hunt: fuzzing stops at a failure that the lab can open and repeat", async () => {
+  const runner = sequentialRunner(tellAll);
+  const hunter = new Hunter(() => ({ ...runner, close() {} }), () => 0);
+  const run = { ...plan.run, nemesis: ["partition"] };
+  await hunter.hunt(source, { ...options, run, isFuzzing: true });
+  const search = hunter.search ?? assert.fail();
+  assert.deepEqual(search.failures, [search.done - 1]);
+  const opened = runOf(planFor(plan, search.seedOf(search.done - 1)));
+  assert.equal(search.indexOf(opened), search.done - 1);
+  assert.deepEqual(opened.nodeIds, run.nodeIds);
+  assert.ok(opened.scriptOfFaults?.steps.some((step) => step.do === "cut"));
+  assert.deepEqual(
+    (await runner.run({ run: opened })).kinds,
+    search.verdicts[search.done - 1]?.kinds,
+  );
 });
