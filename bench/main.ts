@@ -5,6 +5,7 @@
  * runs every area and writes docs/data/results.md. If the command line lists
  * areas, it runs only those areas, and writes their sections of that file only
  * with `--update`. An area should take less than two minutes on an idle machine.
+ * `fuzzing` is an exception, because it waits for searches that find nothing.
  *
  * @module
  */
@@ -99,6 +100,7 @@ const areas: Record<
     const { longRunRows } = await import("./peers/areas/simulate.ts");
     return { rows: () => longRunRows("kafka_long_run") };
   },
+  fuzzing: () => import("./fuzzing.ts"),
   report: () => import("./report.ts"),
   lab: () => import("./lab.ts"),
 };
