@@ -30,6 +30,7 @@ import { parseLadderOptions } from "../tools/ladder.ts";
 import { parseLimitsOptions } from "../tools/limits.ts";
 import { parseMutantsOptions } from "../tools/mutants.ts";
 import { parseScenariosOptions } from "../tools/scenarios.ts";
+import { parseFuzzOptions } from "../workbench/cli/commands/fuzz/options.ts";
 import { parseSoakOptions } from "../tools/soak.ts";
 import { acceptedNames, Arguments } from "../workbench/run/arguments.ts";
 import { allSyntaxes } from "./support/command_syntaxes.ts";
@@ -136,7 +137,14 @@ Deno.test("docs: the generated lists of flags and workloads are up to date", asy
   const found = await pagesWithParts(fileURLToPath(root));
   assert.deepEqual(
     found.map(({ path }) => path.split("/").at(-1)),
-    ["checkers.md", "models.md", "findings.md", "flags.md", "protocol.md"],
+    [
+      "checkers.md",
+      "models.md",
+      "findings.md",
+      "flags.md",
+      "fuzzing.md",
+      "protocol.md",
+    ],
   );
   const stale = found.filter(({ isStale }) => isStale).map(({ path }) => path);
   assert.deepEqual(stale, [], "Run deno task workbench doc --update.");
@@ -519,6 +527,7 @@ function checkCommand(page: string, line: readonly string[]): void {
     const [verb, ...flags] = args;
     if (verb === "test") return; // `runsOn` covers these commands.
     if (verb === "simulate") return void parseSimulateOptions(flags);
+    if (verb === "fuzz") return void parseFuzzOptions(flags);
     const syntax = allSyntaxes.find(({ name }) =>
       name === verb || name === `workbench ${verb}`
     );
