@@ -56,6 +56,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     keepOps: undefined,
     keepFaults: undefined,
     scriptOfFaults: undefined,
+    schedule: undefined,
     journalHash: undefined,
     json: false,
     verbose: false,
