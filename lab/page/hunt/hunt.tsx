@@ -233,15 +233,17 @@ function HuntForm(
           Stop at the first failure
         </label>
         {canFuzz && (
-          <label class="stop">
-            <input
-              type="checkbox"
-              checked={wantsFuzzing}
-              onChange={({ currentTarget: { checked } }) =>
-                setWantsFuzzing(checked)}
-            />{" "}
-            Fuzz: also vary the load, latency and fault timing
-          </label>
+          <div>
+            <label class="stop">
+              <input
+                type="checkbox"
+                checked={wantsFuzzing}
+                onChange={({ currentTarget: { checked } }) =>
+                  setWantsFuzzing(checked)}
+              />{" "}
+              Fuzz: vary load and fault timing
+            </label>
+          </div>
         )}
         <OutdatedNotice hunter={hunter} run={run} source={source} />
         <p class="acts">
