@@ -34,6 +34,8 @@ export interface SeedRunnerPool extends Seeds {
 export class Hunter {
   /** The latest search. */
   search: Search | undefined;
+  /** The number of searches so far. */
+  searches = 0;
   /** The program that the latest search ran. */
   source: ProgramSource | undefined;
   /** The index of the selected seed. */
@@ -69,6 +71,7 @@ export class Hunter {
     this.stopShrinking();
     const runs = this.#searchPool = this.runsOf(source);
     const search = this.search = new Search(options);
+    this.searches++;
     this.source = source;
     this.chosen = undefined;
     this.shrinking = undefined;

@@ -148,7 +148,7 @@ function HuntForm(
     >
       <div class="first">
         <h1>Search for rare bugs</h1>
-        {search && <Tally search={search} />}
+        {search && <Tally search={search} number={hunter.searches} />}
       </div>
       <div class="rest">
         <p>
@@ -274,7 +274,9 @@ function nextBaseSeed(seed: string): string {
   return `${base} ${Number(n) + 1}`;
 }
 
-function Tally({ search }: { readonly search: Search }) {
+function Tally(
+  { search, number }: { readonly search: Search; readonly number: number },
+) {
   const { valid, invalid, unknown, count, done, isOver, error } = search;
   const quarter = Math.floor(4 * done / count);
   const loses = [...search.kinds.keys()].every((kind) =>
@@ -293,6 +295,7 @@ function Tally({ search }: { readonly search: Search }) {
     <>
       <div
         class="tally"
+        data-hunt={number}
         data-over={isOver}
         data-valid={valid}
         data-invalid={invalid}

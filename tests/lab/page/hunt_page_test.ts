@@ -32,8 +32,14 @@ const opened = (page: Page) =>
 async function hunt(page: Page, count: number): Promise<[number, number]> {
   await page.getByRole("link", { name: "Hunt" }).click();
   await page.getByRole("spinbutton", { name: "Runs" }).fill(`${count}`);
+  // The page renders at a limited rate, so the previous result may linger.
+  const previous = await page.evaluate(
+    "document.querySelector('.tally')?.dataset.hunt",
+  );
   await page.getByRole("button", { name: /^Hunt/ }).click();
-  const tally = page.locator(".tally[data-over=true]");
+  const tally = page.locator(
+    `.tally[data-over=true]:not([data-hunt="${previous}"])`,
+  );
   await tally.waitFor({ timeout: 120_000 });
   return [
     Number(await tally.getAttribute("data-valid")),
