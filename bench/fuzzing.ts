@@ -7,7 +7,7 @@
  */
 import { fuzzTargets } from "../tools/fuzz_targets.ts";
 import { type Bug } from "../tools/mutants/bug.ts";
-import { mutants } from "../tools/mutants/list.ts";
+import { mutants as allMutants } from "../tools/mutants/list.ts";
 import { ProjectCopy, root } from "../tools/mutants/planting.ts";
 import { subtleRaftBugs } from "../tools/mutants/subtle_raft.ts";
 import { median } from "../checkers/result.ts";
@@ -29,6 +29,12 @@ const HARD = 1;
 
 /** The CPU seconds to the first failure, for each method that found one. */
 type Times = Partial<Record<Method, number>>;
+
+/**
+ * The mutants that cannot be measured, because they can loop forever and the
+ * measuring process has no watchdog. `./run.sh mutants` covers them.
+ */
+const LOOPING = ["lib-ids-reused"];
 
 /** @param control a pool that runs the solutions without any bug */
 async function measure(
@@ -127,6 +133,7 @@ function speedupRow(figure: string, ratios: readonly number[]) {
 }
 
 export async function* rows(): AsyncGenerator<Row> {
+  const mutants = allMutants.filter(({ name }) => !LOOPING.includes(name));
   const results = await measureAll([...subtleRaftBugs, ...mutants]);
   const timesOf = (bugs: readonly Bug[]) =>
     bugs.flatMap((bug) => results.get(bug) ?? []);
