@@ -41,6 +41,9 @@ const applicationErrors: ReadonlySet<number | undefined> = new Set([
 export const isServed = (op: Op): boolean =>
   op.type === "ok" || applicationErrors.has(codeOf(op));
 
+/** The time without any request, in ns, during which a node may have recovered. */
+const MAX_PAUSE = 1e9;
+
 /** How a node handled one type of request after the last fault. */
 interface Recovery {
   readonly node: string;
@@ -49,6 +52,12 @@ interface Recovery {
   readonly asked: Op;
   /** The completion of the first request that was served. */
   readonly served?: Op;
+  /**
+   * The event at which the wait for the first success ended, if there was a
+   * success. A pause in the requests just before the success is not part of the
+   * wait, because the node may have recovered during that pause.
+   */
+  readonly unservedUntil?: Op;
   /** The completion of the last request. */
   readonly last?: Op;
 }
@@ -68,8 +77,23 @@ function recoveryOf(requests: readonly Pair[]): Recovery {
     f: asked.f,
     asked,
     served,
+    unservedUntil: served && endOfWait(requests, served),
     last,
   };
+}
+
+/** Computes {@linkcode Recovery.unservedUntil}. */
+function endOfWait(requests: readonly Pair[], served: Op): Op {
+  let end = requests[0].invoke;
+  for (const { invoke, complete } of requests) {
+    if (invoke.index > served.index) break;
+    const isAfterPause = complete === served &&
+      invoke.time - end.time > MAX_PAUSE;
+    if (complete === undefined || isAfterPause) continue;
+    const until = complete.index < served.index ? complete : served;
+    if (until.index > end.index) end = until;
+  }
+  return end;
 }
 
 /** How the nodes handled requests after the last fault. */
@@ -115,6 +139,12 @@ function faultFreeSince(history: History): Op | undefined {
     // injected fault.
     .filter(({ begin }) => exitReasonOf(begin) === undefined)
     .map(({ end }) => end);
+  // Membership requests may take effect out of order, so a removed node is known
+  // to be back only after the last addition.
+  const lastAddition = history.findLast(({ process, f, ended }) =>
+    process === NEMESIS && f === "add-member" && ended === "ok"
+  );
+  if (lastAddition !== undefined) ends.push(lastAddition);
   return ends.length === 0
     ? history.find(({ process }) => process !== NEMESIS)
     : ends.reduce((a, b) => a && b && (a.index > b.index ? a : b));
@@ -159,7 +189,9 @@ export function checkRecovery(
       notes: [`${capital(plain(describeStuck(since, notable)))}.`],
     };
   }
-  const late = recoveries.filter(({ asked, served }) => isLong(asked, served));
+  const late = recoveries.filter(({ asked, unservedUntil }) =>
+    isLong(asked, unservedUntil)
+  );
   const violations = [
     {
       type: "stuck",

@@ -71,9 +71,41 @@ Deno.test("recovery: a node is not stuck until the time limit has passed", () =>
 
 Deno.test("recovery: a late recovery is measured from the first request after the fault", () => {
   const refused = request(3, "send", unavailable);
-  const late = [kill, start, ...refused, ...request(9, "send")];
+  const again = request(8.5, "send", unavailable);
+  const late = [kill, start, ...refused, ...again, ...request(9, "send")];
   assert.deepEqual(typesIn(late), ["late-recovery"]);
   assert.deepEqual(typesIn([kill, start, ...request(9, "send")]), []);
+});
+
+Deno.test("recovery: a pause between two requests does not count against a node", () => {
+  const refused = [kill, start, ...request(3, "send", unavailable)];
+  assert.deepEqual(typesIn([...refused, ...request(9, "send")]), []);
+  const [asked, answered] = request(3.5, "send");
+  assert.deepEqual(typesIn([...refused, asked, { ...answered, at: 9 }]), [
+    "late-recovery",
+  ]);
+});
+
+Deno.test("recovery: the time is measured from the last addition of a member", () => {
+  const change = (f: string, at: number, ended?: "ok"): Step => ({
+    at,
+    f,
+    ended,
+    value: { node: "n1", asked: "n0" },
+  });
+  // The first addition is acknowledged before the removal takes effect.
+  const steps = [
+    change("remove-member", 1),
+    change("add-member", 1.1),
+    change("add-member", 1.2, "ok"),
+    change("remove-member", 1.3, "ok"),
+    ...request(2, "send", unavailable),
+    ...request(8, "send", unavailable),
+    change("add-member", 8.1),
+    change("add-member", 8.2, "ok"),
+    ...request(8.5, "send"),
+  ];
+  assert.deepEqual(typesIn(steps), []);
 });
 
 Deno.test("recovery: an application-level error counts as a served request", () => {
