@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { quoted } from "../../checkers/util/flags.ts";
@@ -83,7 +83,11 @@ export function skipReason({ tools }: Runtime): string | undefined {
     return "the tracer requires Linux on x86-64";
   }
   const missing = tools.find((tool) => onPath(tool) === undefined);
-  return missing && `${missing} is not installed`;
+  if (missing !== undefined) return `${missing} is not installed`;
+  // rustup's `rustc` is on PATH even if HOME has no toolchain.
+  const lacksToolchain = tools.includes("rustc") &&
+    spawnSync("rustc", ["--version"]).status !== 0;
+  return lacksToolchain ? "rustc has no toolchain" : undefined;
 }
 
 const executables = new Map<Runtime, string>();
