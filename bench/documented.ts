@@ -4,6 +4,10 @@
  *
  * @module
  */
+import { METHODS } from "./fuzzing/methods.ts";
+
+/** The two groups of bugs in the fuzzing benchmark. */
+const BUG_GROUPS = ["mutants", "Raft bugs"];
 
 /**
  * A benchmark area, a pattern that selects one of its rows by name, and the
@@ -276,81 +280,28 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
     ["simulate", /^simulating 5b,.*: peak/, "simulating 5b: peak memory"],
   ],
   "Fuzzing": [
-    [
+    ...BUG_GROUPS.flatMap((bugs) =>
+      METHODS.map((method): Selection => [
+        "fuzzing",
+        new RegExp(`^${bugs} found within 30 CPU s, ${method}`),
+        `${bugs} found within 30 CPU s: ${method}`,
+      ])
+    ),
+    ...BUG_GROUPS.map((bugs): Selection => [
       "fuzzing",
-      /^mutants found within 30 CPU s, fixed/,
-      "mutants found within 30 CPU s: fixed",
-    ],
-    [
-      "fuzzing",
-      /^mutants found within 30 CPU s, swarm/,
-      "mutants found within 30 CPU s: swarm",
-    ],
-    [
-      "fuzzing",
-      /^mutants found within 30 CPU s, aimed/,
-      "mutants found within 30 CPU s: aimed",
-    ],
-    [
-      "fuzzing",
-      /^mutants found within 30 CPU s, guided/,
-      "mutants found within 30 CPU s: guided",
-    ],
-    [
-      "fuzzing",
-      /^Raft bugs found within 30 CPU s, fixed/,
-      "Raft bugs found within 30 CPU s: fixed",
-    ],
-    [
-      "fuzzing",
-      /^Raft bugs found within 30 CPU s, swarm/,
-      "Raft bugs found within 30 CPU s: swarm",
-    ],
-    [
-      "fuzzing",
-      /^Raft bugs found within 30 CPU s, aimed/,
-      "Raft bugs found within 30 CPU s: aimed",
-    ],
-    [
-      "fuzzing",
-      /^Raft bugs found within 30 CPU s, guided/,
-      "Raft bugs found within 30 CPU s: guided",
-    ],
-    [
-      "fuzzing",
-      /^mutants found within 120/,
-      "mutants found within 120 CPU s: guided",
-    ],
-    [
-      "fuzzing",
-      /^Raft bugs found within 120/,
-      "Raft bugs found within 120 CPU s: guided",
-    ],
+      new RegExp(`^${bugs} found within 120`),
+      `${bugs} found within 120 CPU s: guided`,
+    ]),
     ["fuzzing", /^median speedup over/, "median speedup over fixed seeds"],
     [
       "fuzzing",
       /^median speedup where/,
       "the same, where fixed seeds take over 1 s",
     ],
-    [
+    ...METHODS.map((method): Selection => [
       "fuzzing",
-      /^CPU time for all bugs, fixed/,
-      "CPU time for all bugs, at most 30 s each: fixed",
-    ],
-    [
-      "fuzzing",
-      /^CPU time for all bugs, swarm/,
-      "CPU time for all bugs, at most 30 s each: swarm",
-    ],
-    [
-      "fuzzing",
-      /^CPU time for all bugs, aimed/,
-      "CPU time for all bugs, at most 30 s each: aimed",
-    ],
-    [
-      "fuzzing",
-      /^CPU time for all bugs, guided/,
-      "CPU time for all bugs, at most 30 s each: guided",
-    ],
+      new RegExp(`^CPU time for all bugs, ${method}`),
+      `CPU time for all bugs, at most 30 s each: ${method}`,
+    ]),
   ],
 };

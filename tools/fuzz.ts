@@ -38,10 +38,11 @@ async function main(signal: AbortSignal): Promise<number> {
   }
   const targets = Object.entries(fuzzTargets)
     .filter(([name]) => given.words.length === 0 || given.words.includes(name));
-  const limits = argumentsFor(commandFlags, given.values(commandFlags));
+  const values = given.values(commandFlags);
+  const limits = argumentsFor(commandFlags, values);
   // With `--runs`, a duration applies only if it is given, even at its default.
   if (given.has("duration")) {
-    limits.push(`--duration=${given.values(commandFlags).duration}`);
+    limits.push(`--duration=${values.duration}`);
   }
   let failed = 0;
   for (const [name, { program, flags }] of targets) {

@@ -8,20 +8,17 @@ import { knownWorkload } from "../workloads/by_name.ts";
 import { type Variation } from "./variations.ts";
 
 /** The settings that the fuzzer chooses unless the user has fixed them. */
-export const CHOSEN_SETTINGS = [
-  "nodeIds",
-  "concurrency",
-  "timeLimit",
-  "rate",
-  "latency",
-  "latencyDist",
-  "delivery",
-  "downQueue",
-  "diskLatency",
-  "pCrash",
-] as const;
-
-export type ChosenSetting = typeof CHOSEN_SETTINGS[number];
+export type ChosenSetting =
+  | "nodeIds"
+  | "concurrency"
+  | "timeLimit"
+  | "rate"
+  | "latency"
+  | "latencyDist"
+  | "delivery"
+  | "downQueue"
+  | "diskLatency"
+  | "pCrash";
 
 /** A program, the faults that it claims to tolerate, and any fixed settings. */
 export interface SearchSpace {

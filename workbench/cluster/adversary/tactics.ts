@@ -1,7 +1,7 @@
 /**
  * Draws the parameters of an adversary's faults. Each run uses a random subset
- * of the permitted faults, on its own time scale, because a bug that needs one
- * kind of fault is often masked by another (Groce et al., "Swarm Testing", ISSTA
+ * of the permitted faults and has its own time scale, because different kinds of
+ * fault often mask each other's effects (Groce et al., "Swarm Testing", ISSTA
  * 2012).
  *
  * @module
