@@ -34,6 +34,7 @@ const released = {
   "79bc596": ofBoth,
   "9ad586c": withBeyond,
   "d4a792c": withBeyond,
+  "10443e1e": withBeyond,
 };
 
 const FAULTS =

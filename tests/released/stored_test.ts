@@ -85,6 +85,7 @@ const disks = [
   // The last write is on only two of the three disks.
   { commit: "9ad586c", lastWrite: 3 },
   { commit: "d4a792c", lastWrite: 1 },
+  { commit: "10443e1e", lastWrite: 2 },
 ];
 
 for (const { commit, lastWrite } of disks) {
@@ -115,6 +116,8 @@ const runs = [
   { of: "9ad586c", name: "lin-kv", operations: 21, messages: 158 },
   { of: "d4a792c", name: "lin-kv", operations: 45, messages: 278 },
   { of: "d4a792c", name: "broadcast", operations: 19, messages: 98 },
+  { of: "10443e1e", name: "lin-kv", operations: 52, messages: 324 },
+  { of: "10443e1e", name: "broadcast", operations: 21, messages: 103 },
 ];
 
 for (const { of, name, operations, messages } of runs) {
