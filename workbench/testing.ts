@@ -477,6 +477,7 @@ export class TestCluster {
   start(id: string): Answer {
     this.#node(id).start();
     const init = { type: "init", node_id: id, node_ids: this.ids };
+    this.network.expectInit(id);
     const answer = this.request(id, init);
     this.#inits.set(id, answer);
     return answer;

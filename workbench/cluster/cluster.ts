@@ -101,6 +101,7 @@ export class Cluster implements Victim {
     const client = new RpcClient(this.scheduler, network, this.unexpected);
     this.#initializers.set(client.id, incarnation);
     network.shield(client.id);
+    network.expectInit(id);
     const body = { type: "init", node_id: id, node_ids: nodeIds };
     const result = await new Promise<
       Parameters<Parameters<RpcClient["rpc"]>[2]>[0]

@@ -306,3 +306,24 @@ Deno.test("cluster: --down-queue unbounded holds back no messages, like older ve
   }, { downQueue: Infinity });
   assert.deepEqual(failed, []);
 });
+
+for (const delivery of ["maelstrom", "independent"] as const) {
+  for (const downQueue of [0, 10, Infinity]) {
+    Deno.test(`cluster: init precedes the messages that are in flight at a restart (${delivery}, queue of ${downQueue})`, async () => {
+      // The messages take 1,000 ms, so the last restart coincides with them.
+      for (const restartAt of [0, 500, 1_000]) {
+        const failed = await received(async ({ cluster, pass, send, got }) => {
+          const restarted = pass(restartAt);
+          send(1, 3);
+          cluster.kill(["n1"]);
+          await restarted;
+          cluster.start();
+          await pass(2_000);
+          assert.deepEqual(got.slice(0, 2), ["init", "init"]);
+          assert.deepEqual(got.slice(2).toSorted(), numbers(1, 3));
+        }, { delivery, downQueue });
+        assert.deepEqual(failed, []);
+      }
+    });
+  }
+}

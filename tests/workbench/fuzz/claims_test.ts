@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import linKv from "../../../beyond/lin_kv.ts";
 import counter from "../../../counter.ts";
-import { type Program } from "../../../lib/maelstrom.ts";
+import { message, type Node, type Program } from "../../../lib/maelstrom.ts";
 import { MAX_HOLD } from "../../../workbench/cluster/network/network.ts";
 import { parseSearchSpace } from "../../../workbench/fuzz/fuzz_flags.ts";
 import { hasFixedSettings } from "../../../workbench/fuzz/search_space.ts";
@@ -148,4 +148,36 @@ Deno.test("fuzz claims: simulate accepts the flags of every drawn run", () => {
     const run = { ...job.run, scriptOfFaults: undefined };
     assert.deepEqual(parseRun(wordsFor(run)), run);
   }
+});
+
+/** Sends a message to every peer for each request. */
+function chatty(node: Node): void {
+  const ping = message("ping", {});
+  node.on(ping, () => {});
+  node.serve("echo", {
+    echo({ echo }) {
+      for (const peer of node.peers) node.send(peer, ping({}));
+      return { type: "echo_ok", echo };
+    },
+  });
+}
+
+Deno.test("fuzz claims: every incarnation receives init first, whichever settings are drawn", async () => {
+  let restarts = 0;
+  const flags = "-w echo --nemesis kill,pause --p-duplicate 0.1";
+  for (const { run, faultPlan } of jobsOf(flags, 30)) {
+    const firstTypes: string[] = [];
+    await simulate(run, (node) => {
+      const receive = node.receive.bind(node);
+      node.receive = (first) => {
+        node.receive = receive;
+        firstTypes.push(first.body.type);
+        receive(first);
+      };
+      chatty(node);
+    }, { faultPlan });
+    assert.deepEqual(new Set(firstTypes), new Set(["init"]), run.seed);
+    restarts += firstTypes.length - run.nodeIds.length;
+  }
+  assert.ok(restarts > 30, `only ${restarts} restarts`);
 });

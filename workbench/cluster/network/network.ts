@@ -185,6 +185,14 @@ export class Network {
   }
 
   /**
+   * Makes the next message that is sent, which must be a node's `init`, the
+   * first that the node receives. Messages that arrive earlier wait for it.
+   */
+  expectInit(id: string): void {
+    this.#endpoints.get(id)?.expectFirst(this.#nextId);
+  }
+
+  /**
    * Delivers the messages that were held back, once the restarted node is
    * initialized.
    */
@@ -401,6 +409,10 @@ class Endpoint {
    * they are due, because they would otherwise block the messages behind them.
    */
   readonly #delayed = new Map<Delivery, Timer>();
+  /** The ID of the message that must be received before any other. */
+  #first: number | undefined;
+  /** The messages that arrived ahead of that message. */
+  readonly #early: Packet[] = [];
   #isDown = false;
   /** The handler for late messages, set when the receiver disconnects. */
   #gone: ((packet: Packet) => void) | undefined;
@@ -439,9 +451,24 @@ class Endpoint {
     const timer = this.scheduler.at(time, () => {
       this.#inFlight.delete(delivery);
       if (this.isCutFrom(packet.src)) this.drop(packet, "cut off");
-      else this.receive(packet);
+      else this.#handOver(packet);
     });
     this.#inFlight.set(delivery, timer);
+  }
+
+  expectFirst(message: number): void {
+    this.#first = message;
+  }
+
+  /** Passes a message to the receiver, unless another must precede it. */
+  #handOver(packet: Packet): void {
+    if (this.#first === undefined) return this.receive(packet);
+    if (packet.id !== this.#first) return void this.#early.push(packet);
+    this.#first = undefined;
+    this.receive(packet);
+    for (const early of this.#early.splice(0)) {
+      this.#add(new Delivery(this.scheduler.now(), early));
+    }
   }
 
   /** Whether the receiver is up and is not waiting for a message. */
@@ -471,7 +498,7 @@ class Endpoint {
 
   readonly #arrived = () => {
     const head = this.#awaited;
-    if (head !== undefined) this.receive(head.packet);
+    if (head !== undefined) this.#handOver(head.packet);
     this.#awaited = undefined;
     this.#take();
   };
