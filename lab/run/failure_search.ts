@@ -8,7 +8,11 @@
 import { messageOf } from "../../lib/errors.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Seeds } from "../../workbench/search/seeds.ts";
-import { type Failure, Shrinker } from "../../workbench/search/shrinker.ts";
+import {
+  type Failure,
+  Shrinker,
+  UNKNOWN_IS_NOT_SHRUNK,
+} from "../../workbench/search/shrinker.ts";
 import {
   type SeedJob,
   shortHash,
@@ -115,7 +119,7 @@ export class Hunter {
   /**
    * Shrinks a failing run.
    *
-   * @returns the smallest failing run, or `undefined` if the run passes or
+   * @returns the smallest failing run, or `undefined` if the run is not invalid or
    * shrinking is interrupted
    */
   async shrink(
@@ -152,8 +156,10 @@ export class Hunter {
       // Confirm that the run still fails, because the program may have changed
       // since the failure was found.
       const verdict = await runs.run({ run: from });
-      if (verdict.valid === true) {
-        const error = "This run now passes, so there is nothing to shrink.";
+      if (verdict.valid !== false) {
+        const error = verdict.valid === true
+          ? "This run now passes, so there is nothing to shrink."
+          : UNKNOWN_IS_NOT_SHRUNK;
         publish({ isOver: true, error });
         return undefined;
       }

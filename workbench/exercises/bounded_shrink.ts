@@ -35,9 +35,6 @@ export async function shrinkWithinBudget(
   { runner, signal, onSmaller }: ShrinkOptions,
 ): Promise<void> {
   const { run, verdict } = failure;
-  // A run without operations has an unknown verdict for any program, so
-  // shrinking an unknown verdict would remove its cause.
-  if (verdict.valid !== false) return;
   // A run without messages was aborted, typically after a long timeout that
   // every smaller run would have to wait for too.
   if (verdict.messages === 0) return;

@@ -12,7 +12,11 @@ import { type FaultPlan } from "../cluster/adversary/fault_plan.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
 import { maelstromRunFlags } from "../run/run_flags.ts";
 import { type Seeds } from "../search/seeds.ts";
-import { type Failure, Shrinker } from "../search/shrinker.ts";
+import {
+  type Failure,
+  showsSameFailure,
+  Shrinker,
+} from "../search/shrinker.ts";
 import { type SeedJob, type Verdict } from "../search/verdict.ts";
 import { hasFixedSettings, type SearchSpace } from "./search_space.ts";
 import { type FuzzJob } from "./swarm.ts";
@@ -70,11 +74,7 @@ class Stage implements Seeds {
       .map((job) => ({ ...job, faultPlan }));
     for await (const [job, verdict] of this.seeds.all(allowed)) {
       this.budget -= RUN_COST + verdict.messages;
-      // An unknown verdict may also list anomalies, but it is not a failure.
-      yield [
-        job,
-        verdict.valid === false ? verdict : { ...verdict, kinds: [] },
-      ];
+      yield [job, verdict];
       if (this.#isSpent) return;
     }
   }
@@ -86,12 +86,12 @@ class Stage implements Seeds {
   /** Returns the first of the runs that has the same anomaly as a failure. */
   async firstFailing(
     runs: readonly SimulatedRun[],
-    { verdict: { kinds: [kind] } }: Failure,
+    failure: Failure,
   ): Promise<Failure | undefined> {
     for await (
       const [{ run }, verdict] of this.all(runs.map((run) => ({ run })))
     ) {
-      if (verdict.kinds.includes(kind)) return { run, verdict };
+      if (showsSameFailure(failure.verdict, verdict)) return { run, verdict };
     }
     return undefined;
   }

@@ -24,12 +24,26 @@ export interface Failure {
   readonly verdict: Verdict;
 }
 
-/** Makes a failing run smaller. */
+/** The reason why a run with an unknown verdict is left as it is. */
+export const UNKNOWN_IS_NOT_SHRUNK: string =
+  "This run was not shrunk, because its verdict is unknown. A small enough " +
+  "run has that verdict with any program, so shrinking would remove the cause.";
+
+/**
+ * Checks whether two runs are both invalid, and the second has the main anomaly
+ * of the first. An unknown verdict may list anomalies, but it is not a failure.
+ */
+export function showsSameFailure(original: Verdict, other: Verdict): boolean {
+  return original.valid === false && other.valid === false &&
+    other.kinds.includes(original.kinds[0]);
+}
+
+/** Makes an invalid run smaller, and leaves any other run unchanged. */
 export class Shrinker {
   /** The number of runs so far. */
   runs = 0;
   readonly kept: { ops: number; faults: number };
-  readonly #kind: string;
+  readonly #original: Verdict;
   readonly #seed: string;
 
   constructor(
@@ -42,12 +56,13 @@ export class Shrinker {
   ) {
     const { run, verdict } = smallest;
     this.#seed = run.seed;
-    this.#kind = verdict.kinds[0];
+    this.#original = verdict;
     this.kept = { ops: verdict.mainOperations, faults: verdict.faults };
   }
 
   async shrink(): Promise<void> {
-    const { mainOperations } = this.smallest.verdict;
+    const { valid, mainOperations } = this.smallest.verdict;
+    if (valid !== false) return;
     // Shrink the fault script first, because its steps refer to message IDs,
     // which change when the settings change.
     await this.#shrinkSteps((verdict) =>
@@ -76,7 +91,9 @@ export class Shrinker {
     }));
     for await (const [{ at, run }, verdict] of this.seeds.all(jobs)) {
       this.runs++;
-      if (!verdict.kinds.includes(this.#kind) || !isSmall(verdict)) continue;
+      if (!showsSameFailure(this.#original, verdict) || !isSmall(verdict)) {
+        continue;
+      }
       this.smallest = { run, verdict };
       this.found(this.smallest);
       return at;

@@ -10,6 +10,7 @@ import { kindsOf } from "../../../lab/run/search.ts";
 import { describeShrinkStep, formatSize } from "../../../lab/run/shrinking.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import { inOrder } from "../../../workbench/search/seeds.ts";
+import { UNKNOWN_IS_NOT_SHRUNK } from "../../../workbench/search/shrinker.ts";
 import {
   abortedVerdict,
   type SeedJob,
@@ -272,6 +273,13 @@ Deno.test("hunt: shrinking a run that now passes reports that there is nothing t
   const hunter = new Hunter(() => new FakePool(() => valid), () => 0);
   assert.equal(await hunter.shrink(source, plan.run), undefined);
   wording.assert(t, hunter.shrinking?.error);
+});
+
+Deno.test("hunt: shrinking a run with an unknown verdict reports why it is left unchanged", async () => {
+  const unknown: Verdict = { ...valid, valid: "unknown", kinds: ["unknown"] };
+  const hunter = new Hunter(() => new FakePool(() => unknown), () => 0);
+  assert.equal(await hunter.shrink(source, plan.run), undefined);
+  assert.equal(hunter.shrinking?.error, UNKNOWN_IS_NOT_SHRUNK);
 });
 
 Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", async () => {

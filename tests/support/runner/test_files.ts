@@ -349,6 +349,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/workbench/search/machine_guard_test.ts": () => import("../../../tests/workbench/search/machine_guard_test.ts"),
   "tests/workbench/search/seed_progress_test.ts": () => import("../../../tests/workbench/search/seed_progress_test.ts"),
   "tests/workbench/search/shards/auto_shard_test.ts": () => import("../../../tests/workbench/search/shards/auto_shard_test.ts"),
+  "tests/workbench/search/shrinker_test.ts": () => import("../../../tests/workbench/search/shrinker_test.ts"),
   "tests/workbench/store/bundler_test.ts": () => import("../../../tests/workbench/store/bundler_test.ts"),
   "tests/workbench/store/edn_test.ts": () => import("../../../tests/workbench/store/edn_test.ts"),
   "tests/workbench/store/figures_test.ts": () => import("../../../tests/workbench/store/figures_test.ts"),

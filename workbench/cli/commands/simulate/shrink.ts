@@ -19,7 +19,11 @@ import {
 import { describeSeed } from "../../../search/describe.ts";
 import { exitCode } from "../../../run/exit_code.ts";
 import { type SeedRunner } from "../../../search/seeds.ts";
-import { type Failure, Shrinker } from "../../../search/shrinker.ts";
+import {
+  type Failure,
+  Shrinker,
+  UNKNOWN_IS_NOT_SHRUNK,
+} from "../../../search/shrinker.ts";
 import { say } from "../../../cluster/terminal.ts";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";
 
@@ -93,7 +97,9 @@ export async function shrink(
         ]
         : [],
       `\n${trace}\n`,
-      `Shrunk in ${shrinker.runs} runs, ${reductions.join(", ")}.`,
+      verdict.valid === "unknown"
+        ? UNKNOWN_IS_NOT_SHRUNK
+        : `Shrunk in ${shrinker.runs} runs, ${reductions.join(", ")}.`,
     ].join("\n"),
     findings,
   });
