@@ -144,6 +144,8 @@ export async function simulateLoaded(
   const logged = [...result.logged ?? [], ...scanner.finish()];
   const hostNotes = program instanceof WebAssembly.Module
     ? wasiNotes(result.findings, history)
+    : "host" in program
+    ? program.review(result, history)
     : [];
   return {
     ...result,

@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <pthread.h>
 #include <semaphore.h>
@@ -13,13 +14,18 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/file.h>
+#include <sys/inotify.h>
+#include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/select.h>
+#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -270,6 +276,231 @@ static void use_processes(const char *scenario) {
   }
 }
 
+static volatile pid_t sender;
+
+static void note_sender(int signal, siginfo_t *info, void *context) {
+  sender = info->si_pid;
+}
+
+// Forks a child that exits with status 7 after some seconds.
+static pid_t fork_sleeper(int seconds) {
+  pid_t child = fork();
+  if (child > 0) return child;
+  sleep(seconds);
+  _exit(7);
+}
+
+static void compare_ids(const char *scenario) {
+  SCENARIO("child-id") {
+    pid_t child = fork(), own = getpid();
+    if (child == 0) _exit(write(ends[1], &own, sizeof own));
+    read(ends[0], &own, sizeof own);
+    report("fork", child == own);
+    usleep(1000);
+    report("zombie", kill(own, 0));
+    report("wait", waitpid(own, NULL, 0) == own);
+    report("reaped", kill(own, 0));
+    if ((child = vfork()) == 0) _exit(0);
+    siginfo_t info;
+    waitid(P_PID, child, &info, WEXITED);
+    report("waitid", info.si_pid == child);
+    report("group", getpgrp() == getpid() && getpgid(0) == getpid());
+    char path[32];
+    sprintf(path, "/proc/%d/stat", getpid());
+    report("proc", access(path, R_OK));
+  }
+  SCENARIO("sender-id") {
+    struct sigaction action = {.sa_sigaction = note_sender,
+                               .sa_flags = SA_SIGINFO};
+    sigaction(SIGCHLD, &action, NULL);
+    pid_t child = fork_sleeper(1);
+    pause();
+    report("handler", sender == child);
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGCHLD);
+    sigprocmask(SIG_BLOCK, &set, NULL);
+    child = fork_sleeper(0);
+    siginfo_t info;
+    sigwaitinfo(&set, &info);
+    report("sigwait", info.si_pid == child);
+    child = fork_sleeper(0);
+    struct signalfd_siginfo record;
+    read(signalfd(-1, &set, 0), &record, sizeof record);
+    report("signalfd", record.ssi_pid == child);
+  }
+  SCENARIO("interrupted-wait") {
+    pid_t child = fork_sleeper(3);
+    catch_signal(SIGALRM, 0);
+    alarm(1);
+    report("interrupted", waitpid(child, NULL, 0) < 0 && errno == EINTR);
+    catch_signal(SIGALRM, SA_RESTART);
+    alarm(1);
+    report_child(child);
+  }
+}
+
+static void *map_shared(int file) {
+  ftruncate(file, 4096);
+  return mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+}
+
+static void *create_later(void *unused) {
+  sleep(1);
+  creat("created", 0600);
+  return idle(unused);
+}
+
+static void share_resources(const char *scenario) {
+  SCENARIO("shared-futex") {
+    int file = memfd_create("shared", 0);
+    sem_t *shared = map_shared(file);
+    sem_init(shared, 1, 0);
+    if (fork() == 0) {
+      sleep(1);
+      sem_post(map_shared(file));
+      idle(NULL);
+    }
+    report("result", sem_wait(shared));
+  }
+  SCENARIO("robust-mutex") {
+    pthread_mutex_t *mutex = map_shared(memfd_create("shared", 0));
+    pthread_mutexattr_t attributes;
+    pthread_mutexattr_init(&attributes);
+    pthread_mutexattr_setpshared(&attributes, PTHREAD_PROCESS_SHARED);
+    pthread_mutexattr_setrobust(&attributes, PTHREAD_MUTEX_ROBUST);
+    pthread_mutex_init(mutex, &attributes);
+    if (fork() == 0) {
+      pthread_mutex_lock(mutex);
+      _exit(sleep(1));
+    }
+    usleep(1000);
+    report("owner_died", pthread_mutex_lock(mutex) == EOWNERDEAD);
+  }
+  SCENARIO("socket-timeouts") {
+    struct timeval second = {.tv_sec = 1};
+    socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
+    setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &second, sizeof second);
+    setsockopt(ends[0], SOL_SOCKET, SO_SNDTIMEO, &second, sizeof second);
+    report("receive", recv(ends[0], large, 1, 0) < 0 && errno == EAGAIN);
+    long size = send(ends[0], large, LARGE, 0);
+    report("partial", size > 0 && size < LARGE);
+    report("send", write(ends[0], large, LARGE) < 0 && errno == EAGAIN);
+  }
+  SCENARIO("inotify") {
+    int watcher = inotify_init();
+    inotify_add_watch(watcher, ".", IN_CREATE);
+    start(create_later);
+    report("ready", poll(&(struct pollfd){watcher, POLLIN, 0}, 1, 3000));
+  }
+  SCENARIO("cpu-clock") {
+    long before = read_ms(CLOCK_PROCESS_CPUTIME_ID);
+    sleep(1);
+    report("used", (read_ms(CLOCK_PROCESS_CPUTIME_ID) - before) / 100);
+  }
+  // Creates files named $NAME in the folders that all programs share.
+  SCENARIO("temporary-files") {
+    const char *folders[] = {getenv("TMPDIR"), "/var/tmp", "/dev/shm"};
+    char path[256], moved[300];
+    for (int i = 0; i < 3; i++) {
+      sprintf(path, "%s/%s", folders[i] ?: "/tmp", getenv("NAME"));
+      report("created", open(path, O_CREAT | O_EXCL, 0600) >= 0);
+    }
+    sprintf(path, "/tmp/%s.d", getenv("NAME"));
+    sprintf(moved, "%s.moved", path);
+    report("moved", mkdir(path, 0700) == 0 && rename(path, moved) == 0);
+    report("shell", system("cd /tmp && cp /bin/true $NAME.x && ./$NAME.x"));
+    struct sockaddr_un address = {AF_UNIX};
+    sprintf(address.sun_path, "/tmp/%s.socket", getenv("NAME"));
+    int server = socket(AF_UNIX, SOCK_STREAM, 0);
+    bind(server, (struct sockaddr *)&address, sizeof address);
+    listen(server, 1);
+    int client = socket(AF_UNIX, SOCK_STREAM, 0);
+    report("connect", connect(client, (void *)&address, sizeof address));
+  }
+}
+
+// Polls stdin without blocking, in the way that the scenario names.
+static int has_input(const char *scenario) {
+  struct pollfd input = {0, POLLIN, 0};
+  SCENARIO("loop-select") {
+    fd_set readable = {{1}};
+    return select(1, &readable, NULL, NULL, &(struct timeval){0, 0});
+  }
+  SCENARIO("loop-epoll") {
+    static int epoll;
+    struct epoll_event event = {EPOLLIN};
+    if (!epoll) epoll_ctl(epoll = epoll_create1(0), EPOLL_CTL_ADD, 0, &event);
+    return epoll_wait(epoll, &event, 1, 0);
+  }
+  SCENARIO("loop-read") {
+    fcntl(0, F_SETFL, O_NONBLOCK);
+    clearerr(stdin);
+    return ungetc(getchar(), stdin) != EOF;
+  }
+  SCENARIO("loop-ioctl") {
+    int size;
+    return ioctl(0, FIONREAD, &size) == 0 && size > 0;
+  }
+  SCENARIO("loop-pipe") {
+    fcntl(ends[0], F_SETFL, O_NONBLOCK);
+    read(ends[0], large, 1);
+  }
+  SCENARIO("loop-yield") sched_yield();
+  SCENARIO("loop-sleep") usleep(0);
+  return poll(&input, 1, 0);
+}
+
+// Polls for input, and reports how late a timer of 300 ms fires meanwhile.
+static void poll_for_input(const char *scenario) {
+  static long due;
+  while (!has_input(scenario)) {
+    long now = read_ms(CLOCK_REALTIME);
+    if (now < due) continue;
+    if (due > 0) report("late", now - due);
+    due = now + 300;
+  }
+}
+
+static int listen_on_loopback(void) {
+  int server = socket(AF_INET, SOCK_STREAM, 0);
+  struct sockaddr_in address = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
+  bind(server, (struct sockaddr *)&address, sizeof address);
+  listen(server, 1);
+  return server;
+}
+
+static void *accept_forever(void *unused) {
+  accept(listen_on_loopback(), NULL, NULL);
+  return unused;
+}
+
+// Stops answering, in the way that the scenario names.
+static void fall_silent(const char *scenario) {
+  SCENARIO("silent-accept") accept_forever(NULL);
+  SCENARIO("silent-epoll") {
+    int epoll = epoll_create1(0);
+    struct epoll_event event = {EPOLLIN};
+    epoll_ctl(epoll, EPOLL_CTL_ADD, listen_on_loopback(), &event);
+    epoll_wait(epoll, &event, 1, -1);
+  }
+  SCENARIO("silent-fifo") {
+    mkfifo("fifo", 0600);
+    read(open("fifo", O_RDWR), large, 1);
+  }
+  SCENARIO("silent-polling") for (;;) poll(NULL, 0, 0);
+  SCENARIO("silent-stdin") for (;;) read(0, large, LARGE);
+  SCENARIO("silent-pipe") poll(&(struct pollfd){ends[0], POLLIN, 0}, 1, -1);
+  SCENARIO("silent-socketpair") {
+    socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
+    read_forever(NULL);
+  }
+  SCENARIO("silent-deadlock") {
+    sem_init(&semaphore, 0, 0);
+    sem_wait(&semaphore);
+  }
+}
+
 static void observe_machine(const char *scenario) {
   SCENARIO("pid") report("pid", getpid());
   SCENARIO("own-id") {
@@ -365,13 +596,26 @@ int main(int argc, char **argv) {
   wait_for_time(scenario);
   use_signals(scenario);
   use_processes(scenario);
+  compare_ids(scenario);
+  share_resources(scenario);
   observe_machine(scenario);
   exceed_limits(scenario);
   report_tenths();
 
   char *line = NULL;
   size_t capacity = 0;
-  while (getline(&line, &capacity, stdin) > 0) {
+  int polls = strncmp(scenario, "loop-", 5) == 0;
+  if (polls) setvbuf(stdin, NULL, _IONBF, 0);
+  if (getenv("LISTEN")) start(accept_forever);
+  for (int count = 0;; count++) {
+    if (polls) poll_for_input(scenario);
+    if (getline(&line, &capacity, stdin) <= 0) break;
+    if (count == atoi(getenv("ANSWERS") ?: "2")) fall_silent(scenario);
+    SCENARIO("skip-one") if (count == 2) continue;
+    SCENARIO("wrong-then-accept") {
+      if (count == 1) *after(line, "\"echo\":\"") = '?';
+      if (count == 2) accept_forever(NULL);
+    }
     if (strstr(line, "\"type\":\"large\"")) {
       report("bytes", strspn(after(line, "\"text\":\""), "x"));
       continue;

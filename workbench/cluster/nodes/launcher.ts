@@ -4,6 +4,8 @@
  *
  * @module
  */
+import { type History } from "../../../checkers/history.ts";
+import { type TestResult } from "../../store/test_result.ts";
 import { type Random } from "../clock/random.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { type ClockOptions } from "../clock/skewed_clock.ts";
@@ -29,4 +31,10 @@ export interface Launcher {
     options: HostOptions,
     events: NodeEvents,
   ): NodeHost;
+  /**
+   * Returns notes on how the limits of the hosts may have affected a result.
+   *
+   * @throws {UnsupportedError} if such a limit can explain the whole failure
+   */
+  review(result: TestResult, history: History): string[];
 }

@@ -24,6 +24,10 @@ const UPTIME_SECONDS = 1000;
 
 export const isWallClock = (clock: number): boolean => WALL_CLOCKS.has(clock);
 
+/** Returns whether a clock measures the CPU time of a process or a thread. */
+export const isCpuClock = (clock: number): boolean =>
+  clock < 0 || clock === 2 || clock === 3;
+
 /** Splits a time into whole seconds and the remaining nanoseconds. */
 export function split(time: number): [seconds: number, nanoseconds: number] {
   const seconds = Math.floor(time / SECOND);

@@ -28,14 +28,21 @@ const FIXED: Readonly<Record<string, string>> = {
  * Returns the complete environment of a traced node.
  *
  * @param outer the environment of the workbench
+ * @param temporaryFolder the folder for the temporary files of the run
  * @param requested the variables of `--env`, which override all others
  */
 export function tracedEnvironment(
   outer: Readonly<Record<string, string | undefined>>,
+  temporaryFolder: string,
   requested: Readonly<Record<string, string>>,
 ): Record<string, string> {
   const inherited = INHERITED.flatMap((name) =>
     outer[name] === undefined ? [] : [[name, outer[name]]]
   );
-  return { ...Object.fromEntries(inherited), ...FIXED, ...requested };
+  return {
+    ...Object.fromEntries(inherited),
+    ...FIXED,
+    TMPDIR: temporaryFolder,
+    ...requested,
+  };
 }

@@ -23,6 +23,8 @@ import { type Command, spawnTraced } from "./linux/spawn.ts";
 import { ERRNO } from "./linux/syscalls.ts";
 import { TraceeKilled } from "./linux/tracee.ts";
 import { rewriteVdso } from "./linux/vdso.ts";
+import { Polling } from "./polling.ts";
+import { type PrivateFolders } from "./private_folders.ts";
 import { ProcessTree } from "./process_tree.ts";
 import { Stalls } from "./stalls.ts";
 import { Streams } from "./streams.ts";
@@ -44,7 +46,9 @@ const MAX_CALLS_PER_STEP = 500_000;
 /** The time that clock reads may take in one step before it counts as spinning. */
 const MAX_STEP_DURATION = SECOND;
 
-export interface MachineOptions extends Pick<System, "output"> {
+export interface MachineOptions extends Pick<System, "output" | "folders"> {
+  /** The threads that are known to poll, which the nodes of a run share. */
+  readonly provenLoops: Set<number>;
   readonly command: Command;
   readonly clock: VirtualClock;
   readonly random: Random;
@@ -64,7 +68,10 @@ export class Machine implements System {
   readonly streams = new Streams();
   readonly timers = new KernelTimers();
   readonly output: System["output"];
+  readonly folders: PrivateFolders;
+  readonly polling: Polling;
   ioEvents = 0;
+  watchesFiles = false;
   /** The wait status of the node's first process, once it has exited. */
   exitStatus: number | undefined;
 
@@ -74,6 +81,7 @@ export class Machine implements System {
   #inputs = 0;
   #calls = 0;
   #stepStart = 0;
+  #mayHaveFileEvents = false;
   #isHalted = false;
   #isKilled = false;
   /**
@@ -91,6 +99,8 @@ export class Machine implements System {
   constructor(private readonly options: MachineOptions) {
     this.clock = options.clock;
     this.output = options.output;
+    this.folders = options.folders;
+    this.polling = new Polling(this, options.provenLoops);
     this.#stalls = new Stalls(options.random);
     this.tree = new ProcessTree({
       nextVirtualPid: options.nextVirtualPid,
@@ -177,6 +187,11 @@ export class Machine implements System {
     while (this.exitStatus === undefined && !this.#isHalted) {
       if (streams.feed()) this.ioEvents++;
       if (this.#runOneThread()) continue;
+      if (this.#mayHaveFileEvents) {
+        this.#mayHaveFileEvents = false;
+        this.ioEvents++;
+        continue;
+      }
       const next = this.tree.threads.reduce(
         (next, { wait }) =>
           Math.min(next, (wait?.until ?? Infinity) + (wait?.slack ?? 0)),
@@ -197,11 +212,17 @@ export class Machine implements System {
       this.timers.expire(this.clock.now);
       const runnable = this.tree.threads.filter(this.#mayRun);
       if (runnable.length === 0) return false;
-      this.#runSlice(
-        runnable.length === 1
-          ? runnable[0]
-          : this.#random("schedule").pick(runnable),
-      );
+      const thread = runnable.length === 1
+        ? runnable[0]
+        : this.#random("schedule").pick(runnable);
+      const { calls } = thread;
+      this.#runSlice(thread);
+      const hasWorked = thread.hasEnded ||
+        thread.calls > calls && thread.wait?.polling !== "nap";
+      if (hasWorked) {
+        this.polling.endNaps();
+        this.#mayHaveFileEvents = this.watchesFiles;
+      }
     } catch (error) {
       if (!(error instanceof TraceeKilled)) throw error;
       const killed = this.tree.threads.find(({ tid }) =>
@@ -224,6 +245,7 @@ export class Machine implements System {
       this.tree.run(thread);
       if (thread.hasEnded || thread.wait !== undefined) return;
       this.#calls++;
+      thread.calls++;
       this.#cpuBudget.charge(thread.process);
       const { now } = this.clock;
       if (
@@ -231,7 +253,7 @@ export class Machine implements System {
         now - this.#stepStart > MAX_STEP_DURATION
       ) {
         throw new TracerLimit(
-          "it keeps polling a clock or making system calls without waiting " +
+          "it keeps reading a clock or making system calls without waiting " +
             "for input, a lock or a timer. Virtual time advances only while " +
             "all threads wait, so a busy loop cannot be simulated",
         );
@@ -249,11 +271,7 @@ export class Machine implements System {
         thread.wait = undefined;
       }
       if (thread.isInCall && !thread.isDispatched) {
-        thread.isDispatched = true;
-        // The program's own seccomp filter could trap other calls.
-        const handle = handlers.get(thread.call);
-        if (handle === undefined) thread.pass();
-        else handle(thread, this);
+        this.#dispatch(thread);
       }
     } catch (error) {
       if (!(error instanceof BadAddress)) throw error;
@@ -261,6 +279,23 @@ export class Machine implements System {
       thread.finish(-ERRNO.FAULT);
     }
     return thread.wait === undefined && !thread.hasEnded;
+  }
+
+  #dispatch(thread: Thread): void {
+    thread.isDispatched = true;
+    thread.callTime = this.clock.now;
+    // The program's own seccomp filter could trap other calls.
+    const handle = handlers.get(thread.call);
+    if (handle === undefined) return thread.pass();
+    handle(thread, this);
+    const { wait } = thread;
+    if (wait === undefined || wait.polling !== undefined) return;
+    if ((wait.until ?? Infinity) > this.clock.now) {
+      return this.polling.noteWait(thread);
+    }
+    // A wait whose timeout has already passed, such as `sleep(0)`, is a poll.
+    thread.wait = undefined;
+    this.polling.poll(thread, wait.expire);
   }
 
   /** Ends a wait if its call can return, and returns whether it has ended. */

@@ -15,6 +15,7 @@ import {
   eventOf,
   hasStatus,
   isStopped,
+  parentOfZombie,
   stopSignalOf,
   waitFor,
 } from "./linux/wait.ts";
@@ -28,8 +29,9 @@ const EXEC_POLL_INTERVAL = 200;
 const MAX_SIGNALS_IN_A_ROW = 100_000;
 
 /** Indices into `siginfo_t`, as an array of 32-bit integers. */
-const SIGINFO = { CODE: 2, PID: 4 } as const;
-const SI_TKILL = -6;
+const SIGINFO = { SIGNAL: 0, CODE: 2, PID: 4 } as const;
+const SIZEOF_SIGINFO_HEAD = 20;
+const SI = { USER: 0, TKILL: -6 } as const;
 const signalInfo = new Block(128);
 
 export interface TreeObserver {
@@ -47,6 +49,9 @@ export class ProcessTree {
   /** The live threads of all processes, in order of creation. */
   threads: Thread[] = [];
   #nextVirtualTid = FIRST_VIRTUAL_TID;
+  #nextOrdinal = 0;
+  /** The virtual IDs of all processes, including ended ones, by real ID. */
+  readonly #virtualPids = new Map<number, number>();
 
   constructor(private readonly observer: TreeObserver) {}
 
@@ -54,13 +59,14 @@ export class ProcessTree {
   addProcess(pid: number, parent?: Process): Thread {
     const process = new Process(pid, this.observer.nextVirtualPid(), parent);
     this.processes.push(process);
+    this.#virtualPids.set(pid, process.virtualPid);
     return this.#addThread(pid, process);
   }
 
   #addThread(tid: number, process: Process): Thread {
     const isLeader = tid === process.pid;
     const virtualTid = isLeader ? process.virtualPid : this.#nextVirtualTid++;
-    const thread = new Thread(tid, virtualTid, process);
+    const thread = new Thread(tid, virtualTid, process, this.#nextOrdinal++);
     if (isLeader) process.leader = thread;
     process.threads.push(thread);
     this.threads.push(thread);
@@ -73,6 +79,10 @@ export class ProcessTree {
     let signal = 0;
     let signals = 0;
     for (;;) {
+      if (thread.forkResult !== undefined) {
+        thread.completeFork(thread.forkResult);
+        thread.forkResult = undefined;
+      }
       const status = thread.resume(signal);
       signal = 0;
       if (!isStopped(status)) return this.endProcess(thread.process);
@@ -110,18 +120,31 @@ export class ProcessTree {
   }
 
   /**
-   * Makes the signal that a thread is about to receive from `tgkill` name its
-   * sender by the virtual ID. glibc ignores a thread's cancellation unless the
+   * Makes the signal that a thread is about to receive name its sender by the
+   * virtual ID. For example, glibc ignores a thread's cancellation unless the
    * sender equals the result of `getpid`.
    */
   #translateSender({ tid }: Thread): void {
     libc.ptrace(PTRACE.GETSIGINFO, tid, 0n, signalInfo.pointer);
-    const { ints } = signalInfo;
-    if (ints[SIGINFO.CODE] !== SI_TKILL) return;
-    const sender = this.processes.find(({ pid }) => pid === ints[SIGINFO.PID]);
-    if (sender === undefined) return;
-    ints[SIGINFO.PID] = sender.virtualPid;
+    if (!this.#translateInfo(signalInfo.ints)) return;
     libc.ptrace(PTRACE.SETSIGINFO, tid, 0n, signalInfo.pointer);
+  }
+
+  /** Translates the sender in a `siginfo_t` that a call has returned. */
+  translateInfoAt({ memory }: Thread, address: number): void {
+    if (address === 0) return;
+    const bytes = memory.read(address, SIZEOF_SIGINFO_HEAD);
+    const hasSender = this.#translateInfo(new Int32Array(bytes.buffer));
+    if (hasSender) memory.write(address, bytes);
+  }
+
+  /** Translates the sender in a `siginfo_t`, and returns whether it has one. */
+  #translateInfo(info: Int32Array): boolean {
+    const code = info[SIGINFO.CODE];
+    const hasSender = code === SI.USER || code === SI.TKILL ||
+      info[SIGINFO.SIGNAL] === SIGNAL.CHLD;
+    if (hasSender) info[SIGINFO.PID] = this.virtualId(info[SIGINFO.PID]);
+    return hasSender;
   }
 
   #addChild(parent: Thread, event: number): void {
@@ -129,6 +152,7 @@ export class ProcessTree {
     waitFor(tid); // A new thread starts in a stop.
     if (event === EVENT.CLONE) return void this.#addThread(tid, parent.process);
     const { process } = this.addProcess(tid, parent.process);
+    parent.forkResult = process.virtualPid;
     if (event === EVENT.VFORK) {
       process.vforkParent = parent;
       parent.wait = {};
@@ -181,12 +205,20 @@ export class ProcessTree {
     if (thread === process.leader) thread.release();
     else thread.reap();
     this.#remove(thread);
-    // The kernel has cleared the futex on which a joining thread waits.
-    for (const other of process.threads) {
-      const futex = other.wait?.futex;
+    this.#wakeChangedFutexes(process);
+  }
+
+  /**
+   * Wakes the waiters of futexes that the kernel has changed for an ended
+   * thread of a process: those of joining threads and of robust mutexes.
+   */
+  #wakeChangedFutexes(process: Process): void {
+    for (const waiter of this.threads) {
+      const futex = waiter.wait?.futex;
       if (futex === undefined) continue;
-      const value = process.memory.peek(futex.address, 4).ints[0];
-      if (value !== futex.value) other.wake(0);
+      if (waiter.process !== process && futex.shared === undefined) continue;
+      const value = waiter.memory.peek(futex.address, 4).ints[0];
+      if (value !== futex.value) waiter.wake(0);
     }
   }
 
@@ -210,6 +242,7 @@ export class ProcessTree {
     process.memory.close();
     this.processes = this.processes.filter((other) => other !== process);
     releaseVforkParent(process);
+    this.#wakeChangedFutexes(process);
     this.observer.ended(process, status);
   }
 
@@ -231,7 +264,28 @@ export class ProcessTree {
   realId(id: number): number {
     if (id < 0) return -this.realId(-id);
     return this.processes.find(({ virtualPid }) => virtualPid === id)?.pid ??
-      this.threads.find(({ virtualTid }) => virtualTid === id)?.tid ?? id;
+      this.threads.find(({ virtualTid }) => virtualTid === id)?.tid ??
+      this.#endedPid(id) ?? id;
+  }
+
+  /**
+   * Returns the real ID of an ended process while it still names a zombie or a
+   * process group of the node. Later, an unrelated process may have that ID.
+   */
+  #endedPid(virtualPid: number): number | undefined {
+    const [pid] =
+      this.#virtualPids.entries().find(([, id]) => id === virtualPid) ?? [];
+    if (pid === undefined) return undefined;
+    const parent = parentOfZombie(pid);
+    const isInUse = this.processes.some((process) =>
+      process.pid === parent || libc.getpgid(process.pid) === pid
+    );
+    return isInUse ? pid : undefined;
+  }
+
+  /** Translates the real ID of a process. Other numbers are unchanged. */
+  virtualId(pid: number): number {
+    return this.#virtualPids.get(pid) ?? pid;
   }
 }
 

@@ -4,7 +4,12 @@
  *
  * @module
  */
-import { FILE_TYPE, type FileStatus, statusOf } from "./linux/file_status.ts";
+import {
+  FILE_TYPE,
+  type FileStatus,
+  linkTarget,
+  statusOf,
+} from "./linux/file_status.ts";
 import { Pipe } from "./linux/pipe.ts";
 import { type StandardStreams } from "./linux/spawn.ts";
 import { type FileKind, type Thread } from "./thread.ts";
@@ -20,6 +25,8 @@ export class Streams implements StandardStreams {
   readonly stdin = new Pipe();
   readonly stdout = new Pipe();
   readonly stderr = new Pipe();
+  /** The names in `/proc` of the sockets that `socketpair` has created. */
+  readonly socketPairs = new Set<string>();
   /** The input that has not fit into the pipe yet. */
   readonly #backlog: Uint8Array<ArrayBuffer>[] = [];
 
@@ -51,15 +58,16 @@ export class Streams implements StandardStreams {
   kindOf({ tid, process }: Thread, fd: number): FileKind {
     let kind = process.files.get(fd);
     if (kind === undefined) {
-      const status = statusOf(`/proc/${tid}/fd/${fd}`);
+      const path = `/proc/${tid}/fd/${fd}`;
+      const status = statusOf(path);
       if (status === undefined) return "plain";
-      kind = this.#classify(status);
+      kind = this.#classify(status, path);
       process.files.set(fd, kind);
     }
     return kind;
   }
 
-  #classify({ type, inode, device }: FileStatus): FileKind {
+  #classify({ type, inode, device }: FileStatus, path: string): FileKind {
     switch (type) {
       case FILE_TYPE.PIPE:
         return (["stdin", "stdout", "stderr"] as const)
@@ -67,7 +75,9 @@ export class Streams implements StandardStreams {
       case FILE_TYPE.SOCKET:
         return "socket";
       case FILE_TYPE.ANONYMOUS:
-        return "event";
+        return linkTarget(path) === "anon_inode:[signalfd]"
+          ? "signalfd"
+          : "event";
       case FILE_TYPE.CHARACTER_DEVICE:
         return RANDOM_DEVICES.includes(device) ? "random" : "plain";
       default:

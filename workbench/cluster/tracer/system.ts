@@ -7,6 +7,8 @@
 import { type VirtualClock } from "./clock.ts";
 import { type KernelTimers } from "./kernel_timers.ts";
 import { type SyscallName } from "./linux/syscalls.ts";
+import { type Polling } from "./polling.ts";
+import { type PrivateFolders } from "./private_folders.ts";
 import { type ProcessTree } from "./process_tree.ts";
 import { type Streams } from "./streams.ts";
 import { type Thread } from "./thread.ts";
@@ -16,6 +18,10 @@ export interface System {
   readonly tree: ProcessTree;
   readonly streams: Streams;
   readonly timers: KernelTimers;
+  readonly polling: Polling;
+  readonly folders: PrivateFolders;
+  /** Whether the node uses inotify, which any change to a file may wake. */
+  watchesFiles: boolean;
   /**
    * The number of events that may have made a descriptor ready or ended a child
    * process. Waiting threads retry their calls when this number changes.

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { type SharedLocation } from "./linux/mappings.ts";
 import { Memory } from "./linux/memory.ts";
 import { Tracee } from "./linux/tracee.ts";
 
@@ -27,11 +28,17 @@ export interface Wait {
   /** The signals that the call blocks in place of the thread's usual mask. */
   readonly signalMask?: bigint;
   readonly futex?: FutexWait;
+  /** Lists the descriptors for which the call waits. */
+  readonly descriptors?: () => number[];
+  /** Set if the call does not block, and the tracer only delays the thread. */
+  readonly polling?: "yield" | "nap";
 }
 
 export interface FutexWait {
   /** The address of the futex, which a requeue operation changes. */
   address: number;
+  /** The location of the futex, if other processes can wake it. */
+  shared: SharedLocation | undefined;
   /** The value that the futex had when the wait began. */
   readonly value: number;
   readonly bitset: number;
@@ -39,7 +46,7 @@ export interface FutexWait {
 
 /**
  * How the tracer treats reads and writes of an open file. A `plain` file never
- * blocks. An `event` file is an eventfd, a signalfd or a similar object.
+ * blocks. An `event` file is an eventfd or a similar object.
  */
 export type FileKind =
   | "stdin"
@@ -49,6 +56,7 @@ export type FileKind =
   | "pipe"
   | "socket"
   | "event"
+  | "signalfd"
   | "plain";
 
 export class Process {
@@ -62,6 +70,8 @@ export class Process {
   /** The thread that is suspended until this process execs or exits. */
   vforkParent: Thread | undefined;
   hasEnded = false;
+  /** The reading of the CPU clocks, in ns. */
+  cpuTime = 0;
 
   /** @param virtualPid the ID that `getpid` returns */
   constructor(
@@ -75,6 +85,12 @@ export class Process {
 
 export class Thread extends Tracee {
   wait: Wait | undefined;
+  /** The time at which the current call was dispatched, in ns. */
+  callTime = 0;
+  /** The number of trapped calls that the thread has made. */
+  calls = 0;
+  /** The virtual ID that an unfinished `fork` must return. */
+  forkResult: number | undefined;
   /** Whether the thread is stopped in a trapped system call. */
   isInCall = false;
   /** Whether the current call has been dispatched to its handler. */
@@ -87,11 +103,15 @@ export class Thread extends Tracee {
   /** The epoll instance that had no events at the time of `seenIoEvents`. */
   idleEpoll: number | undefined;
 
-  /** @param virtualTid the ID that `gettid` returns */
+  /**
+   * @param virtualTid the ID that `gettid` returns
+   * @param ordinal the number of threads that the node created before this one
+   */
   constructor(
     tid: number,
     readonly virtualTid: number,
     readonly process: Process,
+    readonly ordinal: number,
   ) {
     super(tid);
   }
@@ -105,15 +125,24 @@ export class Thread extends Tracee {
     this.wait = { until: 0, expire: () => this.finish(result) };
   }
 
+  /** Writes bytes to the unused part of the stack, and returns their address. */
+  push(bytes: Uint8Array<ArrayBuffer>): number {
+    const address = this.stackPointer - RED_ZONE - bytes.length;
+    this.memory.write(address, bytes);
+    return address;
+  }
+
   /**
    * Places bytes in the thread's memory while `use` runs, so that they can be
    * the argument of a call. No other thread runs meanwhile, so it is safe to
    * borrow the top of the stack.
    */
   withBytes<T>(bytes: Uint8Array<ArrayBuffer>, use: (address: number) => T): T {
-    const address = this.stackPointer - RED_ZONE - bytes.length;
-    const original = this.memory.read(address, bytes.length);
-    this.memory.write(address, bytes);
+    const original = this.memory.read(
+      this.stackPointer - RED_ZONE - bytes.length,
+      bytes.length,
+    );
+    const address = this.push(bytes);
     const result = use(address);
     this.memory.write(address, original);
     return result;

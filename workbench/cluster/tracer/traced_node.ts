@@ -5,6 +5,7 @@
  */
 import { rmSync } from "node:fs";
 import { constants } from "node:os";
+import { isClient } from "../../../checkers/history.ts";
 import { truncate } from "../../../checkers/util/truncate.ts";
 import { type Timer, type VirtualScheduler } from "../clock/scheduler.ts";
 import { type Clock, createFaultyClock } from "../clock/skewed_clock.ts";
@@ -17,9 +18,12 @@ import { MAX_QUOTED_LINE, NodeStdout } from "../nodes/node_stdout.ts";
 import { MILLISECOND, VirtualClock } from "./clock.ts";
 import { TracerLimit } from "./linux/libc.ts";
 import { type Command, ExecError } from "./linux/spawn.ts";
-import { Machine } from "./machine.ts";
+import { Machine, type MachineOptions } from "./machine.ts";
+import { OpenRequests } from "./silence.ts";
+import { describePolling, describeUnmodeledWait } from "./unmodeled_waits.ts";
 
-export interface TracedOptions extends HostOptions {
+export interface TracedOptions
+  extends HostOptions, Pick<MachineOptions, "folders" | "provenLoops"> {
   /** The path of the executable, for messages. */
   readonly bin: string;
   readonly command: Command;
@@ -36,6 +40,11 @@ const ENVIRONMENT_ADVICE = "If it works with `test`, it may need an " +
 const encoder = new TextEncoder();
 
 export class TracedNode implements NodeHost, Disposable {
+  /** A wait that is not fully modeled, during which the node did not answer. */
+  unmodeledWait: string | undefined;
+  /** Whether the node has exited or violated the protocol. */
+  hasFailed = false;
+  #requests = new OpenRequests();
   #machine: Machine | undefined;
   #stdout: NodeStdout | undefined;
   #stderr: NodeStderr | undefined;
@@ -50,7 +59,7 @@ export class TracedNode implements NodeHost, Disposable {
   readonly #skewedClock: Clock | undefined;
 
   constructor(
-    private readonly id: string,
+    readonly id: string,
     private readonly scheduler: VirtualScheduler,
     private readonly options: TracedOptions,
     private readonly events: NodeEvents,
@@ -65,7 +74,12 @@ export class TracedNode implements NodeHost, Disposable {
     const stderr = new NodeStderr(options.log);
     const stdout = new NodeStdout(
       id,
-      (...message) => this.events.sent(...message),
+      (src, dest, body, text) => {
+        // Forwarding a request in the name of its client also disposes of it.
+        if (isClient(src)) this.#noteReply(src, body?.msg_id);
+        else if (isClient(dest)) this.#noteReply(dest, body?.in_reply_to);
+        this.events.sent(src, dest, body, text);
+      },
       (problem, line) => {
         const quotation = line === undefined
           ? ""
@@ -78,6 +92,7 @@ export class TracedNode implements NodeHost, Disposable {
     this.#stderr = stderr;
     const abort = (finding: string) => this.#abort(finding);
     this.#starts++;
+    this.#requests = new OpenRequests();
     this.#guard(() => {
       this.#machine = new Machine({
         ...options,
@@ -96,9 +111,39 @@ export class TracedNode implements NodeHost, Disposable {
 
   deliver(packet: Packet): void {
     if (this.#machine === undefined) return;
+    if (isClient(packet.src)) {
+      this.#requests.add(packet.src, packet.body.msg_id, this.scheduler.now());
+    }
     this.#input.push(`${packet.line}\n`);
     // Messages that arrive at the same instant share one step.
     this.#stepAt(this.scheduler.now());
+  }
+
+  #noteReply(client: string, id: unknown): void {
+    const overdueSince = this.#requests.answer(
+      client,
+      id,
+      this.scheduler.now(),
+    );
+    const hold = this.#machine?.polling.lastHold;
+    if (overdueSince === undefined || hold === undefined) return;
+    // A loop that does some work between its polls is slower than in reality.
+    if (hold.time >= overdueSince * MILLISECOND) {
+      this.unmodeledWait ??= describePolling(hold.call);
+    }
+  }
+
+  /** Looks for a wait that explains why requests are still unanswered. */
+  #inspectWaits(): void {
+    const machine = this.#machine;
+    if (machine === undefined) return;
+    const now = this.scheduler.now();
+    for (const thread of machine.tree.threads) {
+      // The node's clock is rounded to a nanosecond.
+      const start = (thread.callTime + 1) / MILLISECOND;
+      if (!this.#requests.areBlockedBy(start, now)) continue;
+      this.unmodeledWait ??= describeUnmodeledWait(thread, machine);
+    }
   }
 
   /** Schedules a step, unless the node is paused or an earlier step is due. */
@@ -134,6 +179,7 @@ export class TracedNode implements NodeHost, Disposable {
   }
 
   #exited(status: number): void {
+    this.hasFailed = true;
     this.#terminate();
     this.#stdout?.end();
     const when = this.#stdout?.hasPrinted
@@ -176,6 +222,7 @@ export class TracedNode implements NodeHost, Disposable {
 
   /** Fails the run from within a step. */
   #abort(finding: string): void {
+    this.hasFailed = true;
     this.#machine?.halt();
     this.events.failed(finding + this.evidence);
   }
@@ -200,6 +247,7 @@ export class TracedNode implements NodeHost, Disposable {
   }
 
   kill(): void {
+    this.#guard(() => this.#inspectWaits());
     this.#terminate();
     const { wiped } = this.options;
     if (wiped !== undefined) rmSync(wiped, { recursive: true, force: true });
@@ -216,6 +264,7 @@ export class TracedNode implements NodeHost, Disposable {
   }
 
   stop(): Promise<void> {
+    this.#guard(() => this.#inspectWaits());
     this.#terminate();
     return Promise.resolve();
   }

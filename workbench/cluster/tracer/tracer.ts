@@ -12,7 +12,9 @@ import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
+import { type History } from "../../../checkers/history.ts";
 import { quoted } from "../../../checkers/util/flags.ts";
+import { type TestResult } from "../../store/test_result.ts";
 import { Random } from "../clock/random.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { hasExecutePermission, startCommand } from "../nodes/executable.ts";
@@ -20,6 +22,7 @@ import { type HostOptions, type Launcher } from "../nodes/launcher.ts";
 import {
   type NodeEvents,
   type NodeHost,
+  UnsupportedError,
   UnusableError,
 } from "../nodes/node_host.ts";
 import {
@@ -32,6 +35,8 @@ import { tracedEnvironment } from "./environment.ts";
 import { pinToCurrentCore } from "./linux/affinity.ts";
 import { type Command } from "./linux/spawn.ts";
 import { Ticker } from "./linux/wait.ts";
+import { PrivateFolders } from "./private_folders.ts";
+import { mayResultFromSilence } from "./silence.ts";
 import { TracedNode } from "./traced_node.ts";
 
 /**
@@ -47,6 +52,9 @@ const PID_MAX_LIMIT = 1 << 22;
 export class Tracer implements Launcher, Disposable {
   readonly #resources = new DisposableStack();
   readonly #command: Command;
+  readonly #folders: PrivateFolders;
+  readonly #provenLoops = new Set<number>();
+  readonly #nodes: TracedNode[] = [];
   #nextVirtualPid: number;
 
   /**
@@ -60,10 +68,13 @@ export class Tracer implements Launcher, Disposable {
       ...startCommand(realpathSync(run.program)),
       ...nodeArguments(run),
     ];
-    const cwd = this.#resources.adopt(
-      mkdtempSync(join(tmpdir(), "glomers-")),
+    const root = this.#resources.adopt(
+      realpathSync(mkdtempSync(join(tmpdir(), "glomers-"))),
       (folder) => rmSync(folder, { recursive: true, force: true }),
     );
+    const cwd = join(root, "work");
+    mkdirSync(cwd);
+    this.#folders = new PrivateFolders(root);
     if (run.disk) {
       const data = join(cwd, DATA_FOLDER);
       mkdirSync(data);
@@ -72,7 +83,11 @@ export class Tracer implements Launcher, Disposable {
         cpSync(data, join(storePath, DATA_FOLDER), { recursive: true });
       });
     }
-    const env = tracedEnvironment(process.env, nodeEnvironment(run));
+    const env = tracedEnvironment(
+      process.env,
+      this.#folders.temporary,
+      nodeEnvironment(run),
+    );
     this.#command = { argv, env, cwd };
     this.#nextVirtualPid = PID_MAX_LIMIT +
       new Random(run.seed).fork("process IDs").integer(PID_MAX_LIMIT);
@@ -92,13 +107,29 @@ export class Tracer implements Launcher, Disposable {
       ...options,
       bin: program,
       command,
+      folders: this.#folders,
+      provenLoops: this.#provenLoops,
       diskLatency,
       wiped: wipe
         ? join(command.cwd, DATA_FOLDER, encodeURIComponent(id))
         : undefined,
       nextVirtualPid: () => this.#nextVirtualPid++,
     }, events);
+    this.#nodes.push(node);
     return this.#resources.use(node);
+  }
+
+  review({ valid, findings }: TestResult, history: History): string[] {
+    const silent = this.#nodes.find((node) => node.unmodeledWait !== undefined);
+    if (valid === true || silent === undefined) return [];
+    const text = `A request to node ${silent.id} was not answered in time ` +
+      `while one of its threads waited in ${silent.unmodeledWait}. The ` +
+      "simulator does not fully model this wait, so the node may be correct.";
+    const isOnlyCause = valid === false &&
+      !this.#nodes.some((node) => node.hasFailed) &&
+      findings.every((finding) => mayResultFromSilence(finding, history));
+    if (isOnlyCause) throw new UnsupportedError(text);
+    return [text];
   }
 
   [Symbol.dispose](): void {

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { suggestAlternatives } from "../../../../workbench/cli/commands/simulate/alternatives.ts";
 import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
 import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
+import { NO_POWER_FAILURES } from "../../../../workbench/cli/commands/simulate/prepare_program.ts";
 import { simulateCommand } from "../../../../workbench/cli/commands/simulate/simulate.ts";
 import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { UnsupportedError } from "../../../../workbench/cluster/nodes/node_host.ts";
@@ -137,6 +138,15 @@ testTraced(
     assert.match(JSON.parse(text).replay, /--keep-ops 2 /);
   },
 );
+
+testTraced("kills with --disk get a note about unsynced data", async () => {
+  const hasNote = async (flags: string) =>
+    (await simulate(`--seeds 1 ${flags}`, () => failure("same"))).text
+      .includes(NO_POWER_FAILURES);
+  assert.equal(await hasNote("--disk --nemesis kill"), true);
+  assert.equal(await hasNote("--disk --nemesis pause"), false);
+  assert.equal(await hasNote("--nemesis kill"), false);
+});
 
 Deno.test("traced verdicts: simulate --bin is suggested only where it works", () => {
   const options = parseSimulateOptions(["--program", "node.wasm"]);

@@ -1,6 +1,8 @@
 /** Tests that traced system calls behave as on Linux, but in virtual time. */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
+import { UnsupportedError } from "../../../../workbench/cluster/nodes/node_host.ts";
 import { simulate } from "../../../../workbench/run/run.ts";
 import { folderWith } from "../../../support/files.ts";
 import { assertMentions } from "../../../support/mentions.ts";
@@ -96,6 +98,30 @@ const BEHAVIORS = [
   ["an exec deletes POSIX timers", "exec-with-timer", "tenths=10"],
   ["a write can exceed a socket's buffer", "socket", "bytes=6000000 tenths=0"],
   ["a node sends and receives 3 MB", "large", "tenths=0 bytes=3000000"],
+  [
+    "a process has the same ID in every call",
+    "child-id",
+    "fork=1 zombie=0 wait=1 reaped=-1 waitid=1 group=1 proc=0 tenths=0",
+  ],
+  [
+    "SIGCHLD names the ID that fork returned",
+    "sender-id",
+    "handler=1 sigwait=1 signalfd=1 tenths=10",
+  ],
+  [
+    "a signal interrupts or restarts waitpid",
+    "interrupted-wait",
+    "interrupted=1 status=7 tenths=30",
+  ],
+  ["a futex works at two addresses", "shared-futex", "result=0 tenths=10"],
+  ["an exit releases a robust mutex", "robust-mutex", "owner_died=1 tenths=10"],
+  [
+    "sockets time out",
+    "socket-timeouts",
+    "receive=1 partial=1 send=1 tenths=30",
+  ],
+  ["an inotify event wakes poll", "inotify", "ready=1 tenths=10"],
+  ["a sleep uses no CPU time", "cpu-clock", "used=0 tenths=10"],
 ] as const;
 
 for (const [behavior, scenario, expected] of BEHAVIORS) {
@@ -125,6 +151,67 @@ for (const [scenario, cause] of [["exit", "status 3"], ["abort", "SIGABRT"]]) {
     const { result } = await run(scenario);
     assert.equal(result.valid, false);
     assertMentions(result.explanation.join("\n"), "n0", cause);
+  });
+}
+
+testWithC("tracer: each run has its own temporary files", async () => {
+  const name = `traced-${crypto.randomUUID()}`;
+  const expected = "created=1 created=1 created=1 moved=1 shell=0 connect=0";
+  for (let runs = 0; runs < 2; runs++) {
+    const log = await logOf("temporary-files", `--env NAME=${name}`);
+    assert.deepEqual(log, [...expected.split(" "), "tenths=0"]);
+  }
+  const leftovers = ["/tmp", "/var/tmp", "/dev/shm"].filter(existsSync)
+    .flatMap((folder) => [...Deno.readDirSync(folder)])
+    .filter((entry) => entry.name.startsWith(name));
+  assert.deepEqual(leftovers, []);
+});
+
+for (
+  const way of "poll select epoll read ioctl pipe yield sleep".split(" ")
+) {
+  testWithC(
+    `tracer: timers fire in a loop that polls with ${way}`,
+    async () => {
+      const delays = valuesOf(
+        await logOf(`loop-${way}`, "--time-limit 3"),
+        "late",
+      );
+      assert.ok(delays.length >= 8, `${delays}`);
+      assert.ok(Math.max(...delays) <= 11, `${delays}`);
+    },
+  );
+}
+
+for (
+  const [scenario, call, flags] of [
+    ["silent-accept", "accept", ""],
+    ["silent-accept", "accept", "--env ANSWERS=0"],
+    ["silent-epoll", "epoll_wait", ""],
+    ["silent-fifo", "read", ""],
+    ["silent-polling", "poll", ""],
+  ]
+) {
+  const name = `${scenario} ${flags}`.trim();
+  testWithC(`tracer: ${name} is a limit that names the call`, async () => {
+    const error = await run(scenario, flags).catch((error) => error);
+    assert.ok(error instanceof UnsupportedError);
+    assertMentions(error.message, "n0", `system call ${call}`);
+  });
+}
+
+for (
+  const [bug, scenario, flags] of [
+    ["ignores its input", "silent-stdin", ""],
+    ["deadlocks on a futex", "silent-deadlock", ""],
+    ["deadlocks on a pipe", "silent-pipe", ""],
+    ["deadlocks on a socket pair", "silent-socketpair", ""],
+    ["listens and skips a reply", "skip-one", "--env LISTEN=1 --time-limit 9"],
+    ["replies wrongly before it blocks", "wrong-then-accept", ""],
+  ]
+) {
+  testWithC(`tracer: a node that ${bug} is invalid`, async () => {
+    assert.equal((await run(scenario, flags)).result.valid, false);
   });
 }
 

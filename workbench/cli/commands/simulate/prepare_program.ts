@@ -9,7 +9,7 @@ import process from "node:process";
 import { UsageError } from "../../../../checkers/util/flags.ts";
 import { UnsupportedError } from "../../../cluster/nodes/node_host.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { warn } from "../../../cluster/terminal.ts";
+import { say, warn } from "../../../cluster/terminal.ts";
 import { isModulePath } from "../../../cluster/user_file.ts";
 import { type Arguments } from "../../../run/arguments.ts";
 import {
@@ -70,6 +70,18 @@ export function requireTracer(executable: string): void {
   );
 }
 
+/** The note for a run that could be mistaken for a test of durability. */
+export const NO_POWER_FAILURES: string =
+  "Power failures are not modeled for executables. A kill does not discard " +
+  "unsynced data, so a missing fsync cannot be detected.";
+
+/** Returns whether a run may kill a node that keeps its disk. */
+function killsNodesWithDisks(run: SimulatedRun): boolean {
+  const hasKills = run.nemesis.includes("kill") ||
+    (run.scriptOfFaults?.steps ?? []).some((step) => step.do === "kill");
+  return run.disk && !run.wipe && hasKills;
+}
+
 /**
  * Checks an executable or builds source code.
  *
@@ -85,6 +97,7 @@ export function prepareProgram(
   const choice = explainChoice(given, host);
   if (choice !== undefined) warn(choice);
   if (host === "traced") {
+    if (killsNodesWithDisks(given)) say(NO_POWER_FAILURES);
     return {
       path: program,
       poolOptions: { programs: [], tracesExecutables: true },

@@ -5,6 +5,7 @@
  */
 import { CLOCK } from "../clock.ts";
 import { TracerLimit } from "../linux/libc.ts";
+import { type SharedLocation, sharedLocationOf } from "../linux/mappings.ts";
 import { ERRNO } from "../linux/syscalls.ts";
 import { type Handlers, type System } from "../system.ts";
 import { type Thread } from "../thread.ts";
@@ -26,16 +27,23 @@ const ANY_BITSET = -1;
 const valueOf = (thread: Thread): number =>
   thread.memory.peek(thread.argument(0), 4).ints[0];
 
+/** Returns the location of a futex of a call, if processes share the futex. */
+function sharedAt(thread: Thread, address: number): SharedLocation | undefined {
+  const isPrivate = (thread.intArgument(1) & FUTEX.PRIVATE) !== 0;
+  return isPrivate ? undefined : sharedLocationOf(thread.tid, address);
+}
+
 function wait(thread: Thread, until: number, bitset: number): void {
   const value = thread.intArgument(2);
   if (valueOf(thread) !== value) return thread.finish(-ERRNO.AGAIN);
+  const address = thread.argument(0);
   thread.wait = {
     until,
     expire: () => thread.finish(-ERRNO.TIMEDOUT),
     // The kernel restarts a wait without a timeout if the handler asks for it.
     interrupt: () =>
       until === Infinity ? thread.pass() : thread.finish(-ERRNO.INTR),
-    futex: { address: thread.argument(0), value, bitset },
+    futex: { address, shared: sharedAt(thread, address), value, bitset },
   };
 }
 
@@ -50,21 +58,25 @@ function wake(
   requeue = 0,
 ): void {
   const address = thread.argument(0);
-  const isPrivate = (thread.intArgument(1) & FUTEX.PRIVATE) !== 0;
+  const shared = sharedAt(thread, address);
   const count = Math.max(requeue > 0 ? 0 : 1, thread.intArgument(2));
   let affected = 0;
   for (const waiter of tree.threads) {
     const futex = waiter.wait?.futex;
-    if (futex?.address !== address || (futex.bitset & bitset) === 0) continue;
-    if (waiter.process !== thread.process) {
-      // Forked processes may share this memory. If they do not, the wake-up is
-      // spurious, which every user of futexes must tolerate.
-      if (!isPrivate) waiter.wake(0);
-    } else if (affected < count + requeue) {
-      if (affected < count) waiter.wake(0);
-      else futex.address = thread.argument(4);
-      affected++;
+    if (futex === undefined || (futex.bitset & bitset) === 0) continue;
+    const isLocal = waiter.process === thread.process &&
+      futex.address === address;
+    const isShared = shared !== undefined && futex.shared?.key === shared.key;
+    if (!isLocal && !isShared) continue;
+    if (affected >= count + requeue) break;
+    // The second futex has an unknown address in another process. Its waiter
+    // gets a spurious wake-up, which every user of futexes must tolerate.
+    if (affected < count || !isLocal) waiter.wake(0);
+    else {
+      futex.address = thread.argument(4);
+      futex.shared = sharedAt(thread, futex.address);
     }
+    affected++;
   }
   thread.finish(affected);
 }

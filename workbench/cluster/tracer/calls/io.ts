@@ -3,15 +3,28 @@
  *
  * @module
  */
-import { isNonblocking } from "../linux/file_status.ts";
+import { MICROSECOND } from "../clock.ts";
+import { isNonblocking, linkTarget } from "../linux/file_status.ts";
 import { Block } from "../linux/libc.ts";
 import { ERRNO, SYS } from "../linux/syscalls.ts";
 import { type Handler, type Handlers, type System } from "../system.ts";
-import { type Thread } from "../thread.ts";
-import { block, isReady, POLL } from "./blocking.ts";
+import { type Thread, type Wait } from "../thread.ts";
+import {
+  deadlineAfter,
+  isReady,
+  park,
+  POLL,
+  ZERO_TIMEOUT,
+} from "./blocking.ts";
+import { performAtPrivateAddress } from "./paths.ts";
 import { timerfdName } from "./timers.ts";
 
 const MSG_DONTWAIT = 0x40;
+const SOL_SOCKET = 1;
+const SO = { RCVTIMEO: 20, SNDTIMEO: 21 } as const;
+const FIONREAD = 0x541b;
+/** The size of `struct signalfd_siginfo`, and the offset of its sender. */
+const SIGNALFD_INFO = { SIZE: 128, PID: 12 } as const;
 const CLOSE_RANGE_CLOEXEC = 4;
 /** The number of bytes that a pipe accepts without blocking once it is ready. */
 const PIPE_BUF = 4096;
@@ -74,7 +87,68 @@ const passAndNotify: Handler = (thread, system) => {
   thread.pass();
 };
 
-/** Passes a call once its descriptor is ready, unless the call cannot block. */
+/** Returns the time at which a call that blocks on a socket gives up. */
+function socketDeadline(
+  thread: Thread,
+  system: System,
+  events: number,
+): number {
+  const fd = thread.intArgument(0);
+  if (system.streams.kindOf(thread, fd) !== "socket") return Infinity;
+  const option = events === POLL.IN ? SO.RCVTIMEO : SO.SNDTIMEO;
+  // The value of the option, followed by the size of that value.
+  const { length } = ZERO_TIMEOUT;
+  const bytes = Uint8Array.of(...ZERO_TIMEOUT, length, 0, 0, 0);
+  const until = thread.withBytes(bytes, (value) => {
+    thread.perform(
+      SYS.getsockopt,
+      fd,
+      SOL_SOCKET,
+      option,
+      value,
+      value + length,
+    );
+    return deadlineAfter(thread, system, value, MICROSECOND);
+  });
+  return until === system.clock.now ? Infinity : until;
+}
+
+/**
+ * Makes a thread wait for the descriptor in its first argument, unless `retry`
+ * succeeds at once. The wait respects the timeouts of a socket.
+ */
+function blockOnFile(
+  thread: Thread,
+  system: System,
+  events: number,
+  wait: Wait & Required<Pick<Wait, "retry">>,
+): void {
+  if (wait.retry()) return;
+  park(thread, system, {
+    until: socketDeadline(thread, system, events),
+    expire: () => thread.finish(-ERRNO.AGAIN),
+    descriptors: () => [thread.intArgument(0)],
+    ...wait,
+  });
+}
+
+/** Performs a call that cannot block, and notifies others if it has an effect. */
+function performNow(thread: Thread, system: System): void {
+  const result = thread.perform(thread.call);
+  if (result !== -ERRNO.AGAIN) system.ioEvents++;
+  const kind = system.streams.kindOf(thread, thread.intArgument(0));
+  if (kind === "signalfd" && thread.call === SYS.read) {
+    const { memory } = thread;
+    for (let at = SIGNALFD_INFO.PID; at < result; at += SIGNALFD_INFO.SIZE) {
+      const address = thread.argument(1) + at;
+      const pid = system.tree.virtualId(memory.peek(address, 4).ints[0]);
+      memory.write(address, new Uint8Array(Int32Array.of(pid).buffer));
+    }
+  }
+  thread.finish(result);
+}
+
+/** Executes a call once its descriptor is ready, unless the call cannot block. */
 function passWhenReady(
   thread: Thread,
   system: System,
@@ -82,14 +156,16 @@ function passWhenReady(
   flags = 0,
 ): void {
   const fd = thread.intArgument(0);
-  const mayBlock = (flags & MSG_DONTWAIT) === 0 &&
-    system.streams.kindOf(thread, fd) !== "plain" &&
-    !isNonblocking(thread.tid, fd);
-  if (!mayBlock) return passAndNotify(thread, system);
-  block(thread, system, {
+  const kind = system.streams.kindOf(thread, fd);
+  if (kind === "plain") return passAndNotify(thread, system);
+  if ((flags & MSG_DONTWAIT) !== 0 || isNonblocking(thread.tid, fd)) {
+    return system.polling.poll(thread, () => performNow(thread, system));
+  }
+  blockOnFile(thread, system, events, {
     retry() {
       if (!isReady(thread, fd, events)) return false;
-      passAndNotify(thread, system);
+      if (kind === "signalfd") performNow(thread, system);
+      else passAndNotify(thread, system);
       return true;
     },
   });
@@ -97,16 +173,19 @@ function passWhenReady(
 
 /** Reads stdin, whose state the tracer knows without asking the thread. */
 function readStdin(thread: Thread, system: System): void {
-  const { stdin } = system.streams;
+  const { polling, streams: { stdin } } = system;
   const fd = thread.intArgument(0);
-  block(thread, system, {
-    retry() {
-      const returns = stdin.available > 0 || thread.argument(2) === 0 ||
-        (fd === 0 ? stdin.isReadNonblocking : isNonblocking(thread.tid, fd));
-      if (returns) thread.pass();
-      return returns;
-    },
-  });
+  const retry = (): boolean => {
+    if (stdin.available === 0) return false;
+    polling.noteTransfer();
+    thread.pass();
+    return true;
+  };
+  if (retry()) return;
+  const cannotBlock = thread.argument(2) === 0 ||
+    (fd === 0 ? stdin.isReadNonblocking : isNonblocking(thread.tid, fd));
+  if (cannotBlock) polling.poll(thread);
+  else park(thread, system, { retry, descriptors: () => [fd] });
 }
 
 const read: Handler = (thread, system) => {
@@ -118,6 +197,7 @@ const read: Handler = (thread, system) => {
     case "pipe":
     case "socket":
     case "event":
+    case "signalfd":
       return passWhenReady(thread, system, POLL.IN);
     default:
       return thread.pass();
@@ -154,7 +234,8 @@ function writeInParts(
     return passWhenReady(thread, system, POLL.OUT);
   }
   let written = 0;
-  block(thread, system, {
+  blockOnFile(thread, system, POLL.OUT, {
+    expire: () => thread.finish(written > 0 ? written : -ERRNO.AGAIN),
     retry() {
       while (written < total) {
         const [buffer] = buffers;
@@ -183,6 +264,7 @@ const write: Handler = (thread, system) => {
   switch (kind) {
     case "stdout":
     case "stderr":
+      system.polling.noteTransfer();
       return transfer(
         thread,
         buffersOf(thread),
@@ -251,14 +333,33 @@ export const ioCalls: Handlers = {
   recvfrom: socketCall(POLL.IN, 3),
   recvmsg: socketCall(POLL.IN, 2),
   sendto(thread, system) {
+    if (performAtPrivateAddress(thread, system, 4)) return;
     const isSocket =
       system.streams.kindOf(thread, thread.intArgument(0)) === "socket";
     const mayBlock = isSocket && (thread.intArgument(3) & MSG_DONTWAIT) === 0;
     if (mayBlock) writeInParts(thread, system, sendToSocket);
-    else passAndNotify(thread, system);
+    else passWhenReady(thread, system, POLL.OUT, MSG_DONTWAIT);
   },
   sendmsg: socketCall(POLL.OUT, 2),
-  connect: passAndNotify,
+  connect(thread, system) {
+    if (!performAtPrivateAddress(thread, system, 1)) {
+      passAndNotify(thread, system);
+    }
+  },
+  socketpair(thread, { streams }) {
+    const result = thread.perform(SYS.socketpair);
+    thread.finish(result);
+    if (result < 0) return;
+    const { buffer } = thread.memory.read(thread.argument(3), 8);
+    for (const fd of new Int32Array(buffer)) {
+      const name = linkTarget(`/proc/${thread.tid}/fd/${fd}`);
+      if (name !== undefined) streams.socketPairs.add(name);
+    }
+  },
+  ioctl(thread, { polling }) {
+    if (thread.intArgument(1) === FIONREAD) polling.poll(thread);
+    else thread.pass();
+  },
   shutdown: passAndNotify,
   epoll_ctl: passAndNotify,
 };

@@ -20,6 +20,12 @@ import {
 
 /** A placeholder that keeps an argument of the original call. */
 const SAME = undefined;
+const SIZEOF_POLLFD = 8;
+
+/** Returns the descriptors in an `fd_set`. */
+const membersOf = (set: Uint8Array): number[] =>
+  Array.from({ length: 8 * set.length }, (_, fd) => fd)
+    .filter((fd) => set[fd >> 3] & 1 << fd % 8);
 
 /**
  * Replaces the timeout of `select` with the remaining time, as Linux does.
@@ -40,10 +46,11 @@ function reportRemainder(
 
 /** @param mask the address of the call's signal mask, or 0 */
 function epoll(thread: Thread, system: System, until: number, mask = 0): void {
-  if (until <= system.clock.now) return thread.pass();
+  if (until <= system.clock.now) return system.polling.poll(thread);
   const fd = thread.intArgument(0);
   const wait = {
     until,
+    descriptors: () => [fd],
     expire: () => thread.finish(0),
     retry() {
       const count = thread.perform(SYS.epoll_wait, SAME, SAME, SAME, 0);
@@ -61,9 +68,14 @@ function epoll(thread: Thread, system: System, until: number, mask = 0): void {
 }
 
 function poll(thread: Thread, system: System, until: number, mask = 0): void {
-  if (until <= system.clock.now) return thread.pass();
+  if (until <= system.clock.now) return system.polling.poll(thread);
   block(thread, system, {
     until,
+    descriptors() {
+      const size = SIZEOF_POLLFD * thread.intArgument(1);
+      const { buffer } = thread.memory.read(thread.argument(0), size);
+      return [...new Int32Array(buffer)].filter((_, i) => i % 2 === 0);
+    },
     expire: () => thread.finish(0),
     retry: () =>
       finishUnless(thread, thread.perform(SYS.poll, SAME, SAME, 0), 0),
@@ -75,7 +87,7 @@ function poll(thread: Thread, system: System, until: number, mask = 0): void {
 function select(thread: Thread, system: System, unit: number, mask = 0): void {
   const timeout = thread.argument(4);
   const until = deadlineAfter(thread, system, timeout, unit);
-  if (until <= system.clock.now) return thread.pass();
+  if (until <= system.clock.now) return system.polling.poll(thread);
   const { memory } = thread;
   // The kernel replaces each set of descriptors with the ready ones.
   const size = Math.ceil(Math.max(0, thread.intArgument(0)) / 8);
@@ -87,6 +99,7 @@ function select(thread: Thread, system: System, unit: number, mask = 0): void {
   };
   block(thread, system, {
     until,
+    descriptors: () => sets.flatMap(({ bytes }) => membersOf(bytes)),
     expire() {
       reportRemainder(thread, system, until, unit);
       thread.finish(0);

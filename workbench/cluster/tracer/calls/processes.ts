@@ -5,8 +5,10 @@
  */
 import { SYS } from "../linux/syscalls.ts";
 import { WAIT } from "../linux/wait.ts";
-import { type Handler, type Handlers } from "../system.ts";
-import { block, finishUnless } from "./blocking.ts";
+import { type Handler, type Handlers, type System } from "../system.ts";
+import { type Thread } from "../thread.ts";
+import { block } from "./blocking.ts";
+import { redirectProgram } from "./paths.ts";
 
 /**
  * The number of cores that a node sees. Thread pools are sized by this number,
@@ -18,6 +20,8 @@ export const VIRTUAL_CORES = 2;
 const ROOT_PARENT = 1;
 /** The offset of `si_pid` in `siginfo_t`. */
 const SI_PID = 16;
+/** The `idtype` with which `waitid` takes a descriptor instead of an ID. */
+const P_PIDFD = 3;
 
 /** Performs a call whose first two arguments may be virtual IDs. */
 export const withRealIds = (count: 1 | 2): Handler => (thread, { tree }) => {
@@ -35,7 +39,40 @@ const withRealIdAt = (index: number): Handler => (thread, { tree }) => {
   thread.finish(thread.perform(thread.call, ...args));
 };
 
+/** Performs a call that returns a process ID, and may take one. */
+const returningId: Handler = (thread, { tree }) => {
+  const id = tree.realId(thread.intArgument(0));
+  thread.finish(tree.virtualId(thread.perform(thread.call, id)));
+};
+
+/**
+ * Handles a wait for a child process.
+ *
+ * @param attempt makes the call without blocking. It returns the call's result,
+ * or undefined if no child has changed its state.
+ */
+function waitForChild(
+  thread: Thread,
+  system: System,
+  options: number,
+  attempt: () => number | undefined,
+): void {
+  if (options & WAIT.NOHANG) {
+    return system.polling.poll(thread, () => thread.finish(attempt() ?? 0));
+  }
+  block(thread, system, {
+    retry() {
+      const result = attempt();
+      if (result !== undefined) thread.finish(result);
+      return result !== undefined;
+    },
+    // The kernel would not find a virtual ID, so the call must start again.
+    interrupt: () => thread.interruptCall(),
+  });
+}
+
 const exec: Handler = (thread, system) => {
+  redirectProgram(thread, system);
   if (thread.process.threads.length === 1) thread.pass();
   else system.tree.execAmongThreads(thread);
 };
@@ -47,8 +84,10 @@ export const processCalls: Handlers = {
     const { parent } = thread.process;
     thread.finish(parent?.hasEnded === false ? parent.virtualPid : ROOT_PARENT);
   },
-  getpgid: withRealIds(1),
-  getsid: withRealIds(1),
+  getpgid: returningId,
+  getpgrp: returningId,
+  getsid: returningId,
+  setsid: returningId,
   setpgid: withRealIds(2),
   pidfd_open: withRealIds(1),
   getpriority: withRealIdAt(1),
@@ -66,26 +105,29 @@ export const processCalls: Handlers = {
   execve: exec,
   execveat: exec,
   wait4(thread, system) {
+    const { tree } = system;
     const options = thread.intArgument(2);
-    if (options & WAIT.NOHANG) return thread.pass();
-    const args = [undefined, undefined, options | WAIT.NOHANG];
-    block(thread, system, {
-      retry: () => finishUnless(thread, thread.perform(SYS.wait4, ...args), 0),
+    waitForChild(thread, system, options, () => {
+      const id = tree.realId(thread.intArgument(0));
+      const args = [id, undefined, options | WAIT.NOHANG];
+      const result = thread.perform(SYS.wait4, ...args);
+      return result === 0 ? undefined : tree.virtualId(result);
     });
   },
   waitid(thread, system) {
+    const { tree } = system;
     const options = thread.intArgument(3);
-    if (options & WAIT.NOHANG) return thread.pass();
     const info = thread.argument(2);
-    const args = [undefined, undefined, undefined, options | WAIT.NOHANG];
-    block(thread, system, {
-      retry() {
-        const result = thread.perform(SYS.waitid, ...args);
-        const isPending = result === 0 && info !== 0 &&
-          thread.memory.peek(info + SI_PID, 4).ints[0] === 0;
-        if (!isPending) thread.finish(result);
-        return !isPending;
-      },
+    waitForChild(thread, system, options, () => {
+      const id = thread.intArgument(0) === P_PIDFD
+        ? undefined
+        : tree.realId(thread.intArgument(1));
+      const args = [undefined, id, undefined, options | WAIT.NOHANG];
+      const result = thread.perform(SYS.waitid, ...args);
+      if (result !== 0 || info === 0) return result;
+      if (thread.memory.peek(info + SI_PID, 4).ints[0] === 0) return undefined;
+      tree.translateInfoAt(thread, info);
+      return 0;
     });
   },
 };

@@ -74,6 +74,7 @@ export const signalCalls: Handlers = {
           (zero) =>
             thread.perform(SYS.rt_sigtimedwait, undefined, undefined, zero),
         );
+        if (result > 0) system.tree.translateInfoAt(thread, thread.argument(1));
         return finishUnless(thread, result, -ERRNO.AGAIN);
       },
     });

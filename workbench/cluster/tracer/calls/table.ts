@@ -7,6 +7,7 @@ import { SYS, type SyscallName } from "../linux/syscalls.ts";
 import { type Handler } from "../system.ts";
 import { futexCalls } from "./futex.ts";
 import { ioCalls } from "./io.ts";
+import { pathCalls } from "./paths.ts";
 import { pollCalls } from "./poll.ts";
 import { processCalls } from "./processes.ts";
 import { signalCalls } from "./signals.ts";
@@ -19,6 +20,7 @@ export const handlers: ReadonlyMap<number, Handler> = new Map(
     timeCalls,
     futexCalls,
     ioCalls,
+    pathCalls,
     pollCalls,
     processCalls,
     signalCalls,

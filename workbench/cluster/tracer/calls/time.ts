@@ -3,13 +3,21 @@
  *
  * @module
  */
-import { CLOCK, MICROSECOND, MILLISECOND, split } from "../clock.ts";
+import {
+  CLOCK,
+  isCpuClock,
+  MICROSECOND,
+  MILLISECOND,
+  split,
+} from "../clock.ts";
 import { ERRNO } from "../linux/syscalls.ts";
 import { type Handlers, type System } from "../system.ts";
 import { type Thread } from "../thread.ts";
 import { deadlineAfter, deadlineAt } from "./blocking.ts";
 
 export const TIMER_ABSTIME = 1;
+/** The CPU time that passes with each reading of a CPU clock. */
+const CPU_READ_COST = 10 * MICROSECOND;
 
 /**
  * Go's monitor thread polls the scheduler with sleeps of this length for 10 ms
@@ -49,8 +57,14 @@ function sync(thread: Thread, system: System): void {
 
 export const timeCalls: Handlers = {
   clock_gettime(thread, { clock }) {
-    const [seconds, nanoseconds] = clock.read(thread.intArgument(0));
-    thread.memory.writeWords(thread.argument(1), seconds, nanoseconds);
+    const clockId = thread.intArgument(0);
+    let reading = clock.read(clockId);
+    if (isCpuClock(clockId)) {
+      // Computation takes no time, so only the readings themselves use the CPU.
+      thread.process.cpuTime += CPU_READ_COST;
+      reading = split(thread.process.cpuTime);
+    }
+    thread.memory.writeWords(thread.argument(1), ...reading);
     thread.finish(0);
   },
   gettimeofday(thread, { clock }) {
@@ -79,10 +93,7 @@ export const timeCalls: Handlers = {
     const until = deadlineAfter(thread, system, time);
     sleep(thread, system, until, thread.argument(3));
   },
-  sched_yield(thread, { clock }) {
-    const until = clock.now + MICROSECOND;
-    thread.wait = { until, expire: () => thread.finish(0) };
-  },
+  sched_yield: (thread, { polling }) => polling.yield(thread),
   fsync: sync,
   fdatasync: sync,
 };

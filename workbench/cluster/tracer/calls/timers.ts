@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { CLOCK, MICROSECOND, SECOND, split } from "../clock.ts";
+import { CLOCK, isCpuClock, MICROSECOND, SECOND, split } from "../clock.ts";
 import { type KernelTimer } from "../kernel_timers.ts";
 import { statusOf } from "../linux/file_status.ts";
 import { Block, libc, syscall, TracerLimit } from "../linux/libc.ts";
@@ -18,8 +18,6 @@ import { TIMER_ABSTIME } from "./time.ts";
 const ITIMER_REAL = 0;
 const SIGEV = { SIGNAL: 0, NONE: 1, THREAD_ID: 4 } as const;
 const SI_TIMER = -2;
-/** The process and thread CPU clocks. Negative IDs are CPU clocks too. */
-const CPU_CLOCKS = [2, 3];
 
 export const timerfdName = (fd: number): string => `timerfd ${fd}`;
 const posixTimerName = (id: number): string => `timer ${id}`;
@@ -105,8 +103,7 @@ function createPosixTimer(thread: Thread, system: System): void {
   info.ints.set([signal, 0, SI_TIMER, 0, id, 0, valueLow, valueHigh]);
   const clock = thread.intArgument(0);
   // A profiler's timer measures CPU time, of which a simulated node uses none.
-  const isSilent = mode === SIGEV.NONE || clock < 0 ||
-    CPU_CLOCKS.includes(clock);
+  const isSilent = mode === SIGEV.NONE || isCpuClock(clock);
   memory.write(thread.argument(2), new Uint8Array(Int32Array.of(id).buffer));
   system.timers.add({
     process,

@@ -5,7 +5,8 @@
  * @module
  */
 import { readFileSync } from "node:fs";
-import { Block, cString, OPEN, syscall } from "./libc.ts";
+import { Block, OPEN, syscall } from "./libc.ts";
+import { decodePath, encodePath, PATH_MAX } from "./path_bytes.ts";
 import { SYS } from "./syscalls.ts";
 
 /** The types of file, as they appear in `st_mode`. */
@@ -25,13 +26,27 @@ export interface FileStatus {
   readonly device: number;
 }
 
-const path = new Block(64);
+const pathBuffer = new Block(PATH_MAX);
+const linkBuffer = new Block(PATH_MAX);
 const stat = new Block(144);
 
-/** Returns the status of a file under `/proc`, or undefined if there is none. */
-export function statusOf(procPath: string): FileStatus | undefined {
-  path.bytes.set(cString(procPath));
-  if (syscall(SYS.stat, path.address, stat.address) < 0) return undefined;
+/** Makes a call whose first argument is a path. It fails for a long path. */
+function callWithPath(call: number, path: string, ...args: number[]): number {
+  const bytes = encodePath(path);
+  if (bytes.length > PATH_MAX) return -1;
+  pathBuffer.bytes.set(bytes);
+  return syscall(call, pathBuffer.address, ...args);
+}
+
+/** Returns the target of a symbolic link, or undefined if there is none. */
+export function linkTarget(path: string): string | undefined {
+  const size = callWithPath(SYS.readlink, path, linkBuffer.address, PATH_MAX);
+  return size < 0 ? undefined : decodePath(linkBuffer.bytes.subarray(0, size));
+}
+
+/** Returns the status of a file, or undefined if there is none. */
+export function statusOf(path: string): FileStatus | undefined {
+  if (callWithPath(SYS.stat, path, stat.address) < 0) return undefined;
   return {
     inode: stat.word(1),
     type: stat.ints[6] & TYPE_MASK,
@@ -44,6 +59,12 @@ export function pidOfDescriptor(tid: number, fd: number): number {
   if (statusOf(`/proc/${tid}/fd/${fd}`) === undefined) return NaN;
   const info = readFileSync(`/proc/${tid}/fdinfo/${fd}`, "latin1");
   return Number(/^Pid:\s*(\d+)/m.exec(info)?.[1]);
+}
+
+/** Returns the descriptors that an epoll instance watches. */
+export function epollMembers(tid: number, fd: number): number[] {
+  const info = readFileSync(`/proc/${tid}/fdinfo/${fd}`, "latin1");
+  return [...info.matchAll(/^tfd:\s*(\d+)/gm)].map(([, id]) => Number(id));
 }
 
 /** Returns whether a descriptor of a thread is in non-blocking mode. */

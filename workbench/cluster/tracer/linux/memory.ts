@@ -5,6 +5,7 @@
  * @module
  */
 import { Block, check, cString, libc, OPEN } from "./libc.ts";
+import { PATH_MAX } from "./path_bytes.ts";
 
 /** The program passed an unmapped address, so its call fails with `EFAULT`. */
 export class BadAddress extends Error {
@@ -13,6 +14,9 @@ export class BadAddress extends Error {
 
 /** The buffer for small structures, which every access reuses. */
 const buffer = new Block(128);
+const stringBuffer = new Block(PATH_MAX);
+/** The size of a first read, which suffices for most strings. */
+const SHORT_STRING = 256;
 
 /** The address space of a process. It becomes invalid when the process execs. */
 export class Memory {
@@ -35,6 +39,22 @@ export class Memory {
   read(address: number, size: number): Uint8Array<ArrayBuffer> {
     const bytes = new Uint8Array(size);
     this.#transfer(libc.pread, bytes, size, address);
+    return bytes;
+  }
+
+  /**
+   * Reads a C string of at most `PATH_MAX` bytes, without its terminator. The
+   * result is valid until the next such read.
+   */
+  readString(address: number): Uint8Array<ArrayBuffer> {
+    const { bytes } = stringBuffer;
+    for (const limit of [SHORT_STRING, PATH_MAX]) {
+      // The read ends early at an unmapped page.
+      const size = libc.pread(this.#fd, bytes, BigInt(limit), BigInt(address));
+      if (size <= 0) throw new BadAddress(`cannot read a string at ${address}`);
+      const end = bytes.subarray(0, size).indexOf(0);
+      if (end >= 0) return bytes.subarray(0, end);
+    }
     return bytes;
   }
 

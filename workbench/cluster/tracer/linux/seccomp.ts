@@ -18,7 +18,7 @@ const ACTION = {
   ERRNO: 0x50000,
 } as const;
 /** Offsets in `struct seccomp_data`. */
-const DATA = { NUMBER: 0, FOURTH_ARGUMENT: 40 } as const;
+const DATA = { NUMBER: 0 } as const;
 const SIZEOF_SOCK_FPROG = 16;
 
 /**
@@ -43,16 +43,7 @@ function assemble(trapped: Iterable<number>): Int32Array<ArrayBuffer> {
     BPF.RETURN,
     action,
   ];
-  // An epoll wait with a timeout of zero cannot block, so it need not stop.
-  const allowImmediateEpoll = (call: number) =>
-    [
-      [BPF.LOAD_WORD, DATA.NUMBER],
-      [BPF.JUMP_IF_EQUAL | 3 * skipNextIfFalse, call],
-      [BPF.LOAD_WORD, DATA.FOURTH_ARGUMENT],
-      rule(0, ACTION.ALLOW),
-    ].flat();
   return new Int32Array([
-    ...[SYS.epoll_wait, SYS.epoll_pwait].flatMap(allowImmediateEpoll),
     BPF.LOAD_WORD,
     DATA.NUMBER,
     ...[...trapped].flatMap((call) => rule(call, ACTION.TRACE)),

@@ -10,6 +10,7 @@
  */
 import { Block, libc } from "./libc.ts";
 import { type Memory } from "./memory.ts";
+import { ERRNO, SYS } from "./syscalls.ts";
 import { EVENT, eventOf, isStopped, waitFor, waitForExiting } from "./wait.ts";
 
 export const PTRACE = {
@@ -121,6 +122,31 @@ export class Tracee {
     modified.setWord(REG.ORIG_RAX, -1);
     modified.setWord(REG.RAX, result);
     this.#request(PTRACE.SETREGS, modified.pointer);
+  }
+
+  /**
+   * Ends the current call as a pending signal would. The kernel restarts the
+   * call if the signal's handler asks for that, and otherwise returns `EINTR`.
+   */
+  interruptCall(): void {
+    // The kernel decides on a restart at the exit from a call.
+    if (!this.#hasLeftEntry) this.perform(SYS.getpid);
+    modified.bytes.set(this.#registers.bytes);
+    modified.setWord(REG.RAX, -ERRNO.RESTARTSYS);
+    this.#request(PTRACE.SETREGS, modified.pointer);
+  }
+
+  /** Changes an argument of the current call, which is not restored later. */
+  replaceArgument(index: number, value: number): void {
+    this.#registers.setWord(ARGUMENT_REGS[index], value);
+    this.#request(PTRACE.SETREGS, this.#registers.pointer);
+  }
+
+  /** Runs a thread that has reported a fork to the end of that call. */
+  completeFork(result: number): void {
+    this.#advance(PTRACE.SYSCALL);
+    this.loadRegisters();
+    this.finish(result);
   }
 
   /** Lets the kernel execute the current call when the thread resumes. */

@@ -85,6 +85,18 @@ const cpuSecondsIn = (fields: readonly string[]): number =>
 export const cpuSecondsOf = (pid: number): number =>
   cpuSecondsIn(readStat(`/proc/${pid}`));
 
+/** Returns the parent of a process that has ended but has not been reaped. */
+export function parentOfZombie(pid: number): number | undefined {
+  try {
+    const [state, parent] = readStat(`/proc/${pid}`);
+    return state === "Z" ? Number(parent) : undefined;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT" || code === "ESRCH") return undefined;
+    throw error;
+  }
+}
+
 /** Detects a running thread that will not reach its next stop. */
 class ProgressMonitor {
   #cpuAtFirstTick: number | undefined;
