@@ -5,14 +5,11 @@
  *
  * @module
  */
+import { loadOrExit } from "./workbench/cli/quick_start/load.ts";
 import { tryQuickStart } from "./workbench/cli/quick_start/quick_start.ts";
 
-/**
- * Imports a module. Deno reads every module with a literal specifier before it
- * starts, even if the import is dynamic and the command does not need it.
- */
 const load = <Module>(path: string): Promise<Module> =>
-  import(new URL(path, import.meta.url).href);
+  loadOrExit(new URL(path, import.meta.url));
 
 await tryQuickStart(Deno.args);
 

@@ -1,7 +1,14 @@
 #!/bin/sh
 # Runs the challenges, the workbench and the tests; see `./run.sh help`.
-# This script only finds Deno, or downloads it into .deno/, and then starts it.
+# This script only finds Deno, or downloads it, and then starts it.
 set -eu
+
+# Every command ends in exec, so any other exit is a failure to start. Its code
+# must not be 1, which means "invalid".
+code=2
+work=
+trap '[ -z "$work" ] || rm -rf "$work"; exit "$code"' EXIT
+trap 'code=130; exit' INT TERM HUP
 
 version=2.9.6
 
@@ -22,6 +29,32 @@ case $file in
 esac
 root=$(CDPATH='' cd -- "$folder" && pwd -P)
 
+# Checks whether a folder for downloads is writable, and creates it if necessary.
+is_writable() {
+  { [ -d "$1/cache" ] || mkdir -p "$1/cache" 2>/dev/null; } &&
+    [ -w "$1" ] && [ -w "$1/cache" ]
+}
+
+# Sets $state to the folder for Deno and its cache. The folder is in the clone
+# if possible, which works even without HOME.
+choose_state() {
+  state=$root/.deno
+  if is_writable "$state"; then return; fi
+  for folder in "${XDG_CACHE_HOME-}" "${HOME:+$HOME/.cache}"; do
+    state=$folder/glomers
+    case $folder in /*) if is_writable "$state"; then return; fi ;; esac
+  done
+  # The folder will hold code, so it must not belong to another user.
+  state=${TMPDIR:-/tmp}/glomers-cache-$(id -u)
+  mkdir -m 700 "$state" 2>/dev/null || :
+  if [ ! -L "$state" ] && [ -O "$state" ] && is_writable "$state"; then
+    return
+  fi
+  echo "Cannot write to the clone, the user's cache folder or the temporary" \
+    "folder: set XDG_CACHE_HOME to a writable folder." >&2
+  exit 2
+}
+
 # Checks that the deno on PATH is at least 2.9, which the lock file requires.
 has_deno() {
   case $(deno --version 2>/dev/null) in
@@ -40,15 +73,13 @@ install_deno() {
     echo "Cannot download Deno for this machine: its C library is musl, and" \
       "Deno's downloads need glibc. Install Deno 2.9 or later (on Alpine:" \
       "apk add deno), or use a system with glibc, such as Debian." >&2
-    exit 1
+    exit 2
     ;;
   esac
-  work=$root/.deno/install.$$
-  trap 'rm -rf "$work"' EXIT
-  trap 'exit 130' INT TERM HUP
-  mkdir -p "$work" "$root/.deno/bin"
+  work=$state/install.$$
+  mkdir -p "$work" "$state/bin"
   if command -v npm >/dev/null; then
-    echo "Fetching Deno $version with npm, once, into .deno/ ..." >&2
+    echo "Fetching Deno $version with npm, once, into $state ..." >&2
     # Change directory, because npm ignores the global settings with --prefix.
     (
       cd "$work"
@@ -60,30 +91,44 @@ install_deno() {
     set -- "$work"/node_modules/@deno/*/deno
     [ -e "$1" ] || {
       echo "npm has no Deno for this machine: install Deno 2.9 or later." >&2
-      exit 1
+      exit 2
     }
-    mv "$1" "$root/.deno/bin/deno"
+    mv "$1" "$state/bin/deno"
   elif command -v curl >/dev/null; then
-    echo "Fetching Deno $version, once, into .deno/ ..." >&2
+    echo "Fetching Deno $version, once, into $state ..." >&2
     # With CI set, the installer does not prompt or edit the shell's profile.
     curl -fsSL https://deno.land/install.sh |
       CI=true DENO_INSTALL="$work" sh -s "v$version" >/dev/null
     [ -x "$work/bin/deno" ] || {
       echo "Deno's installer did not succeed: install Deno or npm first." >&2
-      exit 1
+      exit 2
     }
-    mv "$work/bin/deno" "$root/.deno/bin/deno"
+    mv "$work/bin/deno" "$state/bin/deno"
   else
     echo "Neither deno, npm nor curl is on PATH: install one of them." >&2
-    exit 1
+    exit 2
   fi
   rm -rf "$work"
-  trap - EXIT INT TERM HUP
+  work=
 }
 
-# Keep Deno's cache in the project, which works even without HOME, and trust
-# the system's certificates.
-export DENO_DIR="${DENO_DIR:-$root/.deno/cache}"
+if [ -z "${DENO_DIR-}" ]; then
+  choose_state
+  export DENO_DIR="$state/cache"
+  # Start from the packages in a read-only clone, so that it works offline.
+  if [ ! -e "$DENO_DIR/npm" ] && [ -d "$root/.deno/cache/npm" ]; then
+    work=$state/install.$$
+    mkdir -p "$work"
+    for part in dl npm; do
+      cp -R "$root/.deno/cache/$part" "$work" && chmod -R u+w "$work" &&
+        mv "$work/$part" "$DENO_DIR" || : # Deno downloads whatever is missing.
+    done 2>/dev/null
+    chmod -R u+w "$work"
+    rm -rf "$work"
+    work=
+  fi
+fi
+# Trust the system's certificates.
 export DENO_TLS_CA_STORE="${DENO_TLS_CA_STORE:-mozilla,system}"
 export DENO_NO_UPDATE_CHECK=1
 # Deno would otherwise write color codes to files and pipes.
@@ -93,11 +138,17 @@ export DENO_NO_UPDATE_CHECK=1
 if ! has_deno; then
   PATH=$root/.deno/bin:$PATH
   export PATH
-  has_deno || install_deno
-  has_deno || {
-    echo "The Deno in .deno/bin does not start: delete .deno/ and retry." >&2
-    exit 1
-  }
+  if ! has_deno; then
+    choose_state
+    PATH=$state/bin:$PATH
+    has_deno || install_deno
+    # The shell may remember where it found an unsuitable Deno.
+    hash -r
+    has_deno || {
+      echo "The Deno in $state/bin does not start: delete it and retry." >&2
+      exit 2
+    }
+  fi
 fi
 
 # This configuration has only the four small packages needed to test a node.
@@ -168,6 +219,6 @@ compile)
   config=$judge
   if in_project; then config=$root/deno.json; fi
   exec deno run --quiet --frozen --allow-all --config "$config" \
-    "$root/workbench/cli/run_challenges.ts" "$@"
+    "$root/workbench/cli/quick_start/challenges.ts" "$@"
   ;;
 esac

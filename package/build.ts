@@ -15,6 +15,7 @@ import {
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
 import { RunError } from "../workbench/cluster/nodes/node_host.ts";
+import { messageOf } from "../lib/errors.ts";
 import { writeBundle } from "../workbench/store/bundler.ts";
 import { readVersion } from "./version.ts";
 
@@ -121,7 +122,9 @@ function bundle(folder: string): void {
   // The entry point must be inside the project, because Deno resolves core-js
   // through the project's deno.json.
   const entry = `${root}package/entry.ts`;
-  const complaint = writeBundle(entry, `${folder}/bundle.js`);
-  if (complaint === undefined) return;
-  throw new RunError(`The package can't be bundled: ${complaint}`);
+  try {
+    writeBundle(entry, `${folder}/bundle.js`);
+  } catch (error) {
+    throw new RunError(`The package can't be bundled: ${messageOf(error)}`);
+  }
 }

@@ -23,6 +23,7 @@ const levels = {
   "workbench": [
     "workbench/cluster/",
     "workbench/workloads/",
+    "workbench/cache/",
     "workbench/store/",
     "workbench/run/",
     "workbench/search/",

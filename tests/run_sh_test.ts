@@ -3,6 +3,7 @@
  * downloads.
  */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { maintainerCommands } from "../workbench/cli/command_table.ts";
 import { normalized } from "./support/command_output.ts";
@@ -266,12 +267,14 @@ Deno.test("run.sh: Maelstrom's output is shown if it writes no results", () =>
  */
 async function copyOfProject(machine: Machine): Promise<string> {
   const project = join(machine.folder, "project");
-  await Deno.mkdir(join(project, "workbench/cli"), { recursive: true });
+  await Deno.mkdir(join(project, "workbench/cli/quick_start"), {
+    recursive: true,
+  });
   await Deno.copyFile(join(ROOT, "run.sh"), join(project, "run.sh"));
   await Deno.writeTextFile(join(project, "deno.json"), "{}");
   await Deno.writeTextFile(join(project, "workbench/judge.json"), "{}");
   await Deno.writeTextFile(
-    join(project, "workbench/cli/run_challenges.ts"),
+    join(project, "workbench/cli/quick_start/challenges.ts"),
     `const { stdout } = await new Deno.Command("/usr/bin/env", {
       args: ["deno", "--version"],
     }).output();
@@ -345,13 +348,15 @@ Deno.test("run.sh: without npm, Deno's installer provides the pinned version", (
     for (
       const tool of ["dirname", "env", "ln", "mkdir", "mv", "rm", "sed", "sh"]
     ) {
-      const path = join("/usr/bin", tool);
+      const path = SYSTEM.split(":").map((folder) => join(folder, tool))
+        .find(existsSync);
+      assert.ok(path, tool);
       await Deno.symlink(path, join(machine.folder, "bin", tool));
     }
     const env = { PATH: join(machine.folder, "bin") };
     await machine.script("bin/curl", "#!/bin/sh\nexit 6\n");
     const offline = await output(command(machine, run, ["1"], env));
-    assert.equal(offline.code, 1);
+    assert.equal(offline.code, 2);
     assert.match(offline.err, /installer did not succeed/);
 
     await machine.script(
@@ -373,7 +378,7 @@ Deno.test("run.sh: a failed download stops the script and leaves no partial file
     const run = await copyOfProject(machine);
     await machine.script("bin/npm", "#!/bin/sh\necho no network >&2\nexit 1\n");
     const { code, err } = await output(command(machine, run, ["1"]));
-    assert.notEqual(code, 0);
+    assert.equal(code, 2);
     assert.match(err, /no network/);
     const left = [...Deno.readDirSync(join(machine.folder, "project/.deno"))];
     assert.ok(!left.some(({ name }) => name.startsWith("install")));
@@ -384,7 +389,7 @@ Deno.test("run.sh: an unsupported platform gets a clear error", () =>
     const run = await copyOfProject(machine);
     await machine.script("bin/npm", "#!/bin/sh\nexit 0\n");
     const none = await output(command(machine, run, ["1"]));
-    assert.equal(none.code, 1);
+    assert.equal(none.code, 2);
     assert.match(none.err, /\nnpm has no Deno for this machine: install .*\n$/);
 
     await machine.script(
@@ -392,11 +397,63 @@ Deno.test("run.sh: an unsupported platform gets a clear error", () =>
       "#!/bin/sh\necho 'musl libc (x86_64)' >&2\nexit 1\n",
     );
     const musl = await output(command(machine, run, ["1"]));
-    assert.equal(musl.code, 1);
+    assert.equal(musl.code, 2);
     assert.match(
       musl.err,
       /^Cannot download Deno .* musl.* apk add deno.*\n$/,
     );
+  }));
+
+Deno.test("run.sh: Deno is installed elsewhere if the clone is not writable", () =>
+  withMachine(async (machine) => {
+    const run = await copyOfProject(machine);
+    const { folder } = machine;
+    // Unlike missing permissions, a file in the way also stops the superuser.
+    const blocked = await machine.script("project/.deno", "");
+    await machine.script(
+      "bin/npm",
+      `#!/bin/sh
+mkdir -p node_modules/@deno/any
+ln -s ${Deno.execPath()} node_modules/@deno/any/deno
+`,
+    );
+    const start = (env: Record<string, string>) =>
+      output(command(machine, run, ["1"], { DENO_DIR: "", ...env }));
+    const places: Record<string, Record<string, string>> = {
+      "xdg/glomers": { XDG_CACHE_HOME: `${folder}/xdg`, HOME: folder },
+      ".cache/glomers": { HOME: folder },
+      [`glomers-cache-${Deno.uid()}`]: {
+        XDG_CACHE_HOME: blocked,
+        TMPDIR: folder,
+      },
+    };
+    for (const [place, env] of Object.entries(places)) {
+      const { code, err } = await start(env);
+      assert.equal(code, 0, err);
+      assert.ok(existsSync(join(folder, place, "bin/deno")), place);
+      assert.ok(existsSync(join(folder, place, "cache/gen")), place);
+    }
+    const nowhere = await start({ TMPDIR: blocked });
+    assert.equal(nowhere.code, 2);
+    assert.match(nowhere.err, /XDG_CACHE_HOME/);
+  }));
+
+Deno.test("run.sh: a package that cannot be downloaded gives exit code 2", () =>
+  withMachine(async (machine) => {
+    await using registry = Deno.serve({
+      hostname: "127.0.0.1",
+      port: 0,
+      onListen() {},
+    }, () => new Response(null, { status: 404 }));
+    for (const args of [["1"], ["workbench", "check", "history.jsonl"]]) {
+      const { code, err } = await runSh(machine, args, {
+        DENO_DIR: join(machine.folder, "cache"),
+        NPM_CONFIG_REGISTRY: `http://127.0.0.1:${registry.addr.port}/`,
+        GLOMERS_NO_BUNDLE: "1",
+      });
+      assert.equal(code, 2, err);
+      assert.match(err, /DENO_DIR/);
+    }
   }));
 
 Deno.test("run.sh: the script works through a symlink", () =>

@@ -4,141 +4,113 @@
  *
  * @module
  */
-import { createHash } from "node:crypto";
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from "node:fs";
-import { fileURLToPath } from "node:url";
+import { readFileSync } from "node:fs";
 import { messageOf } from "../../lib/errors.ts";
+import { build, type Recipe } from "../cache/build.ts";
+import { cachedBundle } from "../cache/cache.ts";
+import {
+  areUnchanged,
+  cacheFolders,
+  findBundle,
+  type Manifest,
+  type Stamps,
+} from "../cache/manifest.ts";
+import { INSTALLATION, IS_PACKAGE } from "./installation.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
 import { writeBundle } from "./bundler.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
-
-/**
- * The entry point of each bundle, with the folders that contain its sources.
- */
+/** The entry point of each bundle. */
 const entries = {
-  report: { file: "viewer/report/report.tsx", folders: ["viewer", "checkers"] },
-  runs: {
-    file: "lab/page/runs/runs.tsx",
-    folders: ["lab", "viewer", "checkers"],
-  },
-  app: {
-    file: "lab/page/app.tsx",
-    folders: [
-      "lab",
-      "viewer",
-      "workbench",
-      "checkers",
-      "lib",
-      "lessons",
-      "exercises",
-    ],
-  },
-  editor: { file: "lab/page/editor/text_editor.ts", folders: ["lab"] },
-  worker: {
-    file: "lab/worker/worker.ts",
-    folders: ["lab", "viewer", "workbench", "checkers", "lib"],
-  },
+  report: "viewer/report/report.tsx",
+  runs: "lab/page/runs/runs.tsx",
+  app: "lab/page/app.tsx",
+  editor: "lab/page/editor/text_editor.ts",
+  worker: "lab/worker/worker.ts",
 } as const;
 
 export type Entry = keyof typeof entries;
 
-/** The folder of cached bundles. */
-const CACHE_FOLDER = `${root}.deno/viewer`;
+function recipeOf(name: Entry): Recipe {
+  const entry = INSTALLATION + entries[name];
+  return {
+    name,
+    entry,
+    root: INSTALLATION,
+    settings: ["deno.lock", "workbench/store/bundler.ts"]
+      .map((path) => INSTALLATION + path),
+    configure: () => ["--frozen-lockfile"],
+    write(folder, flags) {
+      const script = `${folder}/${name}.js`;
+      writeBundle(entry, script, flags);
+      return script;
+    },
+  };
+}
 
-const pathOf = (entry: Entry, cacheFolder: string): string =>
-  `${cacheFolder}/${fingerprint(entries[entry].folders)}-${entry}.js`;
-
-/** Returns the location of a prebuilt bundle in the published package. */
-const prebuiltUrl = (entry: Entry): URL =>
-  new URL(`../pages/${entry}.js`, import.meta.url);
+/** The bundles that this process built while no cache folder was writable. */
+const inMemory = new Map<Entry, { inputs: Stamps; code: string }>();
 
 /**
  * Checks whether a bundle is prebuilt or cached. If it is neither, {@linkcode
  * bundle} must build it, which takes several seconds.
  */
 export const isBundled = (entry: Entry): boolean =>
-  existsSync(prebuiltUrl(entry)) || existsSync(pathOf(entry, CACHE_FOLDER));
+  IS_PACKAGE ||
+  findBundle(recipeOf(entry), cacheFolders(INSTALLATION)) !== undefined;
 
 /**
  * Returns the JavaScript of a page, and builds it unless it is prebuilt or
  * cached.
  *
- * @throws {RunError} if the bundle cannot be built or cached
+ * @param folders the cache folders, in order of preference
+ * @throws {RunError} if the bundle cannot be built
  */
 export function bundle(
   entry: Entry,
-  cacheFolder = CACHE_FOLDER,
+  folders: readonly string[] = cacheFolders(INSTALLATION),
 ): string {
-  const prebuilt = prebuiltUrl(entry);
-  if (existsSync(prebuilt)) return readFileSync(prebuilt, "utf8");
-  const { file } = entries[entry];
-  const path = pathOf(entry, cacheFolder);
+  if (IS_PACKAGE) {
+    return readFileSync(`${INSTALLATION}dist/pages/${entry}.js`, "utf8");
+  }
+  const manifest = cachedBundle(recipeOf(entry), folders);
+  return manifest === undefined ? bundleInMemory(entry) : codeOf(manifest);
+}
+
+function bundleInMemory(entry: Entry): string {
+  const known = inMemory.get(entry);
+  if (known !== undefined && areUnchanged(known.inputs)) return known.code;
+  const folder = makeTemporaryFolder();
   try {
-    if (!existsSync(path)) buildBundle(entry, file, cacheFolder, path);
-    return readFileSync(path, "utf8");
+    const manifest = build(recipeOf(entry), folder);
+    const code = codeOf(manifest);
+    inMemory.set(entry, { inputs: manifest.inputs, code });
+    return code;
+  } finally {
+    Deno.removeSync(folder, { recursive: true });
+  }
+}
+
+function makeTemporaryFolder(): string {
+  try {
+    return Deno.makeTempDirSync({ prefix: "glomers-" });
   } catch (error) {
-    if (error instanceof RunError) throw error;
     throw new RunError(
-      `Cannot cache the page's code in ${cacheFolder}: ${messageOf(error)}`,
+      "Cannot bundle the page's code without a writable folder. Set " +
+        `XDG_CACHE_HOME or TMPDIR. Deno reported: ${messageOf(error)}`,
     );
   }
 }
 
-/** Hashes the sources, the lock file and the bundler. */
-function fingerprint(folders: readonly string[]): string {
-  const hash = createHash("sha256");
-  const files = folders.flatMap((folder) =>
-    readdirSync(`${root}${folder}`, { recursive: true })
-      .map((name) => `${root}${folder}/${name}`)
-  ).filter((path) => statSync(path).isFile()).toSorted();
-  const bundler = `${root}workbench/store/bundler.ts`;
-  for (const path of [...files, `${root}deno.lock`, bundler]) {
-    hash.update(readFileSync(path)).update("\0");
-  }
-  return hash.digest("hex").slice(0, 16);
-}
-
-function buildBundle(
-  entry: string,
-  file: string,
-  cacheFolder: string,
-  path: string,
-): void {
-  mkdirSync(cacheFolder, { recursive: true });
-  // Concurrent builds of this bundle, in any process, wait for the lock.
-  using lock = Deno.openSync(`${cacheFolder}/${entry}.lock`, {
-    create: true,
-    write: true,
-  });
-  lock.lockSync(true);
-  if (existsSync(path)) return;
-  const temporary = `${path}.new`;
-  const errorOutput = writeBundle(`${root}${file}`, temporary);
-  if (errorOutput !== undefined) {
-    const [reason] = errorOutput.split("Stack backtrace:");
-    throw new RunError(
-      "Cannot bundle the page's code. On first use, Deno downloads its " +
-        "bundler and the page's libraries from npm. Once you are online, run " +
-        "`workbench report` with the run's folder to write the report. " +
-        `Deno reported: ${reason.trim().replaceAll(/\s*\n\s*/g, " ")}`,
-    );
-  }
-  // Delete outdated versions of this bundle.
-  for (const name of readdirSync(cacheFolder)) {
-    if (name.endsWith(`-${entry}.js`) && !path.endsWith(`/${name}`)) {
-      rmSync(`${cacheFolder}/${name}`, { force: true });
-    }
-  }
-  renameSync(temporary, path);
+/** @throws {RunError} if the build failed */
+function codeOf({ script, failure = "" }: Manifest): string {
+  if (script !== undefined) return readFileSync(script, "utf8");
+  const [reason] = failure.split("Stack backtrace:");
+  throw new RunError(
+    "Cannot bundle the page's code. On first use, Deno downloads its " +
+      "bundler and the page's libraries from npm. Once you are online, run " +
+      "`workbench report` with the run's folder to write the report. " +
+      `Deno reported: ${reason.trim().replaceAll(/\s*\n\s*/g, " ")}`,
+  );
 }
 
 /**

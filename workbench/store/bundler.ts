@@ -6,38 +6,31 @@
  */
 import { appendFileSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { runDeno } from "../cache/build.ts";
+import { INSTALLATION } from "./installation.ts";
 
 // cspell:ignore licen
-
-const root = fileURLToPath(new URL("../../", import.meta.url));
 
 /**
  * Bundles a module into a single script for browsers.
  *
- * @returns the bundler's error output, or undefined on success
+ * @param flags additional flags for the bundler
+ * @throws {Error} with the bundler's error output, if it fails
  */
-export function writeBundle(entry: string, output: string): string | undefined {
-  const { success, stderr } = new Deno.Command(Deno.execPath(), {
-    args: [
-      "bundle",
-      "--quiet",
-      "--platform",
-      "browser",
-      "--minify",
-      "--sourcemap",
-      "external",
-      "--output",
-      output,
-      entry,
-    ],
-    // Run in the project's root, whose deno.json maps imports such as preact.
-    cwd: root,
-    env: { NO_COLOR: "1" },
-    stdin: "null",
-    stdout: "null",
-  }).outputSync();
-  if (!success) return new TextDecoder().decode(stderr);
+export function writeBundle(
+  entry: string,
+  output: string,
+  flags: readonly string[] = [],
+): void {
+  runDeno([
+    "bundle",
+    ...flags,
+    "--platform=browser",
+    "--minify",
+    "--sourcemap=external",
+    `--output=${output}`,
+    entry,
+  ], { root: INSTALLATION });
   const map = `${output}.map`;
   const { sources }: { sources: readonly string[] } = JSON.parse(
     readFileSync(map, "utf8"),
@@ -51,7 +44,6 @@ export function writeBundle(entry: string, output: string): string | undefined {
     const text = licenses.join("\n\n").replaceAll("*/", "* /");
     appendFileSync(output, `\n/*! Packages in this file:\n\n${text}\n*/\n`);
   }
-  return undefined;
 }
 
 /** Matches a package's folder in Deno's cache: `npm/REGISTRY/NAME/VERSION/`. */

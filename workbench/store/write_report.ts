@@ -8,6 +8,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import process from "node:process";
 import { plain } from "../../checkers/findings/sentence.ts";
 import { messageOf } from "../../lib/errors.ts";
+import { INSTALLATION } from "./installation.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
 import { type RunDocument } from "../../viewer/run/document.ts";
 import { verdictLabel, verdictOf } from "../../viewer/report/summary.ts";
@@ -68,7 +69,7 @@ export function saveReport(folder: string, page: string): string {
  */
 export async function render(run: RunDocument): Promise<string> {
   const style = VIEWER_STYLE_SHEETS.map((path) =>
-    readFileSync(new URL(`../../${path}`, import.meta.url), "utf8")
+    readFileSync(INSTALLATION + path, "utf8")
   ).join("");
   const data = await pack(run);
   const script = escapeInlineScript(bundle("report"));

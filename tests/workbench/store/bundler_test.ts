@@ -21,19 +21,15 @@ for (
   });
 }
 
-Deno.test("bundler: concurrent builds both succeed, and outdated bundles are deleted", async () => {
+Deno.test("bundler: concurrent builds both succeed, and share one build", async () => {
   const cacheFolder = Deno.makeTempDirSync();
   const entry: Entry = "editor";
   try {
-    Deno.writeTextFileSync(
-      `${cacheFolder}/0123456789abcdef-${entry}.js`,
-      "old",
-    );
     const script = `
       import { bundle } from ${
       JSON.stringify(import.meta.resolve("../../../workbench/store/bundle.ts"))
     };
-      bundle(${JSON.stringify(entry)}, ${JSON.stringify(cacheFolder)});`;
+      bundle(${JSON.stringify(entry)}, ${JSON.stringify([cacheFolder])});`;
     const started = Array.from(
       { length: 2 },
       () =>
@@ -45,11 +41,9 @@ Deno.test("bundler: concurrent builds both succeed, and outdated bundles are del
     for (const { success, stderr } of await Promise.all(started)) {
       assert.ok(success, new TextDecoder().decode(stderr));
     }
-    const files = Array.from(Deno.readDirSync(cacheFolder), ({ name }) => name);
-    const [made, ...others] = files.filter((name) => name.endsWith(".js"));
-    assert.match(made, /^[0-9a-f]{16}-editor\.js$/);
-    assert.deepEqual(others, []);
-    assert.notEqual(Deno.readTextFileSync(`${cacheFolder}/${made}`), "old");
+    const builds = [...Deno.readDirSync(cacheFolder)]
+      .filter(({ isDirectory }) => isDirectory);
+    assert.equal(builds.length, 1);
   } finally {
     Deno.removeSync(cacheFolder, { recursive: true });
   }

@@ -100,7 +100,7 @@ async function bundleIn(
     ROOT,
   )}";
     try {
-      console.log(bundle("report", Deno.args[0]).length);
+      console.log(bundle("report", Deno.args).length);
     } catch (error) {
       console.log(String(error));
     }`;
@@ -143,8 +143,8 @@ Deno.test("report: bundling without a registry or cache gives a clear error", as
   assert.doesNotMatch(output, /Stack backtrace|\n/);
 });
 
-Deno.test("report: an unwritable bundle cache gives a clear error", (t) => {
-  wording.throws(t, () => bundle("report", "/dev/null/viewer"), RunError);
+Deno.test("report: the page's code is the same without a writable cache", () => {
+  assert.equal(bundle("report", ["/dev/null/viewer"]), bundle("report"));
 });
 
 /** Runs `simulate` in a folder, and returns its exit code and stdout. */

@@ -1,31 +1,19 @@
 /**
- * Builds the bundle of `check` and its manifest.
+ * The recipe for the bundle of `check`.
  *
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { messageOf } from "../../../lib/errors.ts";
-import { type Manifest, stampOf } from "./manifest.ts";
+import { type Recipe, runDeno } from "../../cache/build.ts";
+import { INSTALLATION } from "../../store/installation.ts";
+import { CHECK_BUNDLE } from "./key.ts";
 
-/** The time limit of a build, including the bundler's download, in ms. */
+/** The time limit of each step, including the bundler's download, in ms. */
 const TIMEOUT = 30_000;
-
-/**
- * The minimum age of a source file, in ms. Some file systems have timestamps
- * this coarse, so a second edit of a younger file might not change its stamp.
- */
-const MIN_AGE = 2000;
-
-/**
- * The number of outdated bundles to keep. A check that is still running loads
- * the code for its report from the bundle with which it started.
- */
-const OLD_BUNDLES = 3;
 
 const urlOf = (path: string) => new URL(path, import.meta.url).href;
 const pathOf = (path: string) => fileURLToPath(urlOf(path));
 
-const ENTRY = `${import.meta.dirname}/entry.ts`;
 const CONFIG = pathOf("../../judge.json");
 const LOCK = pathOf("../../judge.lock");
 
@@ -34,6 +22,7 @@ const replacements = {
   "node:fs": urlOf("builtins/fs.ts"),
   "node:path": urlOf("builtins/path.ts"),
   "node:process": urlOf("builtins/process.ts"),
+  "node:child_process": urlOf("builtins/rarely_used.ts"),
   "node:crypto": urlOf("builtins/rarely_used.ts"),
   "node:fs/promises": urlOf("builtins/rarely_used.ts"),
   "node:url": urlOf("builtins/rarely_used.ts"),
@@ -41,51 +30,24 @@ const replacements = {
 };
 
 /**
- * Builds the bundle in a subfolder of `cache`, and records the outcome in
- * `manifestPath`. Returns undefined if the cache is not writable, if another
- * process is building the bundle, or if a source is being edited.
- *
- * @param timeout the time limit of the build, in ms
+ * A replacement of `installation.ts`. The bundle may be outside the clone, so
+ * it cannot locate the clone from its own URL.
  */
-export async function buildBundle(
-  cache: string,
-  manifestPath: string,
-  timeout: number = TIMEOUT,
-): Promise<Manifest | undefined> {
-  try {
-    Deno.mkdirSync(cache, { recursive: true });
-    using lock = Deno.openSync(`${manifestPath}.lock`, {
-      create: true,
-      write: true,
-    });
-    if (!lock.tryLockSync(true)) return undefined;
-    const manifest = await attemptBuild(cache, timeout);
-    if (manifest !== undefined) {
-      Deno.writeTextFileSync(`${manifestPath}.new`, JSON.stringify(manifest));
-      Deno.renameSync(`${manifestPath}.new`, manifestPath);
-    }
-    deleteOldBundles(cache, manifest?.bundle);
-    return manifest;
-  } catch {
-    return undefined; // The command works without the cache.
-  }
-}
+const FIXED_INSTALLATION = `export const INSTALLATION = ${
+  JSON.stringify(INSTALLATION)
+};
+  export const IS_PACKAGE = false;`;
 
-async function attemptBuild(
-  cache: string,
-  timeout: number,
-): Promise<Manifest | undefined> {
-  const time = Date.now();
-  const signal = AbortSignal.timeout(timeout);
-  const bundle = `check-${time}`;
-  const folder = `${cache}/${bundle}`;
-  const flags = configure(folder);
-  const files = [ENTRY, CONFIG, LOCK, pathOf("build.ts")];
-  let outcome: Pick<Manifest, "bundle" | "failure"> = { bundle };
-  try {
-    const graph = await deno(["info", "--json", ...flags, ENTRY], signal);
-    files.push(...sourcesIn(graph));
-    await deno([
+/** @param timeout the time limit of each step, in ms */
+export const checkRecipe = (timeout: number = TIMEOUT): Recipe => ({
+  ...CHECK_BUNDLE,
+  root: INSTALLATION,
+  settings: [CONFIG, LOCK, pathOf("build.ts")],
+  isOptional: true,
+  timeout,
+  configure,
+  write(folder, flags) {
+    runDeno([
       "bundle",
       ...flags,
       // For Deno, the bundler would add an import of `node:module`.
@@ -93,40 +55,24 @@ async function attemptBuild(
       "--code-splitting",
       "--minify",
       `--outdir=${folder}`,
-      ENTRY,
-    ], signal);
-  } catch (error) {
-    outcome = { failure: messageOf(error) };
-  }
-  // Take the stamps first. If the files are still old afterward, then the
-  // stamps describe the same contents that the bundler read.
-  const stamps = Object.fromEntries(files.map((file) => [file, stampOf(file)]));
-  const isEdited = files.some((file) => changeTimeOf(file) > time - MIN_AGE);
-  if (isEdited || outcome.bundle === undefined) {
-    Deno.removeSync(folder, { recursive: true });
-  }
-  if (isEdited) return undefined;
-  return { deno: Deno.version.deno, time, stamps, ...outcome };
-}
+      CHECK_BUNDLE.entry,
+    ], { root: INSTALLATION, timeout });
+    return `${folder}/entry.js`;
+  },
+});
 
-function changeTimeOf(file: string): number {
-  const { ctime, mtime } = Deno.statSync(file);
-  return (ctime ?? mtime)?.getTime() ?? Infinity;
-}
-
-/** Creates the bundle's folder, and returns the flags of the bundler. */
 function configure(folder: string): string[] {
-  const { imports } = JSON.parse(Deno.readTextFileSync(CONFIG));
+  Deno.writeTextFileSync(`${folder}/installation.js`, FIXED_INSTALLATION);
+  const imports = withSubpaths({
+    ...JSON.parse(Deno.readTextFileSync(CONFIG)).imports,
+    ...replacements,
+    [urlOf("../../store/installation.ts")]: "./installation.js",
+  });
   const importMap = `${folder}/import_map.json`;
-  Deno.mkdirSync(folder);
-  Deno.writeTextFileSync(
-    importMap,
-    JSON.stringify({ imports: withSubpaths({ ...imports, ...replacements }) }),
-  );
-  // The bundler may add to the lock file, so it gets a copy.
-  Deno.copyFileSync(LOCK, `${folder}/packages.lock`);
+  Deno.writeTextFileSync(importMap, JSON.stringify({ imports }));
+  // The bundler may add to the lock file, so it gets a writable copy.
+  Deno.writeFileSync(`${folder}/packages.lock`, Deno.readFileSync(LOCK));
   return [
-    "--quiet",
     "--no-config",
     "--node-modules-dir=none",
     `--import-map=${importMap}`,
@@ -143,39 +89,4 @@ function withSubpaths(imports: Record<string, string>): Record<string, string> {
     .filter(([, target]) => target.startsWith("npm:"))
     .map(([name, target]) => [`${name}/`, `${target.replace(":", ":/")}/`]);
   return { ...imports, ...Object.fromEntries(subpaths) };
-}
-
-/** Returns the local files in the output of `deno info --json`. */
-function sourcesIn(graph: string): string[] {
-  const { modules }: { modules: { specifier: string }[] } = JSON.parse(graph);
-  return modules.map(({ specifier }) => specifier)
-    .filter((specifier) => specifier.startsWith("file:"))
-    .map((specifier) => fileURLToPath(specifier));
-}
-
-/**
- * Runs Deno and returns its output.
- *
- * @throws {Error} if Deno fails or `signal` is aborted
- */
-async function deno(args: string[], signal: AbortSignal): Promise<string> {
-  const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args,
-    signal,
-    env: { NO_COLOR: "1" },
-    stdin: "null",
-  }).output();
-  const decoder = new TextDecoder();
-  if (success) return decoder.decode(stdout);
-  throw new Error(signal.aborted ? "timed out" : decoder.decode(stderr));
-}
-
-/** Deletes all but the newest bundles, and never the current bundle. */
-function deleteOldBundles(cache: string, current: string | undefined): void {
-  const bundles = Array.from(Deno.readDirSync(cache), ({ name }) => name)
-    .filter((name) => /^check-\d+$/.test(name) && name !== current)
-    .toSorted();
-  for (const name of bundles.slice(0, -OLD_BUNDLES)) {
-    Deno.removeSync(`${cache}/${name}`, { recursive: true });
-  }
 }

@@ -8,13 +8,13 @@
  *
  * @module
  */
-import { type Manifest, readCurrentManifest } from "./manifest.ts";
-
-/**
- * The parent of each bundle's folder. A bundle is thus two folders below the
- * root, like the modules that locate the root relative to their own URL.
- */
-const CACHE = "../../../.deno";
+import {
+  cacheFolders,
+  findBundle,
+  type Manifest,
+} from "../../cache/manifest.ts";
+import { CHECK_BUNDLE } from "./key.ts";
+import { loadOrExit } from "./load.ts";
 
 /**
  * The environment variable that makes `check` run from source, which gives
@@ -30,15 +30,15 @@ export async function tryQuickStart(args: readonly string[]): Promise<void> {
   const [name, ...rest] = args[0] === "workbench" ? args.slice(1) : args;
   if (name !== "check" || import.meta.dirname === undefined) return;
   if (Deno.env.get(FROM_SOURCE)) return;
-  const cache = `${import.meta.dirname}/${CACHE}`;
-  const manifestPath = `${cache}/check.json`;
-  const manifest = readCurrentManifest(manifestPath);
-  // A copy of the project must not rely on the sources of the original.
-  const isOurs = manifest?.stamps[`${import.meta.dirname}/entry.ts`];
-  const { bundle } = (isOurs ? manifest : await build(cache, manifestPath)) ??
-    {};
-  if (bundle === undefined) return;
-  const url = new URL(`${CACHE}/${bundle}/entry.js`, import.meta.url).href;
+  const root = import.meta.dirname.slice(
+    0,
+    -"workbench/cli/quick_start".length,
+  );
+  const folders = cacheFolders(root);
+  const { script } = findBundle(CHECK_BUNDLE, folders) ??
+    await build(folders) ?? {};
+  if (script === undefined) return;
+  const url = `file://${script.split("/").map(encodeURIComponent).join("/")}`;
   // Another process may have deleted the bundle since the manifest was read.
   const entry: typeof import("./entry.ts") | undefined = await import(url)
     .catch(() => undefined);
@@ -46,11 +46,13 @@ export async function tryQuickStart(args: readonly string[]): Promise<void> {
 }
 
 async function build(
-  cache: string,
-  manifestPath: string,
+  folders: readonly string[],
 ): Promise<Manifest | undefined> {
-  // Deno would load a module with a literal specifier at every start.
-  const url = new URL("./build.ts", import.meta.url).href;
-  const { buildBundle }: typeof import("./build.ts") = await import(url);
-  return await buildBundle(cache, manifestPath);
+  const { checkRecipe } = await loadOrExit<typeof import("./build.ts")>(
+    new URL("./build.ts", import.meta.url),
+  );
+  const { cachedBundle } = await loadOrExit<
+    typeof import("../../cache/cache.ts")
+  >(new URL("../../cache/cache.ts", import.meta.url));
+  return cachedBundle(checkRecipe(), folders);
 }

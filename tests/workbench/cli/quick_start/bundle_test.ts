@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { buildBundle } from "../../../../workbench/cli/quick_start/build.ts";
+import { cachedBundle } from "../../../../workbench/cache/cache.ts";
+import { checkRecipe } from "../../../../workbench/cli/quick_start/build.ts";
 import * as quickFs from "../../../../workbench/cli/quick_start/builtins/fs.ts";
 import * as quickPath from "../../../../workbench/cli/quick_start/builtins/path.ts";
 import { CheckFolder } from "../../../support/check_command.ts";
@@ -31,34 +32,24 @@ async function outcomeOf(folder: string, module: string, args: string[]) {
 
 Deno.test("the bundle of check behaves like the sources", async (test) => {
   using folder = new CheckFolder();
-  const manifest = await buildBundle(
-    folder.path,
-    `${folder.path}/check.json`,
-    BUILD_TIMEOUT,
-  );
-  assert.ok(manifest !== undefined, "a source was edited during the test");
-  assert.equal(manifest.failure, undefined);
-  const bundle = `${folder.path}/${manifest.bundle}`;
+  const manifest = cachedBundle(checkRecipe(BUILD_TIMEOUT), [folder.path]);
+  assert.ok(manifest?.script, manifest?.failure);
+  const { inputs, script } = manifest;
 
-  await test.step("only known modules depend on their own location", () => {
-    // In the bundle, a module may use its URL only to find the project's root.
-    const located = Object.keys(manifest.stamps)
+  await test.step("no module depends on its own location", () => {
+    const located = Object.keys(inputs)
       .filter((file) => !file.endsWith("quick_start/build.ts"))
       .filter((file) =>
         /import\.meta\.(url|dirname|filename|resolve)/
           .test(Deno.readTextFileSync(file))
       );
-    assert.deepEqual(located.map((file) => path.relative(ROOT, file)).sort(), [
-      "workbench/store/bundle.ts",
-      "workbench/store/bundler.ts",
-      "workbench/store/write_report.ts",
-    ]);
+    assert.deepEqual(located, []);
   });
 
   await test.step("an invalid CSV history has the same result", async () => {
     folder.write(
       "main.js",
-      `import { tryCheck } from ${JSON.stringify(`${bundle}/entry.js`)};`,
+      `import { tryCheck } from ${JSON.stringify(script)};`,
       "await tryCheck(Deno.args);",
     ).write(
       "stale.csv",
@@ -78,17 +69,11 @@ Deno.test("the bundle of check behaves like the sources", async (test) => {
   });
 });
 
-Deno.test("a build that times out leaves a record but no bundle", async () => {
+Deno.test("a build that times out leaves a record but no bundle", () => {
   using folder = new CheckFolder();
-  const manifest = await buildBundle(
-    folder.path,
-    `${folder.path}/check.json`,
-    0,
-  );
-  assert.deepEqual([manifest?.failure, manifest?.bundle], [
-    "timed out",
-    undefined,
-  ]);
+  const manifest = cachedBundle(checkRecipe(1), [folder.path]);
+  assert.match(`${manifest?.failure}`, /ETIMEDOUT/);
+  assert.equal(manifest?.script, undefined);
   assert.deepEqual(fs.readdirSync(folder.path).sort(), [
     "check.json",
     "check.json.lock",

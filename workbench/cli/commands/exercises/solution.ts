@@ -12,7 +12,7 @@ import { lessons } from "../../../../lessons/lessons.ts";
 import { say } from "../../../cluster/terminal.ts";
 import { Arguments, type Command } from "../../../run/arguments.ts";
 import { type CommandModule } from "../../command_module.ts";
-import { INSTALLATION } from "../../installation.ts";
+import { INSTALLATION } from "../../../store/installation.ts";
 import { Project } from "../../project/project.ts";
 import { type Selection, selectStage } from "./select_stage.ts";
 import { formatSuggestions, wrap } from "./stage_text.ts";

@@ -1,11 +1,11 @@
 /**
- * Replaces `node:crypto`, `node:fs/promises`, `node:url` and `node:util`, which
- * `check` imports but usually does not call.
+ * Replaces the `node:` modules that `check` imports but usually does not call.
  *
  * @module
  */
 import { forwarded } from "./on_demand.ts";
 
+export const spawnSync = forwarded("node:child_process", "spawnSync");
 export const createHash = forwarded("node:crypto", "createHash");
 export const readFile = forwarded("node:fs/promises", "readFile");
 export const realpath = forwarded("node:fs/promises", "realpath");

@@ -1,0 +1,11 @@
+/**
+ * The entry point through which `run.sh` runs the challenges.
+ *
+ * @module
+ */
+import { loadOrExit } from "./load.ts";
+
+const { runChallenges } = await loadOrExit<
+  typeof import("../run_challenges.ts")
+>(new URL("../run_challenges.ts", import.meta.url));
+await runChallenges();
