@@ -37,7 +37,7 @@ interface Machine {
 }
 
 async function withMachine(test: (machine: Machine) => Promise<void>) {
-  const folder = await Deno.makeTempDir();
+  const folder = await Deno.realPath(await Deno.makeTempDir());
   try {
     await Deno.mkdir(join(folder, "bin"));
     await Deno.symlink(Deno.execPath(), join(folder, "bin", "deno"));
@@ -469,6 +469,22 @@ Deno.test("run.sh: the script works through a symlink", () =>
     const { code, out, err } = await output(command(machine, gg, ["1"]));
     assert.equal(code, 0, err);
     assert.match(out, /^1 deno /);
+  }));
+
+Deno.test("run.sh: a clone with CRLF conversion starts, and so do its solutions", () =>
+  withMachine(async (machine) => {
+    const script = `
+      git init -q origin
+      cd origin
+      cp -R "$0/.gitattributes" "$0/run.sh" "$0/echo.ts" "$0/lib" .
+      git add .
+      git -c user.name=a -c user.email=a@example.com commit -qm copy
+      git -c core.autocrlf=true clone -q . ../clone
+      ../clone/run.sh deno --version
+      ../clone/echo.ts`;
+    const shell = command(machine, "/bin/sh", ["-ec", script, ROOT]);
+    const { code, err } = await output(shell);
+    assert.equal(code, 0, err);
   }));
 
 Deno.test("run.sh: compile fails if the executable does not answer init", () =>

@@ -23,3 +23,17 @@ jobs:
         with:
           node-version: 22
       - run: .ci/run
+
+  # This job has not run yet, so its failures do not fail the workflow. Remove
+  # continue-on-error once it passes.
+  macos:
+    runs-on: macos-latest
+    continue-on-error: true
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: ./run.sh --time-limit 4
+      - run: ./run.sh test

@@ -44,14 +44,14 @@ export function programsIn(folder: string): string[] {
 }
 
 /**
- * A cache that rereads a file only when its size or modification time changes.
+ * A cache that rereads a file only when it is edited or replaced.
  */
 export class ReadFiles {
   readonly #cache = new Map<string, { mark: string; text: string }>();
 
   read(path: string): string {
-    const { mtimeMs, size } = statSync(path);
-    const mark = `${mtimeMs}/${size}`;
+    const { ino, size, mtimeMs, ctimeMs } = statSync(path);
+    const mark = `${ino}/${size}/${mtimeMs}/${ctimeMs}`;
     const known = this.#cache.get(path);
     if (known?.mark === mark) return known.text;
     const text = readFileSync(path, "utf8");

@@ -2,7 +2,13 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { CHROMIUM } from "../support/browser/chromium.ts";
-import { isAlive, lineIn, read, until } from "../support/processes.ts";
+import {
+  isAlive,
+  lineIn,
+  NEEDS_PROC,
+  read,
+  until,
+} from "../support/processes.ts";
 
 const module =
   new URL("../support/browser/shared_browser.ts", import.meta.url).href;
@@ -25,7 +31,7 @@ const program = (reportPath: string) => `
 Deno.test({
   name:
     "shared browser: the browser exits with its parent, even if the parent is killed",
-  ignore: CHROMIUM === undefined,
+  ignore: CHROMIUM === undefined || NEEDS_PROC.ignore,
   async fn() {
     const folder = Deno.makeTempDirSync();
     try {

@@ -4,6 +4,14 @@
  * @module
  */
 
+/**
+ * The options of a test that reads `/proc`, as {@linkcode isAlive} and
+ * {@linkcode childrenOf} do.
+ */
+export const NEEDS_PROC: { readonly ignore: boolean } = {
+  ignore: Deno.build.os !== "linux",
+};
+
 /** Returns whether a process exists and is not a zombie. */
 export function isAlive(pid: number): boolean {
   const state = /\) (\S)/.exec(read(`/proc/${pid}/stat`))?.[1];

@@ -283,13 +283,13 @@ export class StoredFile {
   }
 }
 
-/** Creates or replaces a symbolic link. */
+/** Creates or replaces a symbolic link. Any other kind of file is kept. */
 export function pointTo(path: string, link: string): void {
-  rmSync(link, { force: true });
+  if (target(link) !== undefined) rmSync(link, { force: true });
   try {
     symlinkSync(path, link);
   } catch (error) {
-    // A concurrent run created the link first, which is acceptable.
+    // A concurrent run created the link first, or the file is the user's.
     if (
       !(error instanceof Error && "code" in error && error.code === "EEXIST")
     ) {

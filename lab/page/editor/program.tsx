@@ -5,7 +5,7 @@
  * @module
  */
 import { basename, relative } from "pathe";
-import { useMemo } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
 import { counted } from "../../../checkers/findings/words.ts";
 import { type Catalog, runnablePaths } from "../../run/catalog.ts";
 import { findStep } from "../../run/routes.ts";
@@ -53,9 +53,13 @@ export function ProgramPanel(props: Props) {
   const text = plan.edits[path] ?? original;
   const mark = useMemo(() => markOf(failure, path), [failure, path]);
   const drafts = new Drafts(useSavedValues());
-  const draft = drafts.text(path);
+  const otherDraft = drafts.other(path, text);
+  // Several keystrokes may arrive before the next render.
+  const shown = useRef(text);
+  shown.current = text;
   const write = (text: string) => {
-    drafts.save(plan, text === original ? undefined : text);
+    drafts.save(plan, text === original ? undefined : text, shown.current);
+    shown.current = text;
     change((plan) =>
       text === original
         ? unedited(plan)
@@ -96,13 +100,16 @@ export function ProgramPanel(props: Props) {
             Undo my changes
           </button>
         )}
-        {!isChanged && draft !== undefined && draft !== text && (
+        {otherDraft !== undefined && (
           <button
             type="button"
             class="link"
-            onClick={() => write(draft)}
+            onClick={() => {
+              drafts.restore(path, otherDraft);
+              write(otherDraft);
+            }}
           >
-            Restore my changes
+            {isChanged ? "Other draft" : "Restore my changes"}
           </button>
         )}
       </div>

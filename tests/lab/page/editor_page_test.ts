@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { type Page } from "playwright-core";
 import { type PageSettings } from "../../support/browser/chromium.ts";
 import { type TestSettings } from "../../support/browser/pages.ts";
-import { editor, testRun } from "../../support/browser/lab.ts";
+import { editor, testRun, write } from "../../support/browser/lab.ts";
 
 // cspell:ignore nserv
 
@@ -155,4 +155,29 @@ test("Control-Enter runs the program again", async (page) => {
       globalThis.jobs++;
       return postMessage.apply(this, args);
     };`,
+});
+
+test("editing the program that a URL opens keeps the saved draft", async (page) => {
+  const button = (name: string) => page.getByRole("button", { name });
+  const shows = (text: string) => editor(page).getByText(text).waitFor();
+  await page.evaluate("localStorage.clear()"); // Other tests leave drafts.
+  const unedited = page.url();
+  await write(page, "// first");
+  await page.keyboard.type(" draft");
+  await page.waitForURL((url) => url.href !== unedited);
+  assert.equal(await button("Other draft").count(), 0);
+
+  await page.goto(unedited);
+  await button("Restore my changes").waitFor();
+  await shows("export default function");
+  await write(page, "// second draft");
+  await button("Other draft").click();
+  await shows("// first draft");
+  await button("Other draft").click();
+  await shows("// second draft");
+
+  await button("Undo my changes").click();
+  await button("Restore my changes").click();
+  await shows("// first draft");
+  assert.equal(await button("Other draft").count(), 0);
 });

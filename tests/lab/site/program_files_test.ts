@@ -23,15 +23,14 @@ Deno.test("program files: skips packages, hidden folders and data folders", () =
     return Promise.resolve();
   }));
 
-Deno.test("program files: a file is reread only after it changes", () =>
+Deno.test("program files: a file is reread even if its size and time are unchanged", () =>
   withStore({ "a.ts": "old" }, async (folder) => {
     const path = `${folder}/a.ts`;
     const files = new ReadFiles();
     await Deno.utime(path, 1, 1);
     assert.equal(files.read(path), "old");
-    await Deno.writeTextFile(path, "new");
-    await Deno.utime(path, 1, 1);
-    assert.equal(files.read(path), "old", "the size and time are unchanged");
-    await Deno.utime(path, 2, 2);
+    await Deno.writeTextFile(`${path}.new`, "new");
+    await Deno.utime(`${path}.new`, 1, 1);
+    await Deno.rename(`${path}.new`, path);
     assert.equal(files.read(path), "new");
   }));

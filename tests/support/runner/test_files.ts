@@ -266,6 +266,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/viewer/workloads/transactions_test.ts": () => import("../../../tests/viewer/workloads/transactions_test.ts"),
   "tests/viewer/workloads/values_test.ts": () => import("../../../tests/viewer/workloads/values_test.ts"),
   "tests/workbench/cache/cache_test.ts": () => import("../../../tests/workbench/cache/cache_test.ts"),
+  "tests/workbench/cache/clone_test.ts": () => import("../../../tests/workbench/cache/clone_test.ts"),
   "tests/workbench/cli/build/build_program_test.ts": () => import("../../../tests/workbench/cli/build/build_program_test.ts"),
   "tests/workbench/cli/build/cargo_binaries_test.ts": () => import("../../../tests/workbench/cli/build/cargo_binaries_test.ts"),
   "tests/workbench/cli/challenges_test.ts": () => import("../../../tests/workbench/cli/challenges_test.ts"),

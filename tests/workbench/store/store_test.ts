@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isInProgress } from "../../../workbench/store/run_folder.ts";
-import { StoredFile } from "../../../workbench/store/store.ts";
+import { pointTo, StoredFile } from "../../../workbench/store/store.ts";
 import { until } from "../../support/processes.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
@@ -71,7 +71,9 @@ for (const [name, command] of Object.entries(commands)) {
     }));
 }
 
-Deno.test("store: a write error is reported only once", () => {
+Deno.test("store: a write error is reported only once", {
+  ignore: Deno.build.os !== "linux", // for /dev/full
+}, () => {
   const errors: string[] = [];
   const file = new StoredFile("/dev/full", (path, error) => {
     errors.push(`${path}: ${error}`);
@@ -82,6 +84,13 @@ Deno.test("store: a write error is reported only once", () => {
   assert.equal(errors.length, 1, errors.join());
   assert.match(errors[0], /dev\/full: .*[Nn]o space left/);
 });
+
+Deno.test("store: a user's file named latest is not replaced", () =>
+  inFolder(async (folder) => {
+    await Deno.writeTextFile(`${folder}/latest`, "mine");
+    pointTo(folder, `${folder}/latest`);
+    assert.equal(await Deno.readTextFile(`${folder}/latest`), "mine");
+  }));
 
 Deno.test("store: a file contains all writes in order", async () => {
   const path = await Deno.makeTempFile();

@@ -23,14 +23,21 @@ type Files = Map<string, string>;
 const EXECUTABLE_MODE = 0o755;
 const REGULAR_MODE = 0o644;
 
-/** Writes the files of a new project into a folder, which may not exist yet. */
+/** Keeps Git from converting line endings, which would break shebang lines. */
+const GIT_ATTRIBUTES = "* text=auto eol=lf\n";
+
+/**
+ * Writes the files of a new project into a folder, which may not exist yet.
+ *
+ * @throws {Error} instead of overwriting a file
+ */
 export function createProject(root: string, language: Language): Project {
   for (const [name, text] of projectFiles(language)) {
     const path = join(root, name);
     // Derive the mode from the content, because packing may have changed it.
     const mode = text.startsWith("#!/") ? EXECUTABLE_MODE : REGULAR_MODE;
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text, { mode });
+    writeFileSync(path, text, { mode, flag: "wx" });
   }
   return Project.initialize(root, language);
 }
@@ -40,6 +47,7 @@ function projectFiles(language: Language): Files {
   for (const [name, text] of readFolder(`exercises/templates/${language.id}`)) {
     files.set(nameInProject(name), text);
   }
+  files.set(".gitattributes", GIT_ATTRIBUTES);
   files.set(WORKFLOW_FILE, formatWorkflow(language));
   if (language.id !== "typescript") return files;
   for (const [name, text] of readFolder("lib")) files.set(`lib/${name}`, text);

@@ -75,11 +75,22 @@ export class Watchdog implements AsyncDisposable {
   }
 }
 
-/** Sends a signal to a process group, if the group still exists. */
-export function signalGroup(group: number, signal: Deno.Signal): void {
+/**
+ * Sends a signal to a process group, if the group still has a live process.
+ *
+ * @param kill the system call
+ */
+export function signalGroup(
+  group: number,
+  signal: Deno.Signal,
+  kill: typeof Deno.kill = Deno.kill,
+): void {
   try {
-    Deno.kill(-group, signal);
+    kill(-group, signal);
   } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
+    // macOS reports EPERM for a group that holds only zombies.
+    const isGone = error instanceof Deno.errors.NotFound ||
+      error instanceof Deno.errors.PermissionDenied;
+    if (!isGone) throw error;
   }
 }

@@ -24,6 +24,7 @@ Deno.test("new: every language has a starter for every exercise", () => {
     using learner = new Learner(language.id);
     const files = [
       "README.md",
+      ".gitattributes",
       ".gitignore",
       ".github/workflows/glomers.yml",
       ...exercises.map(({ id }) => language.source(id)),
@@ -59,6 +60,18 @@ Deno.test("new: a usage error exits with 2 and writes nothing", async () => {
   }
   const names = readdirSync(folder.path, { recursive: true });
   assert.deepEqual(names.sort(), ["full", "full/notes"]);
+});
+
+Deno.test("new: no spelling of a path overwrites a project", async () => {
+  using folder = folderWith({ "work/echo.py": "# mine", "far/away/file": "" });
+  Deno.symlinkSync("far/away", join(folder.path, "link"));
+  for (const path of ["missing/../work", "link/../work", "work/missing/.."]) {
+    const ended = await shell(`"$GLOMERS" new python ${path}`, folder.path);
+    assert.equal(ended.code, 2, ended.text);
+  }
+  const work = join(folder.path, "work");
+  assert.deepEqual(readdirSync(work), ["echo.py"]);
+  assert.equal(Deno.readTextFileSync(join(work, "echo.py")), "# mine");
 });
 
 Deno.test("hint: each call reveals one more hint, also in a subfolder", async () => {

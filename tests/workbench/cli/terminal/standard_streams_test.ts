@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { CheckFolder } from "../../../support/check_command.ts";
-import { isAlive, read } from "../../../support/processes.ts";
+import { isAlive, NEEDS_PROC, read } from "../../../support/processes.ts";
 
 const pathOf = (file: string): string =>
   fileURLToPath(new URL(`../../../../${file}`, import.meta.url));
@@ -128,23 +128,27 @@ Deno.test("output: a closed pipe ends a command quietly, with exit code 141", as
   }
 });
 
-Deno.test("output: a closed pipe stops the nodes before the command exits", async () => {
-  using desk = new CheckFolder();
-  writeScript(
-    desk,
-    "node",
-    `echo $$ >"${desk.path}/pid"`,
-    "echo up >&2",
-    "exec sleep 600",
-  );
-  const result = await shell(
-    desk,
-    `${CLOSED_PIPE}; glomers test ${ECHO} --bin node --log-stderr 2>&3`,
-  );
-  assert.deepEqual(result, { code: 141, out: "", err: "" });
-  const pid = Number(read(`${desk.path}/pid`));
-  assert.ok(pid > 0 && !isAlive(pid));
-});
+Deno.test(
+  "output: a closed pipe stops the nodes before the command exits",
+  NEEDS_PROC,
+  async () => {
+    using desk = new CheckFolder();
+    writeScript(
+      desk,
+      "node",
+      `echo $$ >"${desk.path}/pid"`,
+      "echo up >&2",
+      "exec sleep 600",
+    );
+    const result = await shell(
+      desk,
+      `${CLOSED_PIPE}; glomers test ${ECHO} --bin node --log-stderr 2>&3`,
+    );
+    assert.deepEqual(result, { code: 141, out: "", err: "" });
+    const pid = Number(read(`${desk.path}/pid`));
+    assert.ok(pid > 0 && !isAlive(pid));
+  },
+);
 
 Deno.test("output: the log limit ends processes that flood stderr", async () => {
   using desk = new CheckFolder();

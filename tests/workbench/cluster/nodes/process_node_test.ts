@@ -117,15 +117,21 @@ Deno.test("process: a node that has printed nothing gets advice to flush", (t) =
     return Promise.resolve();
   }));
 
-Deno.test("process: an exit is reported even if a grandchild keeps the pipes open", () =>
-  withNode("orphan", async (_, events) => {
-    const pid = Number((await events.type()).slice(1));
-    try {
-      assertMentions(await events.next(), 5);
-    } finally {
-      Deno.kill(pid, "SIGKILL");
-    }
-  }));
+Deno.test(
+  "process: an exit is reported even if a grandchild keeps the pipes open",
+  {
+    ignore: Deno.build.os !== "linux", // for the setsid command
+  },
+  () =>
+    withNode("orphan", async (_, events) => {
+      const pid = Number((await events.type()).slice(1));
+      try {
+        assertMentions(await events.next(), 5);
+      } finally {
+        Deno.kill(pid, "SIGKILL");
+      }
+    }),
+);
 
 Deno.test("process: only the first invalid line is reported", (t) =>
   withNode("garbage", async (node, events) => {

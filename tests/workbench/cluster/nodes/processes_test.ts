@@ -3,7 +3,12 @@ import { fileURLToPath } from "node:url";
 import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { type TestResult } from "../../../../workbench/store/test_result.ts";
 import { runTest } from "../../../../workbench/run/run.ts";
-import { isAlive, read, until } from "../../../support/processes.ts";
+import {
+  isAlive,
+  NEEDS_PROC,
+  read,
+  until,
+} from "../../../support/processes.ts";
 import { Interrupted } from "../../../../workbench/run/lifecycle.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 
@@ -98,17 +103,21 @@ Deno.test("processes: the error for a file that is not executable suggests chmod
   assertMentions(errorOf(await run(["--bin", bin])), "+x", bin);
 });
 
-Deno.test("processes: no child of a node survives an interrupted run", async () => {
-  const abort = new AbortController();
-  const run = bad("family", abort.signal);
-  const started = await findChildren("sleep 60");
-  assert.ok(started.length > 0, "the node has children");
-  abort.abort();
-  const { valid, explanation } = await run;
-  assert.equal(valid, "unknown");
-  assert.deepEqual(explanation, [new Interrupted().message]);
-  for (const pid of started) assert.ok(!isAlive(pid), `${pid} survived`);
-});
+Deno.test(
+  "processes: no child of a node survives an interrupted run",
+  NEEDS_PROC,
+  async () => {
+    const abort = new AbortController();
+    const run = bad("family", abort.signal);
+    const started = await findChildren("sleep 60");
+    assert.ok(started.length > 0, "the node has children");
+    abort.abort();
+    const { valid, explanation } = await run;
+    assert.equal(valid, "unknown");
+    assert.deepEqual(explanation, [new Interrupted().message]);
+    for (const pid of started) assert.ok(!isAlive(pid), `${pid} survived`);
+  },
+);
 
 Deno.test("processes: Ctrl-C ends a run with status 130 and an unknown verdict", async () => {
   const cwd = Deno.makeTempDirSync();

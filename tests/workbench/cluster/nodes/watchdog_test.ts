@@ -2,11 +2,15 @@ import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { triedOf } from "../../../support/tries.ts";
-import { Watchdog } from "../../../../workbench/cluster/nodes/watchdog.ts";
+import {
+  signalGroup,
+  Watchdog,
+} from "../../../../workbench/cluster/nodes/watchdog.ts";
 import {
   childrenOf,
   isAlive,
   lineIn,
+  NEEDS_PROC,
   until,
 } from "../../../support/processes.ts";
 
@@ -72,68 +76,97 @@ async function killAndWait(
   await until(`${allPids} are gone`, () => !allPids.some(isAlive));
 }
 
-Deno.test("watchdog: a node that ignores signals does not outlive a killed workbench", () =>
-  withCommand(async ({ folder, start }) => {
-    const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
-    await killAndWait(workbench, pids);
-  }));
+Deno.test(
+  "watchdog: a node that ignores signals does not outlive a killed workbench",
+  NEEDS_PROC,
+  () =>
+    withCommand(async ({ folder, start }) => {
+      const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
+      await killAndWait(workbench, pids);
+    }),
+);
 
-Deno.test("watchdog: a stopped node does not outlive a killed workbench", () =>
-  withCommand(async ({ folder, start }) => {
-    const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
-    Deno.kill(-pids[0], "SIGSTOP");
-    await killAndWait(workbench, pids);
-  }));
+Deno.test(
+  "watchdog: a stopped node does not outlive a killed workbench",
+  NEEDS_PROC,
+  () =>
+    withCommand(async ({ folder, start }) => {
+      const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
+      Deno.kill(-pids[0], "SIGSTOP");
+      await killAndWait(workbench, pids);
+    }),
+);
 
-Deno.test("watchdog: a node's children do not outlive a killed workbench", () =>
-  withCommand(async ({ folder, start }) => {
-    const { workbench, pids } = await startNode(folder, start, "parent.sh");
-    assert.equal(pids.length, 2);
-    await killAndWait(workbench, pids);
-  }));
+Deno.test(
+  "watchdog: a node's children do not outlive a killed workbench",
+  NEEDS_PROC,
+  () =>
+    withCommand(async ({ folder, start }) => {
+      const { workbench, pids } = await startNode(folder, start, "parent.sh");
+      assert.equal(pids.length, 2);
+      await killAndWait(workbench, pids);
+    }),
+);
 
-Deno.test("watchdog: a looping simulation does not outlive a killed workbench", () =>
-  withCommand(async ({ folder, start }) => {
-    const program = `${folder}/loops.ts`;
-    await Deno.writeTextFile(
-      program,
-      `export default () => { console.error("looping"); for (;;); };`,
-    );
-    const flags = `simulate -w echo --program ${program} --seeds 1 ` +
-      "--seed-timeout 3600 --log-stderr";
-    const workbench = start("glomers.ts", flags.split(" "));
-    const [shown, rest] = workbench.stderr.tee();
-    for await (const text of shown.pipeThrough(new TextDecoderStream())) {
-      if (text.includes("looping")) break;
+Deno.test(
+  "watchdog: a looping simulation does not outlive a killed workbench",
+  NEEDS_PROC,
+  () =>
+    withCommand(async ({ folder, start }) => {
+      const program = `${folder}/loops.ts`;
+      await Deno.writeTextFile(
+        program,
+        `export default () => { console.error("looping"); for (;;); };`,
+      );
+      const flags = `simulate -w echo --program ${program} --seeds 1 ` +
+        "--seed-timeout 3600 --log-stderr";
+      const workbench = start("glomers.ts", flags.split(" "));
+      const [shown, rest] = workbench.stderr.tee();
+      for await (const text of shown.pipeThrough(new TextDecoderStream())) {
+        if (text.includes("looping")) break;
+      }
+      const pids = childrenOf(workbench.pid);
+      workbench.kill("SIGKILL");
+      await Promise.all([
+        rest.cancel(),
+        workbench.stdout.cancel(),
+        workbench.status,
+      ]);
+      assert.ok(pids.length >= 2);
+      await until(`${pids} are gone`, () => !pids.some(isAlive));
+    }),
+);
+
+Deno.test(
+  "watchdog: only the groups that are still watched are killed",
+  NEEDS_PROC,
+  async () => {
+    const sleep = () =>
+      new Deno.Command("sleep", { args: ["1000"], detached: true }).spawn();
+    const [kept, forgotten] = [sleep(), sleep()];
+    try {
+      {
+        await using watchdog = new Watchdog();
+        for (const { pid } of [forgotten, kept]) watchdog.watch(pid);
+        watchdog.forget(forgotten.pid);
+      }
+      const { signal } = await kept.status;
+      assert.equal(signal, "SIGKILL");
+      assert.ok(isAlive(forgotten.pid));
+    } finally {
+      forgotten.kill("SIGKILL");
+      await forgotten.status;
     }
-    const pids = childrenOf(workbench.pid);
-    workbench.kill("SIGKILL");
-    await Promise.all([
-      rest.cancel(),
-      workbench.stdout.cancel(),
-      workbench.status,
-    ]);
-    assert.ok(pids.length >= 2);
-    await until(`${pids} are gone`, () => !pids.some(isAlive));
-  }));
+  },
+);
 
-Deno.test("watchdog: only the groups that are still watched are killed", async () => {
-  const sleep = () =>
-    new Deno.Command("sleep", { args: ["1000"], detached: true }).spawn();
-  const [kept, forgotten] = [sleep(), sleep()];
-  try {
-    {
-      await using watchdog = new Watchdog();
-      for (const { pid } of [forgotten, kept]) watchdog.watch(pid);
-      watchdog.forget(forgotten.pid);
-    }
-    const { signal } = await kept.status;
-    assert.equal(signal, "SIGKILL");
-    assert.ok(isAlive(forgotten.pid));
-  } finally {
-    forgotten.kill("SIGKILL");
-    await forgotten.status;
-  }
+Deno.test("watchdog: signaling a group of zombies is not an error", () => {
+  const signalWith = (error: Error) => () =>
+    signalGroup(123, "SIGKILL", () => {
+      throw error;
+    });
+  assert.doesNotThrow(signalWith(new Deno.errors.PermissionDenied("EPERM")));
+  assert.throws(signalWith(new TypeError("invalid signal")), TypeError);
 });
 
 const endless = {
@@ -156,21 +189,25 @@ for (const [file, commands] of Object.entries(endless)) {
       ? flags.split(" ")[0]
       : basename(file, ".ts");
     for (const signal of signals) {
-      Deno.test(`${name}: ${signal} ends the command and all of its processes`, () =>
-        withCommand(async ({ start }) => {
-          const workbench = start(file, flags.split(" "));
-          // Wait for the watchdog and for a node or a worker.
-          await until(
-            "the command has child processes",
-            () => childrenOf(workbench.pid).length >= 2,
-          );
-          const pids = childrenOf(workbench.pid);
-          workbench.kill(signal);
-          const { code, signal: killedBy, stderr } = await workbench.output();
-          assert.equal(killedBy, null);
-          assert.equal(code, codes[signal], new TextDecoder().decode(stderr));
-          assert.deepEqual(pids.filter(isAlive), []);
-        }));
+      Deno.test(
+        `${name}: ${signal} ends the command and all of its processes`,
+        NEEDS_PROC,
+        () =>
+          withCommand(async ({ start }) => {
+            const workbench = start(file, flags.split(" "));
+            // Wait for the watchdog and for a node or a worker.
+            await until(
+              "the command has child processes",
+              () => childrenOf(workbench.pid).length >= 2,
+            );
+            const pids = childrenOf(workbench.pid);
+            workbench.kill(signal);
+            const { code, signal: killedBy, stderr } = await workbench.output();
+            assert.equal(killedBy, null);
+            assert.equal(code, codes[signal], new TextDecoder().decode(stderr));
+            assert.deepEqual(pids.filter(isAlive), []);
+          }),
+      );
     }
   }
 }

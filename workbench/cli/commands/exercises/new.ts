@@ -4,7 +4,7 @@
  * @module
  */
 import { readdirSync, statSync } from "node:fs";
-import { relative, resolve } from "node:path";
+import { normalize, relative, resolve } from "node:path";
 import { didYouMean } from "../../../../checkers/util/closest.ts";
 import { quoted, UsageError } from "../../../../checkers/util/flags.ts";
 import { messageOf } from "../../../../lib/errors.ts";
@@ -43,8 +43,10 @@ function run(args: readonly string[]): number {
       `expected a language (${LANGUAGE_CHOICES}) and a folder`,
     );
   }
-  const [name, folder] = words;
-  const language = languageNamed(name);
+  const language = languageNamed(words[0]);
+  // `resolve` removes `..` without consulting the file system, so the path as
+  // typed may name another folder than the one that receives the files.
+  const folder = normalize(words[1]);
   const root = resolve(folder);
   try {
     requireEmpty(folder);

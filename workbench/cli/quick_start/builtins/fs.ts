@@ -11,7 +11,6 @@ const real = <Result>(name: string) => forwarded<Result>("node:fs", name);
 export const appendFileSync = real("appendFileSync");
 export const readdirSync = real("readdirSync");
 export const readFileSync = real("readFileSync");
-export const readlinkSync = real("readlinkSync");
 export const realpathSync = real("realpathSync");
 export const renameSync = real("renameSync");
 
@@ -71,6 +70,11 @@ export function rmSync(path: string, options?: { force?: boolean }): void {
     if (error instanceof Deno.errors.NotFound && options?.force) return;
   }
   real("rmSync")(path, options);
+}
+
+/** Throws Deno's errors, because every new store causes one. */
+export function readlinkSync(path: string): string {
+  return Deno.readLinkSync(path);
 }
 
 export function symlinkSync(target: string, link: string): void {
