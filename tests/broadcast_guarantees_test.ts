@@ -152,6 +152,44 @@ Deno.test("broadcast: --durable neither renumbers nor resends values after a res
   assert.equal((await observed.read("n2")).length, 1005);
 });
 
+/** The time within which a restarted node has its peers' values again, in ms. */
+const RESTART_WINDOW = 2000;
+
+for (const restarted of ["n0", "n2"]) {
+  Deno.test(`broadcast: with --durable, ${restarted} reads all values within two seconds of a restart`, async () => {
+    for (const downtime of [0, 300, 700, 1200, 5000]) {
+      for (const count of [10, 1000]) {
+        const args = ["--durable"];
+        const observed = new Observed({ nodes: 5, latency: 100, args });
+        const { cluster } = observed;
+        await observed.load(cluster.ids, count);
+        cluster.kill(restarted);
+        await cluster.pass(downtime);
+        cluster.start(restarted);
+        await cluster.pass(RESTART_WINDOW);
+        const { length } = await observed.read(restarted);
+        assert.equal(length, count, `after ${downtime} ms of downtime`);
+      }
+    }
+  });
+}
+
+Deno.test("broadcast: with --durable, a node that restarts in isolation reads only its own values until the partition heals", async () => {
+  const observed = new Observed({ nodes: 3, latency: 10, args: ["--durable"] });
+  const { cluster } = observed;
+  await observed.load(["n1", "n2"], 4);
+  assert.equal((await observed.read("n2")).length, 4);
+  cluster.partition(["n0", "n1"], ["n2"]);
+  cluster.kill("n2");
+  cluster.start("n2");
+  assert.deepEqual(await observed.read("n2"), ["n2/1", "n2/3"]);
+  await cluster.pass(RECOVERY);
+  assert.deepEqual(await observed.read("n2"), ["n2/1", "n2/3"]);
+  cluster.heal();
+  await cluster.pass(RESTART_WINDOW);
+  assert.equal((await observed.read("n2")).length, 4);
+});
+
 Deno.test("broadcast: a node catches up in time if its source dies during a transfer", async () => {
   for (const maxWait of ["115", "3000"]) {
     const args = ["--max-wait", maxWait];
