@@ -14,6 +14,7 @@ import { type Summary } from "../workloads/challenges.ts";
 import { quantiles } from "../../checkers/result.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
+import { missingFinalReads, UnreadNodes } from "./maelstrom_doubts.ts";
 import { type EdnMap, mapOf, numberOf, validityOf } from "./read_edn.ts";
 import { signalGroup, Watchdog } from "../cluster/nodes/watchdog.ts";
 
@@ -55,6 +56,7 @@ export async function runMaelstrom(
     const text = `Cannot start Maelstrom (${executable}): ${error.message}`;
     return { valid: "unknown", explanation: [text] };
   }
+  const unread = new UnreadNodes();
   const stop = () => child.kill("SIGTERM");
   signal?.addEventListener("abort", stop);
   const [status, tail] = await Promise.all([
@@ -62,7 +64,11 @@ export async function runMaelstrom(
       signalGroup(child.pid, "SIGKILL"); // kill any remaining nodes
       watchdog.forget(child.pid);
     }),
-    Promise.all([lastLines(child.stdout), lastLines(child.stderr)]),
+    Promise.all(
+      [child.stdout, child.stderr].map((stream) =>
+        lastLines(stream, (line) => unread.add(line))
+      ),
+    ),
   ]);
   signal?.removeEventListener("abort", stop);
 
@@ -80,13 +86,19 @@ export async function runMaelstrom(
   }
   const history = await readFile(join(storePath, "history.edn"), "utf8")
     .catch(() => "");
-  return { ...summarize(results, history), storePath };
+  const workload = args[args.indexOf("-w") + 1];
+  return { ...summarize(results, history, workload, unread.doubts), storePath };
 }
 
-async function lastLines(stream: ReadableStream<Uint8Array>) {
+/** Passes each line of a stream to `onLine`, and returns the last lines. */
+async function lastLines(
+  stream: ReadableStream<Uint8Array>,
+  onLine: (line: string) => void,
+): Promise<string[]> {
   const last: string[] = [];
   for await (const line of linesOf(stream)) {
     if (line.trim() === "") continue;
+    onLine(line);
     last.push(line);
     if (last.length > TAIL_LINES) last.shift();
   }
@@ -94,23 +106,36 @@ async function lastLines(stream: ReadableStream<Uint8Array>) {
 }
 
 /**
- * Summarizes a run from Maelstrom's files.
+ * Summarizes a run from Maelstrom's files. A valid verdict becomes unknown if
+ * there is a reason to doubt it.
  *
  * @param results the text of `results.edn`
- * @param history the text of `history.edn`, for the latencies of operations;
- * empty if the file is missing
+ * @param history the text of `history.edn`, for the latencies of operations and
+ * the final reads; empty if the file is missing
+ * @param logDoubts the reasons for doubt that Maelstrom's log gave
  */
-export function summarize(results: string, history = ""): Summary {
+export function summarize(
+  results: string,
+  history = "",
+  workload?: string,
+  logDoubts: readonly string[] = [],
+): Summary {
   const parsed = mapOf(parseEdn(results));
+  const events = clientEvents(history);
+  const valid = validityOf(parsed["valid?"]);
+  const doubts = [...logDoubts, ...missingFinalReads(workload, parsed, events)];
   const stable = stableLatencies(parsed);
-  const latencies = "0.5" in stable ? stable : operationLatencies(history);
+  const latencies = "0.5" in stable ? stable : operationLatencies(events);
   return {
-    valid: validityOf(parsed["valid?"]),
+    valid: valid === true && doubts.length > 0 ? "unknown" : valid,
     operations: numberOf(mapOf(parsed.stats).count),
     msgsPerOp: msgsPerOp(parsed),
     median: numberOf(latencies["0.5"]),
     max: numberOf(latencies["1"]),
-    explanation: findFailedChecks(parsed).map(formatFailedCheck),
+    explanation: [
+      ...findFailedChecks(parsed).map(formatFailedCheck),
+      ...doubts,
+    ],
   };
 }
 
@@ -125,15 +150,20 @@ export const stableLatencies = ({ workload }: EdnMap): EdnMap =>
 export const msgsPerOp = ({ net }: EdnMap): number | undefined =>
   numberOf(mapOf(mapOf(net).servers)["msgs-per-op"]);
 
+/** Parses `history.edn`, and omits the events of the nemesis. */
+function clientEvents(history: string): EdnMap[] {
+  return history.split("\n").filter((line) => line.trim() !== "")
+    .map((line) => mapOf(parseEdn(line)))
+    .filter(({ process }) => typeof process !== "string");
+}
+
 /** Returns the latency quantiles of successful operations, in ms. */
-function operationLatencies(history: string): EdnMap {
+function operationLatencies(events: readonly EdnMap[]): EdnMap {
   const invoked = new Map<unknown, number>();
   const latencies: number[] = [];
-  for (const line of history.split("\n")) {
-    if (line.trim() === "") continue;
-    const { process, type, time } = mapOf(parseEdn(line));
+  for (const { process, type, time } of events) {
     const at = numberOf(time);
-    if (typeof process === "string" || at === undefined) continue;
+    if (at === undefined) continue;
     const began = invoked.get(process);
     if (type === "invoke") invoked.set(process, at);
     else if (type === "ok" && began !== undefined) {

@@ -1,5 +1,11 @@
 import assert from "node:assert/strict";
-import { summarize } from "../../../workbench/store/maelstrom_results.ts";
+import { join } from "node:path";
+import {
+  runMaelstrom,
+  summarize,
+} from "../../../workbench/store/maelstrom_results.ts";
+import { type Summary } from "../../../workbench/workloads/challenges.ts";
+import { folderWith } from "../../support/files.ts";
 import { assertMentions } from "../../support/mentions.ts";
 
 /**
@@ -119,4 +125,98 @@ Deno.test("maelstrom: operation latencies are also read from tagged records", ()
 `;
   const { median, max } = summarize(txn, history);
   assert.deepEqual({ median, max }, { median: 5, max: 5 });
+});
+
+/** The files and the log of a run on Maelstrom. */
+interface Recording {
+  readonly workload: string;
+  readonly results?: string;
+  readonly history?: readonly string[];
+  readonly log?: readonly string[];
+}
+
+/** Runs a stand-in for Maelstrom that replays a recording. */
+async function replay(
+  { workload, results = "{:valid? true}", history = [], log = [] }: Recording,
+): Promise<Summary> {
+  using folder = folderWith({
+    "maelstrom": "#!/bin/sh\ncat log\nmkdir store\nln -s .. store/latest\n",
+    "results.edn": results,
+    "history.edn": history.join("\n"),
+    "log": log.join("\n"),
+  });
+  const executable = join(folder.path, "maelstrom");
+  Deno.chmodSync(executable, 0o755);
+  return await runMaelstrom(executable, ["-w", workload], folder.path);
+}
+
+const invalidDest = (src: string, dest: string): string[] => [
+  `WARN [2025-01-01 12:00:00,000] ${src} stdout - maelstrom.process Error!`,
+  "java.lang.AssertionError: Assert failed: Invalid dest for message " +
+  `#maelstrom.net.message.Message{:id 71, :src "${src}", :dest "${dest}", ` +
+  ':body {:in_reply_to 1, :type "txn_ok"}}',
+];
+
+const TEARDOWN =
+  "INFO [2025-01-01 12:00:09,000] jepsen node n2 - maelstrom.db Tearing down n2";
+
+Deno.test("maelstrom: a run in which a node was no longer read is not valid", async () => {
+  const log = [...invalidDest("n1", "c10"), ...Array(100).fill("op"), TEARDOWN];
+  const { valid, explanation } = await replay({ workload: "echo", log });
+  assert.equal(valid, "unknown");
+  assertMentions(explanation.join(), "n1", "c10");
+
+  const invalid = await replay({ workload: "echo", log, results: txn });
+  assert.equal(invalid.valid, false);
+  assertMentions(invalid.explanation[1], "n1", "c10");
+});
+
+Deno.test("maelstrom: a message to a node that has been shut down is harmless", async () => {
+  const log = [TEARDOWN, ...invalidDest("n1", "n2")];
+  assert.equal((await replay({ workload: "echo", log })).valid, true);
+});
+
+/** Returns the two events of an operation at a time in seconds. */
+const operation = (at: number, fields: string, outcome = "ok"): string[] =>
+  ["invoke", outcome].map((type) =>
+    `{:time ${at * 1e9}, :type :${type}, :process 0, ${fields}}`
+  );
+
+const READ = ":f :read";
+const FINAL = ":f :read, :final? true";
+const POLL = ":f :poll";
+
+const endings: readonly [string, string, string[], true | "unknown"][] = [
+  ["broadcast", "a final read", operation(12, FINAL), true],
+  ["broadcast", "no final read", [], "unknown"],
+  ["g-counter", "a failed final read", operation(12, FINAL, "fail"), "unknown"],
+  [
+    "g-counter",
+    "one of two final reads",
+    [...operation(12, FINAL), ...operation(12, FINAL, "info")],
+    "unknown",
+  ],
+  ["g-set", "an unmarked final read", operation(12, READ), true],
+  ["g-set", "no final read", operation(3, READ), "unknown"],
+  [
+    "kafka",
+    "a repeated final poll",
+    [...operation(12, POLL, "fail"), ...operation(13, POLL)],
+    true,
+  ],
+  ["kafka", "no final poll", operation(12, ":f :assign"), "unknown"],
+  ["lin-kv", "no final read", [], true],
+];
+
+for (const [workload, name, ending, expected] of endings) {
+  Deno.test(`maelstrom: the validity of a ${workload} run with ${name} is ${expected}`, async () => {
+    const history = [...operation(1, READ), ...operation(2, POLL), ...ending];
+    assert.equal((await replay({ workload, history })).valid, expected);
+  });
+}
+
+Deno.test("maelstrom: results with an empty list of final reads are not valid", () => {
+  const results = "{:workload {:valid? true, :final-reads ()}, :valid? true}";
+  assert.equal(summarize(results).valid, "unknown");
+  assert.equal(summarize(results.replace("()", "(7)")).valid, true);
 });
