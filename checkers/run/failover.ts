@@ -42,6 +42,43 @@ const endOf = ({ end }: FaultPeriod): number => end?.time ?? Infinity;
 const overlap = (a: FaultPeriod, b: FaultPeriod): boolean =>
   a.begin.time < endOf(b) && b.begin.time < endOf(a);
 
+/** The links that a partition blocks, and the time at which it ends. */
+interface Partition {
+  readonly grudge: Grudge;
+  readonly end: number;
+}
+
+/**
+ * Returns the partition that a fault starts, unless another kind of fault
+ * overlaps it and may legitimately stop the majority. A fault script cuts one
+ * link at a time, so its partition lasts from the last cut to the first heal.
+ */
+function partitionOf(
+  period: FaultPeriod,
+  periods: readonly FaultPeriod[],
+): Partition | undefined {
+  if (period.f !== "start-partition" && period.f !== "cut") return undefined;
+  const others = periods.filter((other) =>
+    other !== period && overlap(other, period)
+  );
+  if (period.f === "start-partition") {
+    if (others.length > 0) return undefined;
+    return { grudge: period.begin.value as Grudge, end: endOf(period) };
+  }
+  const isLastCut = others.every(({ f, begin }) =>
+    f === "cut" && begin.index < period.begin.index
+  );
+  if (!isLastCut) return undefined;
+  const cuts = [...others, period];
+  const grudge: Record<string, string[]> = {};
+  for (const { begin } of cuts) {
+    const [a, b] = begin.value as [string, string];
+    (grudge[a] ??= []).push(b);
+    (grudge[b] ??= []).push(a);
+  }
+  return { grudge, end: Math.min(...cuts.map(endOf)) };
+}
+
 /** A partition during which the majority served no request after the limit. */
 interface Outage {
   readonly begin: Op;
@@ -57,19 +94,16 @@ function findOutages(
   const periods = faultPeriods(history);
   const operations = pairs(history);
   return periods.flatMap((period) => {
-    const { f, begin } = period;
-    if (f !== "start-partition") return [];
-    // Another fault may legitimately stop the majority.
-    if (periods.some((other) => other !== period && overlap(other, period))) {
-      return [];
-    }
-    const majority = majorityOf(begin.value as Grudge, nodes);
+    const { begin } = period;
+    const partition = partitionOf(period, periods);
+    if (partition === undefined) return [];
+    const majority = majorityOf(partition.grudge, nodes);
     if (majority === undefined) return [];
     const requests = operations.flatMap(({ invoke, complete }) => {
       const isRelevant = complete !== undefined &&
         majority.some((node) => node === invoke.node) &&
         invoke.time >= begin.time + within * NS_PER_SECOND &&
-        complete.time < endOf(period);
+        complete.time < partition.end;
       return isRelevant ? [{ invoke, complete }] : [];
     });
     const isOutage = requests.length >= MIN_REQUESTS &&

@@ -61,3 +61,18 @@ Deno.test("failover: a partial partition or a second fault excuses the majority"
   assert.ok(isValid({ at: 1, value: { n0: ["n1"], n1: ["n0"] } }, ...rejected));
   assert.ok(isValid(isolate, { at: 2, f: "kill", value: ["n2"] }, ...rejected));
 });
+
+Deno.test("failover: the cuts of a fault script form a partition until the first heal", () => {
+  const step = (at: number, f: string, peer: string): Event => ({
+    at,
+    f,
+    value: ["n0", peer],
+    byHand: true,
+  });
+  const cuts = [step(0.5, "cut", "n1"), step(1, "cut", "n2")];
+  assert.ok(!isValid(...cuts, ...rejected));
+  assert.ok(isValid(cuts[0], ...rejected));
+  assert.ok(isValid(cuts[0], step(3, "cut", "n2"), ...rejected));
+  assert.ok(isValid(...cuts, step(8.5, "heal", "n1"), ...rejected));
+  assert.ok(isValid(...cuts, { at: 2, f: "kill", value: ["n2"] }, ...rejected));
+});

@@ -116,6 +116,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/exercises/lin_kv_test.ts": () => import("../../../tests/exercises/lin_kv_test.ts"),
   "tests/exercises/stages_test.ts": () => import("../../../tests/exercises/stages_test.ts"),
   "tests/exercises/templates/templates_test.ts": () => import("../../../tests/exercises/templates/templates_test.ts"),
+  "tests/exercises/worst_case_test.ts": () => import("../../../tests/exercises/worst_case_test.ts"),
   "tests/golden_test.ts": () => import("../../../tests/golden_test.ts"),
   "tests/harness/quick_test.ts": () => import("../../../tests/harness/quick_test.ts"),
   "tests/harness/run_tests_test.ts": () => import("../../../tests/harness/run_tests_test.ts"),

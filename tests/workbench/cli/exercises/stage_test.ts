@@ -1,10 +1,12 @@
 /** Checking the stages of an exercise project on the command line. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
+import { INSTALLATION } from "../../../../workbench/cli/installation.ts";
 import { buildNode } from "../../../../workbench/cli/project/build_node.ts";
 import { archiveInstallation } from "../../../../workbench/cli/project/workflow.ts";
+import { parseFaultScript } from "../../../../workbench/cluster/nemeses/fault_script.ts";
 import { pythonNode } from "../../../nodes/python_node.ts";
 import { folderWith } from "../../../support/files.ts";
 import { onPath } from "../../../support/on_path.ts";
@@ -105,6 +107,30 @@ slowTest(
       passed: true,
       realTime: true,
     });
+  },
+);
+
+slowTest(
+  "stage: in real time, a node that never retries fails 3c, and the reference passes",
+  HAS_PYTHON,
+  async () => {
+    using wrong = new Learner("python");
+    wrong.write(
+      "broadcast.py",
+      Deno.readTextFileSync(join(INSTALLATION, "examples/broadcast.py")),
+    );
+    using correct = new Learner("typescript");
+    correct.solve("broadcast.ts");
+    const [failed, passed] = await Promise.all(
+      [wrong, correct].map((learner) => learner.glomers("3c --real-time")),
+    );
+    assert.equal(passed.code, 0, passed.text);
+    assert.equal(failed.code, 1, failed.text);
+    const [, script] = /--fault-script (\S+)/.exec(failed.text) ?? [];
+    const steps = parseFaultScript(
+      Deno.readTextFileSync(resolve(wrong.root, script)),
+    );
+    assert.equal(steps.length, 10, "every link between five nodes is cut");
   },
 );
 

@@ -4,13 +4,21 @@
  *
  * @module
  */
+import { writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { type Figures, type Stage } from "../../../../exercises/exercise.ts";
+import { formatFaultScript } from "../../../cluster/nemeses/fault_script.ts";
 import { say } from "../../../cluster/terminal.ts";
 import { exceededLimits } from "../../../exercises/stage_figures.ts";
+import { withWorstCase } from "../../../exercises/worst_case.ts";
 import { testCommandFor } from "../../../run/run_flags.ts";
 import { type TestResult } from "../../../store/test_result.ts";
 import { checkExecutable } from "../simulate/check_executable.ts";
-import { parseTestOptions, runWithProgress } from "../test.ts";
+import {
+  parseTestOptions,
+  runWithProgress,
+  type TestOptions,
+} from "../test.ts";
 import { type CheckSettings, printFailedRun } from "./failed_run.ts";
 import { formatFigures } from "./stage_text.ts";
 
@@ -45,13 +53,30 @@ async function runOnce(
   program: string,
   settings: CheckSettings,
 ): Promise<TestResult> {
-  const options = parseTestOptions([...flags.split(" "), "--bin", program]);
+  const options = withWorstCase(
+    parseTestOptions([...flags.split(" "), "--bin", program]),
+  );
   say(`Running in real time for about ${options.timeLimit} s with ${flags}`);
+  if (options.scriptOfFaults) {
+    say("A script of long partitions replaces the random ones.");
+  }
   const result = await runWithProgress(options, settings.signal);
   settings.signal.throwIfAborted();
   if (result.valid === true) say("The run was valid.");
-  else await printFailedRun(result, testCommandFor(options), settings);
+  else {
+    const replay = testCommandFor(withSavedScript(options, result.storePath));
+    await printFailedRun(result, replay, settings);
+  }
   return result;
+}
+
+/** Saves a run's fault script with its results, so that it can be replayed. */
+function withSavedScript(options: TestOptions, storePath: string): TestOptions {
+  const script = options.scriptOfFaults;
+  if (script === undefined || storePath === "") return options;
+  const file = resolve(storePath, script.file);
+  writeFileSync(file, formatFaultScript(script.steps));
+  return { ...options, scriptOfFaults: { ...script, file } };
 }
 
 function figuresOf({ net, latencies, workload }: TestResult): Figures {
