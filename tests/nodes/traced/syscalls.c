@@ -393,6 +393,7 @@ static void share_resources(const char *scenario) {
     start(create_later);
     report("ready", poll(&(struct pollfd){watcher, POLLIN, 0}, 1, 3000));
   }
+  SCENARIO("many-polls") for (int i = 0; i < 5000; i++) poll(NULL, 0, 0);
   SCENARIO("cpu-clock") {
     long before = read_ms(CLOCK_PROCESS_CPUTIME_ID);
     sleep(1);
@@ -612,6 +613,7 @@ int main(int argc, char **argv) {
     if (getline(&line, &capacity, stdin) <= 0) break;
     if (count == atoi(getenv("ANSWERS") ?: "2")) fall_silent(scenario);
     SCENARIO("skip-one") if (count == 2) continue;
+    SCENARIO("loop-wrong-id") if (count > 0) *after(line, "\"msg_id\":") = '0';
     SCENARIO("wrong-then-accept") {
       if (count == 1) *after(line, "\"echo\":\"") = '?';
       if (count == 2) accept_forever(NULL);

@@ -13,7 +13,9 @@ const OVERDUE = 500;
 
 /** The findings that a silent node can cause although every reply is right. */
 const FINDINGS_OF_SILENCE: ReadonlySet<string> = new Set([
+  "error", // A request for `init` or for the setup timed out.
   "late-recovery",
+  "late-reply",
   "lost",
   "missing",
   "never-ok",
@@ -32,9 +34,10 @@ export function mayResultFromSilence(
   history: History,
 ): boolean {
   return FINDINGS_OF_SILENCE.has(type) ||
-    operations.every((index) =>
-      history[index].type === "invoke" || isTimeout(history[index])
-    );
+    operations.length > 0 &&
+      operations.every((index) =>
+        history[index].type === "invoke" || isTimeout(history[index])
+      );
 }
 
 /** The clients' requests to one incarnation of a node. Times are in ms. */

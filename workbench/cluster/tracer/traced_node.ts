@@ -136,7 +136,7 @@ export class TracedNode implements NodeHost, Disposable {
   /** Looks for a wait that explains why requests are still unanswered. */
   #inspectWaits(): void {
     const machine = this.#machine;
-    if (machine === undefined) return;
+    if (machine === undefined || this.#isPaused) return;
     const now = this.scheduler.now();
     for (const thread of machine.tree.threads) {
       // The node's clock is rounded to a nanosecond.

@@ -121,6 +121,7 @@ const BEHAVIORS = [
     "receive=1 partial=1 send=1 tenths=30",
   ],
   ["an inotify event wakes poll", "inotify", "ready=1 tenths=10"],
+  ["a computation that polls is not delayed", "many-polls", "tenths=0"],
   ["a sleep uses no CPU time", "cpu-clock", "used=0 tenths=10"],
 ] as const;
 
@@ -207,6 +208,7 @@ for (
     ["deadlocks on a pipe", "silent-pipe", ""],
     ["deadlocks on a socket pair", "silent-socketpair", ""],
     ["listens and skips a reply", "skip-one", "--env LISTEN=1 --time-limit 9"],
+    ["polls and replies with a wrong ID", "loop-wrong-id", ""],
     ["replies wrongly before it blocks", "wrong-then-accept", ""],
   ]
 ) {
