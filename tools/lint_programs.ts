@@ -1,8 +1,8 @@
 /**
  * Lint rules for node programs. They apply to the lesson programs, to the
  * modules in a lesson's `shared/` folder, and to the solutions in the project
- * root and in `beyond/`. The rules forbid code that works in a real process but
- * breaks a simulation.
+ * root and in `beyond/`. The rules keep these programs testable with
+ * `TestCluster`, which does not replace the global clocks and randomness.
  *
  * @module
  */
@@ -100,15 +100,6 @@ const plugin: Deno.lint.Plugin = {
         context.report({
           node,
           message: `A node program may import only ${library}`,
-        });
-      },
-    })),
-    "no-module-state": inPrograms((context) => ({
-      "Program > VariableDeclaration[kind!='const']"(node: Deno.lint.Node) {
-        context.report({
-          node,
-          message: "Module-level state is shared by all nodes of a simulation",
-          hint: "Declare the variable inside the program's function.",
         });
       },
     })),

@@ -5,7 +5,7 @@
  */
 import { canSuspend } from "../../workbench/cluster/wasi/wasi.ts";
 import { type ProgramSource } from "../run/protocol.ts";
-import { ProgramError } from "./program.ts";
+import { ProgramError } from "../../workbench/cluster/loader/program_error.ts";
 
 /**
  * Returns the program's WebAssembly module, or `undefined` if the program is

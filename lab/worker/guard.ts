@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { installVirtualGlobals } from "../../workbench/cluster/globals/virtual_globals.ts";
 import {
   type Functions,
   guardFunctions,
@@ -49,10 +50,11 @@ const values: Values = [
 ];
 
 /**
- * Installs the guard. Call this once, after the worker has saved references to
- * the globals that it needs, because the guard replaces them.
+ * Installs the virtual globals and the guard. Call this once, after the worker
+ * has saved references to the globals that it needs, because both replace them.
  */
 export function install(): void {
+  installVirtualGlobals();
   guardWeb();
   guardFunctions(functions);
   guardValues(values);

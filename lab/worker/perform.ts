@@ -7,7 +7,6 @@ import { plain } from "../../checkers/findings/sentence.ts";
 import { reported } from "../../checkers/findings/stories.ts";
 import { sha256 } from "@noble/hashes/sha2";
 import { bytesToHex } from "@noble/hashes/utils";
-import * as library from "../../lib/maelstrom.ts";
 import {
   journalLine,
   type JournalSink,
@@ -33,15 +32,15 @@ import {
 } from "../run/protocol.ts";
 import { compiledIn } from "./compiled.ts";
 import * as guard from "./guard.ts";
-import { loadProgram, withProgramPaths } from "./program.ts";
+import { loadSource, withProgramPaths } from "./program.ts";
 import { RunLog } from "./run_log.ts";
 import { SendLines } from "./send_lines.ts";
 import { StartupErrors } from "./startup_errors.ts";
 import { StormDetector } from "./storm_detector.ts";
 import { afterUncaughtReports, listenForUncaught } from "./uncaught.ts";
 
-// Save a reference to the real clock before the guard (see guard.ts) blocks
-// access to it.
+// Save a reference to the real clock before the guard (see guard.ts) replaces
+// it.
 const clock = performance.now.bind(performance);
 
 /** Callbacks that receive the progress of a run. */
@@ -98,7 +97,7 @@ async function performOnce(
   log.captureConsole();
   const startup = new StartupErrors();
   const program = compiledIn(source) ??
-    startup.watch(await loadProgram(source, library));
+    startup.watch(await loadSource(source));
   const document = want === "document" ? new LiveDocument() : undefined;
   const sha = want === "hash" ? sha256.create() : undefined;
   const sendLines = job.wantsOrigins && new SendLines(source);

@@ -3,11 +3,16 @@
  *
  * @module
  */
+import { type Token, tokTypes } from "acorn";
 import { isClient } from "../../checkers/history.ts";
+import {
+  lineOf,
+  parseModule,
+} from "../../workbench/cluster/loader/parse_module.ts";
+import { stripTypes } from "../../workbench/cluster/loader/strip_types.ts";
 import { type JournalEvent } from "../../workbench/cluster/network/journal.ts";
 import { type ProgramSource } from "../run/protocol.ts";
-import { javaScript, placeIn } from "./program.ts";
-import { linesOfTypeLiterals } from "./syntax.ts";
+import { placeIn } from "./program.ts";
 
 /** A stack depth that reaches from the journal to the program. */
 const STACK_DEPTH = 40;
@@ -34,7 +39,7 @@ export class SendLines {
 
   constructor({ main, files }: ProgramSource) {
     this.#main = main;
-    this.#replyLines = linesOfTypeLiterals(javaScript(files[main] ?? "", main));
+    this.#replyLines = linesOfTypeLiterals(files[main] ?? "", main);
   }
 
   /** Records a message. The journal calls this while the sender is running. */
@@ -47,4 +52,31 @@ export class SendLines {
       : callingLine(this.#main);
     if (line !== undefined) this.byMessage.set(packet.id, line);
   }
+}
+
+/**
+ * Finds the object literals with a constant `type`, such as
+ * `{ type: "read_ok" }`, and returns their lines by type. A type is omitted if
+ * its string occurs anywhere else in the code.
+ */
+function linesOfTypeLiterals(
+  source: string,
+  file: string,
+): Map<string, number> {
+  const code = stripTypes(source, file);
+  const tokens: Token[] = [];
+  parseModule(code, file, tokens);
+  const texts = tokens.map(({ start, end }) =>
+    code.slice(start, end).replace(/^["']|["']$/g, "")
+  );
+  const lines = new Map<string, number>();
+  for (const [i, token] of tokens.entries()) {
+    const text = texts[i];
+    const isType = token.type === tokTypes.string && texts[i - 1] === ":" &&
+      texts[i - 2] === "type";
+    if (isType && texts.indexOf(text) === texts.lastIndexOf(text)) {
+      lines.set(text, lineOf(token));
+    }
+  }
+  return lines;
 }

@@ -6,22 +6,52 @@
  */
 import { messageOf } from "../../lib/errors.ts";
 import { type Program } from "../../lib/maelstrom.ts";
-import { placeIn, ProgramError } from "./program.ts";
+import { type LoadedProgram } from "../../workbench/cluster/loader/loaded_program.ts";
+import { ProgramError } from "../../workbench/cluster/loader/program_error.ts";
+import { placeIn } from "./program.ts";
 
-/** The error that a program threw while it set up a node in one run. */
+/** The error that a program threw while it started a node in one run. */
 export class StartupErrors {
   #thrown: Error | undefined;
 
-  /** Wraps a program to record the error that it throws. */
-  watch(program: Program): Program {
-    return (node) => {
+  /** Wraps a program to record the errors of its modules and its function. */
+  watch(loaded: LoadedProgram): LoadedProgram {
+    const watched = (program: Program): Program => (node) => {
       try {
         return program(node);
       } catch (error) {
-        if (error instanceof Error) this.#thrown ??= error;
-        throw error;
+        this.#rethrow(error);
       }
     };
+    return {
+      ...loaded,
+      instantiate: (scope) => {
+        try {
+          const program = loaded.instantiate(scope);
+          return program instanceof Promise
+            ? program.then(watched, (error) => this.#rethrow(error))
+            : watched(program);
+        } catch (error) {
+          this.#rethrow(error);
+        }
+      },
+    };
+  }
+
+  /**
+   * Makes the error point to the program's own code. Error reports show only
+   * the top stack frame, which could otherwise be inside the library.
+   */
+  #rethrow(error: unknown): never {
+    if (error instanceof Error) {
+      this.#thrown ??= error;
+      const place = placeIn(error.stack ?? "");
+      if (place !== undefined) {
+        error.stack =
+          `${error}\n    at ${place.file}:${place.line}:${place.column}`;
+      }
+    }
+    throw error;
   }
 
   /** Adds the program's line to a run's error, if the startup error caused it. */
@@ -29,6 +59,7 @@ export class StartupErrors {
     const message = messageOf(error);
     const thrown = this.#thrown;
     if (thrown === undefined || !message.includes(thrown.message)) return error;
+    if (thrown instanceof ProgramError) return thrown;
     return new ProgramError(message, placeIn(thrown.stack ?? ""));
   }
 }

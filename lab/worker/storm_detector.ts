@@ -8,7 +8,7 @@ import { isClient } from "../../checkers/history.ts";
 import { count } from "../../viewer/ui/number_format.ts";
 import { moment } from "../../viewer/ui/scale.ts";
 import { type JournalEvent } from "../../workbench/cluster/network/journal.ts";
-import { ProgramError } from "./program.ts";
+import { ProgramError } from "../../workbench/cluster/loader/program_error.ts";
 import { callingLine } from "./send_lines.ts";
 
 /** The number of messages beyond the limit that the error describes. */

@@ -9,7 +9,7 @@ import { messageOf } from "../../lib/errors.ts";
 import { type Answer, type Failure, type Request } from "../run/protocol.ts";
 import { install } from "./guard.ts";
 import { perform } from "./perform.ts";
-import { ProgramError } from "./program.ts";
+import { ProgramError } from "../../workbench/cluster/loader/program_error.ts";
 
 // Save a reference to postMessage before the guard (see guard.ts) blocks access
 // to it.
@@ -30,8 +30,10 @@ addEventListener("message", async ({ data }: MessageEvent<Request>) => {
   }
 });
 
-const failureOf = (error: unknown): Failure =>
-  error instanceof ProgramError ? error.failure : { message: messageOf(error) };
+const failureOf = (error: unknown): Failure => ({
+  message: messageOf(error),
+  ...error instanceof ProgramError && error.position,
+});
 
 install();
 

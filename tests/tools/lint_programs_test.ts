@@ -33,8 +33,7 @@ Deno.test("lint: methods of the node and pure Math functions are allowed", () =>
   assert.deepEqual(lint(source), []);
 });
 
-Deno.test("lint: a program may not have module-level state or import packages", () => {
-  assert.deepEqual(lint("let seen = 0;"), ["programs/no-module-state"]);
+Deno.test("lint: a program may not import packages", () => {
   assert.deepEqual(lint('import "npm:x";'), ["programs/library-only"]);
 });
 
@@ -49,7 +48,7 @@ Deno.test("lint: the rules apply to lesson programs, but not to lesson definitio
   const program = "lessons/broadcast/1_tell_all.ts";
   const rules = (source: string) => lint(source, program);
   assert.deepEqual(rules("Date.now();"), ["programs/through-node"]);
-  assert.deepEqual(rules("let seen = 0;"), ["programs/no-module-state"]);
+  assert.deepEqual(rules("Date.now();"), ["programs/through-node"]);
   assert.deepEqual(rules('import "../lesson.ts";'), ["programs/library-only"]);
   assert.deepEqual(rules('import "../../lib/maelstrom.ts";'), []);
   assert.deepEqual(lint('import "../x.ts";', "lessons/echo/lesson.ts"), []);
@@ -61,8 +60,8 @@ Deno.test("lint: a lesson program may import its shared modules, which follow th
   assert.deepEqual(lint('import "./lesson.ts";', program), [
     "programs/library-only",
   ]);
-  assert.deepEqual(lint("let seen = 0;", "lessons/raft/shared/store.ts"), [
-    "programs/no-module-state",
+  assert.deepEqual(lint("Date.now();", "lessons/raft/shared/store.ts"), [
+    "programs/through-node",
   ]);
 });
 

@@ -1,6 +1,6 @@
 /**
- * Imports the modules that users supply, such as programs, workloads, nemeses
- * and latency distributions.
+ * Imports the modules that users supply, such as workloads, nemeses and
+ * latency distributions.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { RunError } from "./nodes/node_host.ts";
 import { type Choices } from "./choices.ts";
 import { type ExportRequirements } from "./user_file.ts";
 
-// Keep references to the real timer functions, because a simulation disables
+// Keep references to the real timer functions, because a simulation replaces
 // the global ones.
 const { setTimeout, clearTimeout } = globalThis;
 
@@ -50,7 +50,7 @@ export async function loadUserModule<T>(
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) {
     throw new RunError(`--${flag}: there is no file ${path}`);
   }
-  const found = await importInTime(path, limit);
+  const { default: found } = await importInTime(path, limit);
   if (wanted.is(found)) return found;
   const lack = wanted.lacks?.(found);
   const problem = lack === undefined
@@ -59,8 +59,15 @@ export async function loadUserModule<T>(
   throw new RunError(`${path} ${problem}. --${flag} requires ${example}`);
 }
 
-/** @throws {RunError} if the import fails or times out */
-async function importInTime(path: string, limit: number): Promise<unknown> {
+/**
+ * Imports a module and returns its exports.
+ *
+ * @throws {RunError} if the import fails or times out
+ */
+export async function importInTime(
+  path: string,
+  limit: number = IMPORT_TIMEOUT,
+): Promise<Readonly<Record<string, unknown>>> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
@@ -71,11 +78,10 @@ async function importInTime(path: string, limit: number): Promise<unknown> {
     }, limit);
   });
   try {
-    const module: { readonly default?: unknown } = await Promise.race([
+    return await Promise.race([
       import(pathToFileURL(path).href),
       timeout,
     ]);
-    return module.default;
   } catch (error) {
     if (error instanceof RunError) throw error;
     throw new RunError(

@@ -15,6 +15,8 @@ import { type History } from "../../checkers/history.ts";
 import { type Journal, type JournalSink } from "../cluster/network/journal.ts";
 import { Random } from "../cluster/clock/random.ts";
 import { VirtualScheduler } from "../cluster/clock/scheduler.ts";
+import { NodeScope } from "../cluster/globals/node_scope.ts";
+import { type LoadedProgram } from "../cluster/loader/loaded_program.ts";
 import { ModuleNode } from "../cluster/wasi/module_node.ts";
 import { SimulatedNode } from "../cluster/nodes/simulated_node.ts";
 import { executeRun, type Outcome, type RunSize } from "./lifecycle.ts";
@@ -44,7 +46,11 @@ import { MemoryBudget } from "../cluster/wasi/memory_limit.ts";
 import { wasiNotes } from "../cluster/wasi/wasi_notes.ts";
 
 /** A TypeScript program, a WebAssembly module, or a launcher of executables. */
-export type SimulatedProgram = Program | WebAssembly.Module | Launcher;
+export type SimulatedProgram =
+  | Program
+  | LoadedProgram
+  | WebAssembly.Module
+  | Launcher;
 
 /** The result of a simulated run, with its journal and history. */
 export interface Simulation
@@ -198,7 +204,15 @@ async function runCluster(
       // Other runs may not pass through the state that violated an invariant.
       if (invariants.broken.length === 0) abandonment?.abort();
     });
+  // Custom workloads and faults also get virtual time and seeded randomness.
+  const workbenchScope = new NodeScope({
+    now: () => scheduler.now(),
+    setTimer: (callback, ms) => scheduler.after(ms, callback),
+    log: (text) => print("stderr", text),
+  }, random);
+  workbenchScope.enter();
   scheduler.afterEach = () => {
+    workbenchScope.enter();
     invariants.check();
     for (const recorder of recorders) recorder.check();
     onEvent?.(scheduler.now());
@@ -206,7 +220,7 @@ async function runCluster(
   const outcome = await scheduler.run(executeRun(workload, options, {
     scheduler,
     keepJournal,
-    idle: typeof program === "function"
+    idle: typeof program === "function" || "instantiate" in program
       ? 0
       : MAX_IDLE * random.fork("idle").float(),
     adversary,

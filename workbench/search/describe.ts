@@ -15,14 +15,14 @@ import { REPLAY_DIFFERS, unknownAtLimit } from "./confirm_failure.ts";
 import { type SeedRunner } from "./seeds.ts";
 import { type SeedJob, shortHash, type Verdict } from "./verdict.ts";
 
-const SHARED_STATE =
-  "A common cause is state outside the program's function, " +
-  "because all runs in a process share it. Move that state into the function.";
+const UNCONTROLLED_INPUTS =
+  "The seed does not control the state of modules that all nodes share, such " +
+  "as npm packages, or work that finishes in real time.";
 
 /** The warning for a seed whose second run differs from its first. */
 export const NOT_DETERMINISTIC =
   "A second run with the same seed had a different " +
-  `result, so the program is not deterministic.\n${SHARED_STATE}`;
+  `result, so the program is not deterministic.\n${UNCONTROLLED_INPUTS}`;
 
 /**
  * Explains why a replay's journal does not match `--journal-hash`.
@@ -36,7 +36,7 @@ export function explainHashMismatch(program: string): string {
       "WebAssembly nodes, so an old seed may produce a different run. Omit " +
       "the hash, and search again with --seeds if the failure is gone."
     : "If you changed the program or the flags, omit the hash.\n" +
-      `Otherwise the program is not deterministic. ${SHARED_STATE}`;
+      `Otherwise the program is not deterministic. ${UNCONTROLLED_INPUTS}`;
   return `The journal of this run does not match --journal-hash. ${reason}`;
 }
 

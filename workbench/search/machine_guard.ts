@@ -1,18 +1,22 @@
 /**
- * Blocks simulated programs from using the host's clocks, timers and
- * randomness, which a seed cannot reproduce. Any access throws an error that
- * suggests an alternative. The guard covers globals, imports of built-in
- * modules and `require`, both in the program and in its dependencies.
+ * Blocks simulated programs from using the APIs of Deno and Node.js that a seed
+ * cannot reproduce, and connects the others to the running node. A blocked
+ * access throws an error that suggests an alternative. The guard covers globals,
+ * imports of built-in modules and `require`, both in the program and in its
+ * dependencies.
  *
  * The workbench itself needs some of these APIs, so it saves references to them
  * before the guard is installed.
  *
  * @module
  */
-import * as library from "../../lib/maelstrom.ts";
 import { registerHooks, syncBuiltinESMExports } from "node:module";
 import process from "node:process";
 import { Script } from "node:vm";
+import { replace } from "../cluster/globals/patch.ts";
+import { virtualBuiltIns } from "../cluster/globals/virtual_built_ins.ts";
+import { installVirtualGlobals } from "../cluster/globals/virtual_globals.ts";
+import { simulatedLibrary } from "../cluster/loader/simulated_library.ts";
 import {
   type Alternative,
   CLOCK,
@@ -20,28 +24,23 @@ import {
   guardedFunction,
   guardFunctions,
   guardWeb,
-  place,
-  RANDOMNESS,
   refuse,
-  replace,
   subtleCrypto,
-  TIMER,
 } from "./web_guard.ts";
 
 export { caught, refusals, start, stop } from "./web_guard.ts";
 
-const ARGUMENTS = "node.option() or node.flag(), and call run() only " +
-  "`if (import.meta.main)`";
+const ARGUMENTS = "node.option() or node.flag()";
+const RANDOMNESS = "crypto.getRandomValues()";
 const LOG = "node.log() or console.error()";
 
 /** Patterns of guarded names, each with the alternative to suggest. */
 type Guarded = readonly (readonly [names: RegExp, instead: Alternative])[];
 
-const timers: Guarded = [[/^set|^scheduler$/, TIMER]];
-
+/** The modules that programs get a copy of, with the names to guard. */
 const builtIns: Readonly<Record<string, Guarded>> = {
   "node:crypto": [
-    [/^(random|generate|getRandom|pseudoRandom|p?rng$)/, RANDOMNESS],
+    [/^(random|generate|pseudoRandom|p?rng$)/, RANDOMNESS],
     // These use random keys, padding or nonces.
     [/DiffieHellman|ECDH|^(publicEncrypt|sign|createSign|Sign)$/, RANDOMNESS],
     [
@@ -55,8 +54,6 @@ const builtIns: Readonly<Record<string, Guarded>> = {
     [/Observer$/, undefined],
   ],
   "node:process": [
-    [/^(hrtime|uptime)$/, CLOCK],
-    [/^nextTick$/, "queueMicrotask() or node.after()"],
     [/^getBuiltinModule$/, "import"],
     [/^argv0?$/, ARGUMENTS],
     [/^(stdin|_*abort|chdir|dlopen|binding|loadEnvFile|p?pid)$/, undefined],
@@ -64,8 +61,8 @@ const builtIns: Readonly<Record<string, Guarded>> = {
     [/[uU]sage$|Memory$|^_?getActive/, undefined],
   ],
   "node:sqlite": [[/^DatabaseSync$/, undefined]],
-  "node:timers": [...timers, [/^promises$/, TIMER]],
-  "node:timers/promises": timers,
+  "node:timers": [],
+  "node:timers/promises": [],
   "node:v8": [[/[hH]eap|Profiler|Coverage|^setFlags|^queryObj/, undefined]],
   // A new context has its own, unguarded Date and Math.
   "node:vm": [[/^(create|runIn|runInNew)Context$/, "runInThisContext()"]],
@@ -80,10 +77,14 @@ const denoApis: Guarded = [
   [/^std(out|err)$/, LOG],
   [/^(stdin|p?pid|memoryUsage|cpuUsage|exit|exitCode|cron)$/, undefined],
   [/^(cwd|execPath|mainModule)$|internal/, undefined],
-  [/SignalListener$|refTimer$/, undefined],
+  [/SignalListener$/, undefined],
 ];
 
 const builtIn = (name: string): object => process.getBuiltinModule(name) ?? {};
+
+/** Formats a property access: `.name` or `[symbol]`. */
+const place = (key: string | symbol): string =>
+  typeof key === "string" ? `.${key}` : `[${key.description}]`;
 
 /** Returns a placeholder that throws on any property access or call. */
 function guardedValue(name: string, instead: Alternative): object {
@@ -98,13 +99,14 @@ function guardedValue(name: string, instead: Alternative): object {
 }
 
 /**
- * Returns a copy of an object with some properties guarded. The other
- * properties forward to the original, so they reflect later changes.
+ * Returns a copy of an object with some properties guarded or replaced. The
+ * other properties forward to the original, so they reflect later changes.
  */
 function guardedObject<T extends object>(
   real: T,
   title: string,
   guarded: Guarded,
+  replacements: object = {},
 ): T {
   const copy: T = Object.create(Object.getPrototypeOf(real));
   for (const key of Reflect.ownKeys(real)) {
@@ -128,7 +130,10 @@ function guardedObject<T extends object>(
         }),
     });
   }
-  return copy;
+  return Object.defineProperties(
+    copy,
+    Object.getOwnPropertyDescriptors(replacements),
+  );
 }
 
 /**
@@ -138,11 +143,8 @@ function guardedObject<T extends object>(
 const titleOf = (module: string) =>
   module.replace("node:", "").replace("/", ".");
 
-const guardedModules = new Map(
-  Object.entries(builtIns).map(([name, guarded]) => {
-    return [name, guardedObject(builtIn(name), titleOf(name), guarded)];
-  }),
-);
+/** The copies of the built-in modules, which exist after {@linkcode install}. */
+const guardedModules = new Map<string, object>();
 
 /**
  * Returns the guarded version of a built-in module, or undefined if it needs no
@@ -157,10 +159,10 @@ export const guardedModule = (name: string): object | undefined =>
  */
 export function guardedExport(module: string, name: string): unknown {
   const found = builtIns[module].find(([names]) => names.test(name));
-  const { value } = Object.getOwnPropertyDescriptor(builtIn(module), name) ??
-    {};
+  const copy = guardedModules.get(module) ?? {};
+  const { value } = Object.getOwnPropertyDescriptor(copy, name) ?? {};
   return found === undefined || typeof value === "function"
-    ? Reflect.get(guardedModules.get(module) ?? {}, name)
+    ? Reflect.get(copy, name)
     : guardedValue(`${titleOf(module)}.${name}`, found[1]);
 }
 
@@ -187,13 +189,13 @@ function sourceOf(name: string): string {
 }
 
 /**
- * Generates a module that exports the node library, for `import ... from
- * "glomers"`.
+ * Generates a module that exports the node library, for the shared modules that
+ * import "glomers".
  */
 const sourceOfLibrary = (): string =>
   [
     `const { library } = globalThis[Symbol.for("${GLOBAL_KEY}")];`,
-    `export const { ${Object.keys(library).join(", ")} } = library;`,
+    `export const { ${Object.keys(simulatedLibrary).join(", ")} } = library;`,
   ].join("\n");
 
 /** Additional functions and classes to guard, grouped by owner. */
@@ -217,14 +219,22 @@ const functions: Functions = [
 ];
 
 /**
- * Installs the guards, which take effect after {@linkcode start} is called.
- * Call this function only once.
+ * Installs the virtual globals and the guards. The guards take effect after
+ * {@linkcode start} is called. Call this function only once.
  */
 export function install(): void {
+  installVirtualGlobals();
+  const replacements = virtualBuiltIns();
+  for (const [name, guarded] of Object.entries(builtIns)) {
+    guardedModules.set(
+      name,
+      guardedObject(builtIn(name), titleOf(name), guarded, replacements[name]),
+    );
+  }
   // The generated modules must not appear to be inside node_modules, because
   // Deno would then look for them on disk instead of calling the load hook.
   const prefix = new URL("/glomers/guarded/", import.meta.url).href;
-  const shared = { guardedExport, guardedModule, library };
+  const shared = { guardedExport, guardedModule, library: simulatedLibrary };
   Reflect.set(globalThis, Symbol.for(GLOBAL_KEY), shared);
   registerHooks({
     resolve(specifier, context, next) {
@@ -246,7 +256,11 @@ export function install(): void {
   guardWeb();
   guardFunctions(functions);
   syncBuiltinESMExports();
-  replace(globalThis, "Deno", guardedObject(Deno, "Deno", denoApis));
+  replace(
+    globalThis,
+    "Deno",
+    guardedObject(Deno, "Deno", denoApis, { refTimer() {}, unrefTimer() {} }),
+  );
   replace(globalThis, "process", guardedModule("node:process"));
   // Node's default listener reads `process.pid`, which is guarded.
   process.removeAllListeners("warning");

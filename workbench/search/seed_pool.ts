@@ -24,6 +24,7 @@ import {
   wasMakingProgress,
 } from "./seed_progress.ts";
 import { inOrder, type SeedRunner } from "./seeds.ts";
+import { reportSharedModules } from "./shared_modules.ts";
 import { type SeedJob, type Unusable, type Verdict } from "./verdict.ts";
 import { WorkerLog } from "./worker_log.ts";
 
@@ -225,6 +226,7 @@ export class SeedPool implements SeedRunner {
         ? new UnsupportedError(verdict.unusable)
         : new UnusableProgram(verdict.unusable);
     }
+    reportSharedModules(verdict.sharedModules ?? []);
     return verdict;
   }
 

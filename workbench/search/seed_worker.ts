@@ -11,7 +11,9 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import process from "node:process";
 import { messageOf } from "../../lib/errors.ts";
-import { type Program } from "../../lib/maelstrom.ts";
+import { Random } from "../cluster/clock/random.ts";
+import { NodeScope } from "../cluster/globals/node_scope.ts";
+import { type LoadedProgram } from "../cluster/loader/loaded_program.ts";
 import { withoutGoSignals } from "../cluster/wasi/go_signals.ts";
 import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
 import { RunError, UnsupportedError } from "../cluster/nodes/node_host.ts";
@@ -19,8 +21,7 @@ import { openTracer } from "../cluster/tracer/open_tracer.ts";
 import { canSuspend } from "../cluster/wasi/wasi.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
-import { type ExportRequirements, isModulePath } from "../cluster/user_file.ts";
-import { loadUserModule } from "../cluster/user_module.ts";
+import { isModulePath } from "../cluster/user_file.ts";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
 import { StuckNodeWatcher } from "./stuck_node.ts";
 import { figuresOfRun } from "./run_figures.ts";
@@ -43,30 +44,40 @@ import {
   verdictOf,
 } from "./verdict.ts";
 
-// Save the real timer now, because access to it is blocked during a simulation.
+// Save the real timer now, because a simulation replaces it.
 const { setImmediate } = globalThis;
 
-const programExport: ExportRequirements<Program> = {
-  flag: "program",
-  kind: "function",
-  example: "`export default function (node: Node) { ... }`",
-  is: (value): value is Program => typeof value === "function",
-};
-
-const importedPrograms = new Map<string, Program>();
+const loadedPrograms = new Map<string, LoadedProgram>();
 
 /**
- * Imports a program and caches the result, because even a repeated import
- * accesses the file system.
+ * Compiles a program and caches the result.
  *
- * @throws {RunError} if the file cannot be used
+ * @throws {Error} if the file cannot be used
  */
-async function imported(path: string): Promise<Program> {
-  const program = importedPrograms.get(path) ??
-    await loadUserModule(path, programExport);
-  importedPrograms.set(path, program);
+async function loaded(path: string): Promise<LoadedProgram> {
+  let program = loadedPrograms.get(path);
+  if (program === undefined) {
+    // The other hosts do not need the compiler.
+    const { loadProgramFile } = await import("./program_file.ts");
+    program = await loadProgramFile(path);
+    loadedPrograms.set(path, program);
+  }
   return program;
 }
+
+/**
+ * The scope in which shared modules are evaluated, before any node exists.
+ */
+const importScope = (): NodeScope =>
+  new NodeScope({
+    now: () => 0,
+    setTimer() {
+      throw new RunError(
+        "a module that all nodes share cannot set a timer while it is imported",
+      );
+    },
+    log: console.error,
+  }, new Random("import"));
 
 let lastCompiled: { path: string; module: WebAssembly.Module } | undefined;
 
@@ -110,14 +121,12 @@ function detectDenial(text: string): void {
 
 const whyDenied = (path: string, access: string) =>
   `${path} used a resource that the simulation does not provide: ${access}.\n` +
-  "A simulated program cannot use files, the network, processes, environment " +
-  "variables, or the real clocks, timers and randomness, because a seed " +
-  "cannot reproduce them. Use the node's messages, time, randomness and " +
-  "arguments instead.";
+  "A simulated program cannot use files, the network, processes or " +
+  "environment variables, because a seed cannot reproduce them. Use the " +
+  "node's messages, disk and arguments instead.";
 
 /**
- * Runs a seed while access to the host's clocks, timers and randomness is
- * blocked.
+ * Runs a seed while access to the host's nondeterministic APIs is blocked.
  */
 export async function perform(
   job: SeedJob,
@@ -125,12 +134,14 @@ export async function perform(
   watcher?: StuckNodeWatcher,
 ): Promise<Verdict | Unusable> {
   machineGuard.start();
+  importScope().enter();
   try {
     const isBuiltIn = !isModulePath(job.run.workload);
     const reporter = new SeedProgressReporter(report, watcher, isBuiltIn);
     return await performGuarded(job, reporter);
   } finally {
     watcher?.leave();
+    NodeScope.leave();
     machineGuard.stop();
   }
 }
@@ -151,7 +162,7 @@ async function performGuarded(
     } else if (options.program.endsWith(".wasm")) {
       program = compiled(options.program);
     } else {
-      program = await imported(options.program);
+      program = await loaded(options.program);
     }
   } catch (error) {
     const text = messageOf(error);
@@ -210,6 +221,10 @@ async function performGuarded(
       });
   } catch (error) {
     if (error instanceof RunError) {
+      detectDenial(error.message);
+      if (denied && !options.isExecutable) {
+        return { unusable: whyDenied(options.program, denied) };
+      }
       const isUnsupported = error instanceof UnsupportedError;
       return { unusable: error.message, isUnsupported };
     }
@@ -243,6 +258,8 @@ async function performGuarded(
     result: storePath !== undefined ? result : undefined,
     trace: want === "trace" ? trace(history, journal) : undefined,
     hash: sha?.digest("hex"),
+    ..."shared" in program && program.shared.length > 0 &&
+      { sharedModules: program.shared },
     figures: wantsFigures ? figuresOfRun(run) : undefined,
   };
 }

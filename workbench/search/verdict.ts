@@ -94,6 +94,8 @@ export interface Verdict {
    * progress, which indicates a long run rather than a bug.
    */
   readonly wasTooLong?: boolean;
+  /** Descriptions of the program's modules that all nodes share, if any. */
+  readonly sharedModules?: readonly string[];
 }
 
 /** The reason why a program cannot run with any seed. */

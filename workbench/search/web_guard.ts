@@ -1,6 +1,6 @@
 /**
- * Blocks simulated programs from using the standard JavaScript APIs that are
- * not deterministic: clocks, timers, randomness, threads and the network.
+ * Blocks simulated programs from using the standard JavaScript APIs that the
+ * simulator cannot make deterministic, such as threads and the network.
  * `machine_guard.ts` guards the APIs that are specific to Deno and Node.js.
  *
  * The workbench itself needs some of these APIs, so it saves references to them
@@ -8,9 +8,16 @@
  *
  * @module
  */
+import {
+  holderOf,
+  prototypeOf,
+  replace,
+  replaceGetter,
+} from "../cluster/globals/patch.ts";
 import { frameLocation } from "../cluster/nodes/stack_traces.ts";
 import { textDraft } from "../../checkers/findings/build.ts";
 import { type Draft } from "../../checkers/findings/finding.ts";
+
 /**
  * The error thrown when a program uses a host API instead of its node's API.
  */
@@ -19,16 +26,9 @@ export class MachineAccess extends Error {}
 /** The alternative to a guarded API, or undefined if there is none. */
 export type Alternative = string | undefined;
 
-export const CLOCK = "node.now()";
-export const TIMER = "node.sleep(), node.after() or node.every()";
-export const RANDOMNESS = "node.random() or node.pick()";
+export const CLOCK = "performance.now()";
+const TIMER = "setTimeout() or node.sleep()";
 export const MESSAGES = "node.send(), node.rpc() or a service client";
-/** Returns a global that exists only in some engines. */
-const global = (name: string): object | undefined =>
-  Reflect.get(globalThis, name);
-
-const prototypeOf = (name: string): object | undefined =>
-  Reflect.get(global(name) ?? {}, "prototype");
 
 /** Functions and classes to guard, grouped by the object that holds them. */
 export type Functions = readonly (readonly [
@@ -39,36 +39,19 @@ export type Functions = readonly (readonly [
 ])[];
 
 const functions: Functions = [
-  [globalThis, "", "setTimeout setInterval setImmediate", TIMER],
   [globalThis, "", "fetch WebSocket EventSource BroadcastChannel", MESSAGES],
   [globalThis, "", "Worker MessageChannel prompt alert confirm", undefined],
   [globalThis, "", "close", undefined],
-  [Date, "Date.", "now", CLOCK],
-  [Math, "Math.", "random", RANDOMNESS],
-  [
-    Reflect.get(global("Temporal") ?? {}, "Now"),
-    "Temporal.Now.",
-    "instant plainDateISO plainDateTimeISO plainTimeISO zonedDateTimeISO",
-    CLOCK,
-  ],
   [
     prototypeOf("Performance"),
     "performance.",
-    "now mark measure toJSON getEntries getEntriesByName getEntriesByType",
+    "mark measure toJSON getEntries getEntriesByName getEntriesByType",
     CLOCK,
   ],
   [performance, "performance.", "eventLoopUtilization timerify", CLOCK],
-  [globalThis, "", "PerformanceObserver", undefined],
-  [console, "console.", "time timeEnd timeLog timeStamp", CLOCK],
-  [prototypeOf("Crypto"), "crypto.", "getRandomValues randomUUID", RANDOMNESS],
-  [
-    AbortSignal,
-    "AbortSignal.",
-    "timeout",
-    "new AbortController() and " + TIMER,
-  ],
+  [globalThis, "", "PerformanceMark PerformanceObserver", CLOCK],
   [Atomics, "Atomics.", "wait waitAsync", TIMER],
-  [URL, "URL.", "createObjectURL", RANDOMNESS],
+  [URL, "URL.", "createObjectURL", undefined],
 ];
 
 /**
@@ -81,32 +64,6 @@ export const subtleCrypto = (instead: Alternative): Functions => [[
   Object.getOwnPropertyNames(prototypeOf("SubtleCrypto") ?? {}).join(" "),
   instead,
 ]];
-
-/**
- * APIs that read the clock unless the caller passes a time. Each entry includes
- * a predicate that checks whether a time was passed.
- */
-const clockDefaults: readonly [
-  owner: object,
-  title: string,
-  name: string,
-  hasExplicitTime: (args: readonly unknown[]) => boolean,
-][] = [
-  [globalThis, "", "Date", (args) => args.length > 0],
-  [globalThis, "", "File", ([, , options]) => has(options, "lastModified")],
-  [globalThis, "", "PerformanceMark", ([, mark]) => has(mark, "startTime")],
-  [
-    Intl.DateTimeFormat.prototype,
-    "Intl.DateTimeFormat.",
-    "formatToParts",
-    ([date]) => date !== undefined,
-  ],
-];
-
-function has(options: unknown, name: string): boolean {
-  return typeof options === "object" && options !== null &&
-    Reflect.get(options, name) !== undefined;
-}
 
 /**
  * Properties whose values differ between machines or runs, grouped by the
@@ -130,7 +87,6 @@ const values: Values = [
     undefined,
   ],
   [globalThis, "", "scheduler", TIMER],
-  [prototypeOf("Performance"), "performance.", "timeOrigin", undefined],
   [prototypeOf("Event"), "event.", "timeStamp", CLOCK],
   [
     navigatorPrototype,
@@ -233,21 +189,12 @@ const guards = [
 const isOfProgram = (line: string): boolean =>
   isFrame(line) && !guards.some((url) => line.includes(url));
 
-/** Formats a property access: `.name` or `[symbol]`. */
-export const place = (key: string | symbol): string =>
-  typeof key === "string" ? `.${key}` : `[${key.description}]`;
-
 /** Wraps a function or class so that it throws while the guard is active. */
 export function guardedFunction<F extends object>(
   real: F,
   name: string,
   instead: Alternative,
 ): F {
-  /** Guards functions that are properties, such as `process.hrtime.bigint`. */
-  const member = (key: string | symbol, value: unknown): unknown =>
-    typeof value === "function" && key !== "prototype"
-      ? guardedFunction(value, name + place(key), instead)
-      : value;
   return new Proxy(real, {
     apply(target, self, args) {
       refuse(`${name}()`, instead);
@@ -257,57 +204,7 @@ export function guardedFunction<F extends object>(
       refuse(`new ${name}()`, instead);
       return Reflect.construct(target as never, args, newTarget);
     },
-    get(target, key) {
-      return Object.hasOwn(target, key)
-        ? member(key, Reflect.get(target, key))
-        : Reflect.get(target, key);
-    },
-    getOwnPropertyDescriptor(target, key) {
-      const found = Reflect.getOwnPropertyDescriptor(target, key);
-      return found?.configurable && "value" in found
-        ? { ...found, value: member(key, found.value) }
-        : found;
-    },
   });
-}
-
-/**
- * Wraps a function or class so that it requires an explicit time while the
- * guard is active.
- */
-function requireExplicitTime<F extends object>(
-  real: F,
-  name: string,
-  hasTime: (args: readonly unknown[]) => boolean,
-): F {
-  return new Proxy(real, {
-    apply(target, self, args) {
-      // Without `new`, Date() returns the current time and ignores its
-      // arguments.
-      if (target === Date || !hasTime(args)) refuse(`${name}()`, CLOCK);
-      return Reflect.apply(target as never, self, args);
-    },
-    construct(target, args, newTarget) {
-      if (!hasTime(args)) refuse(`new ${name}()`, CLOCK);
-      return Reflect.construct(target as never, args, newTarget);
-    },
-  });
-}
-
-/**
- * Finds the object in the prototype chain that defines a property. This is
- * needed because in a web worker, `globalThis` inherits many globals from its
- * prototypes.
- */
-function holderOf(
-  owner: object | undefined,
-  name: string,
-): object | undefined {
-  let holder: object | null = owner ?? null;
-  while (holder !== null && !Object.hasOwn(holder, name)) {
-    holder = Object.getPrototypeOf(holder);
-  }
-  return holder ?? undefined;
 }
 
 /**
@@ -331,68 +228,17 @@ export function guardFunctions(functions: Functions): void {
  */
 export function guardWeb(): void {
   guardFunctions(functions);
-  for (const [owner, title, name, hasTime] of clockDefaults) {
-    const real: unknown = Reflect.get(owner, name);
-    if (typeof real !== "function") continue;
-    replace(owner, name, requireExplicitTime(real, title + name, hasTime));
-  }
   guardValues(values);
-  guardFormat();
 }
 
 /** Installs guards on getters. They take effect after {@linkcode start}. */
 export function guardValues(values: Values): void {
   for (const [owner, title, names, instead] of values) {
     for (const name of names.split(" ")) {
-      const holder = holderOf(owner, name);
-      const { get } = Object.getOwnPropertyDescriptor(holder ?? {}, name) ??
-        {};
-      if (holder === undefined || get === undefined) continue;
-      Object.defineProperty(holder, name, {
-        configurable: true,
-        get() {
-          refuse(title + name, instead);
-          return Reflect.apply(get, this, []);
-        },
+      replaceGetter(owner, name, (real) => {
+        refuse(title + name, instead);
+        return real();
       });
     }
   }
-}
-
-/**
- * Replaces a property. If the property is a class, also replaces its
- * `prototype.constructor`, so that a program cannot obtain the unguarded class
- * from an instance.
- */
-export function replace(owner: object, name: string, value: unknown): void {
-  const real: unknown = Reflect.get(owner, name);
-  Object.defineProperty(owner, name, {
-    configurable: true,
-    writable: true,
-    value,
-  });
-  if (typeof real !== "function" || real.prototype === undefined) return;
-  Object.defineProperty(real.prototype, "constructor", {
-    configurable: true,
-    writable: true,
-    value,
-  });
-}
-
-/**
- * Guards `Intl.DateTimeFormat`'s `format`, a getter that returns a separate
- * function for each instance.
- */
-function guardFormat(): void {
-  const { prototype } = Intl.DateTimeFormat;
-  const { get } = Object.getOwnPropertyDescriptor(prototype, "format") ?? {};
-  if (get === undefined) return;
-  const name = "Intl.DateTimeFormat.format";
-  Object.defineProperty(prototype, "format", {
-    configurable: true,
-    get() {
-      const format = Reflect.apply(get, this, []);
-      return requireExplicitTime(format, name, ([date]) => date !== undefined);
-    },
-  });
 }

@@ -199,10 +199,6 @@ testRun(
           "fetch('x');\nexport default () => {};",
         ],
         [
-          "access to the real clock is rejected",
-          "Date.now();\nexport default () => {};",
-        ],
-        [
           "access to the page is rejected",
           "postMessage({});\nexport default () => {};",
         ],

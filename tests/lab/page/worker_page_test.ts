@@ -47,26 +47,13 @@ const withHandlerCode = (code: string): string =>
  * API.
  */
 const forbidden: readonly (readonly [name: string, code: string])[] = [
-  ["Date()", "Date()"],
-  ["new Date()", "new Date()"],
-  ["Date.now()", "Date.now()"],
-  ["Math.random()", "Math.random()"],
-  ["performance.now()", "performance.now()"],
   ["performance.getEntries()", "performance.getEntries()"],
   ["event.timeStamp", "new Event('x').timeStamp"],
-  ["setTimeout()", "setTimeout(() => {})"],
-  ["setInterval()", "setInterval(() => {})"],
   // Many globals can also be reached through the prototypes of the global
   // object.
-  [
-    "setTimeout()",
-    "WorkerGlobalScope.prototype.setTimeout.call(self, () => {})",
-  ],
   ["fetch()", "Object.getPrototypeOf(Object.getPrototypeOf(self)).fetch('x')"],
   ["requestAnimationFrame()", "requestAnimationFrame(() => {})"],
   ["scheduler", "scheduler.postTask(() => {})"],
-  ["crypto.randomUUID()", "crypto.randomUUID()"],
-  ["crypto.getRandomValues()", "crypto.getRandomValues(new Uint8Array(1))"],
   ["crypto.subtle.digest()", "crypto.subtle.digest('SHA-1', new Uint8Array())"],
   ["fetch()", "fetch('x')"],
   ["new XMLHttpRequest()", "new XMLHttpRequest()"],
@@ -102,8 +89,58 @@ test("every way to access the machine, the page or the network is rejected", asy
       `${code}: ${texts[i]}`,
     );
   }
-  assert.match(texts.join("\n"), /Date\.now\(\).*node\.now\(\)/);
-  assert.match(texts.join("\n"), /Math\.random\(\).*node\.random\(\)/);
+  assert.match(texts.join("\n"), /fetch\(\).*node\.send\(\)/);
+});
+
+test("each node has its own modules, timers, clock and randomness", async (page) => {
+  const job = {
+    run: parseRun(
+      "-w unique-ids --node-count 3 --time-limit 2 --seed own --program mine/x.ts"
+        .split(" "),
+    ),
+    want: "hash",
+    source: {
+      main: "mine/x.ts",
+      files: {
+        "mine/x.ts": `import { starts } from "./starts.ts";
+          export default (node) => node.serve("unique-ids", {
+            async generate() {
+              const start = Date.now();
+              await new Promise((done) => self.setTimeout(done, 100));
+              const isRight = starts === 1 && Date.now() - start === 100;
+              return { type: "generate_ok", id: isRight && crypto.randomUUID() + Math.random() };
+            },
+          });`,
+        "mine/starts.ts": "globalThis.count = (globalThis.count ?? 0) + 1;\n" +
+          "export const starts = count;",
+      },
+    },
+  } as const;
+  const [first, second] = [await perform(page, job), await perform(page, job)];
+  assert.ok(
+    first.kind === "done" && second.kind === "done",
+    JSON.stringify(first),
+  );
+  const { valid, explanation, hash } = first.outcome.verdict;
+  assert.equal(valid, true, explanation.join("\n"));
+  assert.equal(second.outcome.verdict.hash, hash);
+});
+
+test("a top-level variable does not spread values between nodes", async (page) => {
+  const text = await Deno.readTextFile(
+    new URL("../../differential/programs/top_level_set.ts", import.meta.url),
+  );
+  for (const [nodes, valid] of [[1, true], [3, false]]) {
+    const answer = await perform(page, {
+      run: parseRun(
+        `-w broadcast --node-count ${nodes} --time-limit 2 --program x.ts`
+          .split(" "),
+      ),
+      source: { main: "x.ts", files: { "x.ts": text } },
+    });
+    assert.ok(answer.kind === "done", JSON.stringify(answer));
+    assert.equal(answer.outcome.verdict.valid, valid);
+  }
 });
 
 test("a failing run reports a guard error that the program caught", async (page) => {
@@ -112,14 +149,14 @@ test("a failing run reports a guard error that the program caught", async (page)
     `import { type Node } from "../lib/maelstrom.ts";
     export default function (node: Node) {
       node.serve("echo", { echo() {
-        let now = 0;
-        try { now = Date.now(); } catch { /* Ignore the error. */ }
-        return { type: "echo_ok", echo: now };
+        let agent = "";
+        try { agent = navigator.userAgent; } catch { /* Ignore the error. */ }
+        return { type: "echo_ok", echo: agent };
       } });
     }`,
   );
   assert.equal(verdict.valid, false);
-  const expected = /Date\.now\(\).*x\.ts:5/;
+  const expected = /navigator\.userAgent.*x\.ts:5/;
   assert.match(verdict.explanation.join("\n"), expected);
   assert.partialDeepStrictEqual(thrown, { file: "mine/x.ts", line: 5 });
 });
@@ -150,10 +187,15 @@ const throwing: readonly (readonly [
     "export default (node) => node.after(10, () => {\n  throw new Error('oh no');\n});",
     2,
   ],
+  [
+    "a global timer",
+    "export default () => setTimeout(() => {\n  throw new Error('oh no');\n});",
+    2,
+  ],
   ["startup", "export default () => {\n\n  throw new Error('oh no');\n};", 3],
   [
     "a forbidden call at startup",
-    "export default () => {\n\n  setInterval('oh no');\n};",
+    "export default () => {\n\n  fetch('x');\n};",
     3,
   ],
 ];
@@ -178,14 +220,14 @@ const failed = async (
 test("an error at the top level is reported with its location", async (page) => {
   const failure = await failed(page, {
     "mine/x.ts": 'import "./y.ts";\nexport default () => {};',
-    "mine/y.ts": "const a = 1;\nDate.now(a);",
+    "mine/y.ts": "const a = 1;\nvoid fetch(a);",
   });
   assert.partialDeepStrictEqual(failure, {
     file: "mine/y.ts",
     line: 2,
     column: 6,
   });
-  assert.match(failure.message, /Date\.now\(\).*node\.now\(\)/);
+  assert.match(failure.message, /fetch\(\).*node\.send\(\)/);
 });
 
 test("syntax and import errors get a location, although the browser provides none", async (page) => {

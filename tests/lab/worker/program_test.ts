@@ -3,14 +3,13 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { lessons } from "../../../lessons/lessons.ts";
-import * as library from "../../../lib/maelstrom.ts";
+import { type Program } from "../../../lib/maelstrom.ts";
 import { currentPrograms } from "../../../lab/site/lab_page.ts";
-import {
-  javaScript,
-  loadProgram,
-  placeIn,
-  ProgramError,
-} from "../../../lab/worker/program.ts";
+import { loadSource, placeIn } from "../../../lab/worker/program.ts";
+import { StartupErrors } from "../../../lab/worker/startup_errors.ts";
+import { type LoadedProgram } from "../../../workbench/cluster/loader/loaded_program.ts";
+import { ProgramError } from "../../../workbench/cluster/loader/program_error.ts";
+import { stripTypes } from "../../../workbench/cluster/loader/strip_types.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { journalLine } from "../../../workbench/cluster/network/journal.ts";
 import { simulate } from "../../../workbench/run/run.ts";
@@ -48,7 +47,10 @@ const programs = [
  * Runs a program with several seeds and returns the event count and a hash of
  * the journals.
  */
-async function journals(program: library.Program, words: readonly string[]) {
+async function journals(
+  program: Program | LoadedProgram,
+  words: readonly string[],
+) {
   const sha = createHash("sha256");
   let count = 0;
   for (const seed of triedOf(["text/1", "text/2", "text/3"])) {
@@ -71,15 +73,24 @@ for (const { path, words } of programs) {
   Deno.test(`program: ${path} keeps its line numbers and behavior when loaded from source`, async () => {
     const text = read(path);
     const lines = (text: string) => text.split("\n").length;
-    assert.equal(lines(javaScript(text, path)), lines(text));
-    const loaded = await loadProgram(
-      { main: path, files },
-      library,
-    );
+    assert.equal(lines(stripTypes(text, path)), lines(text));
+    const loaded = await loadSource({ main: path, files });
     const { default: original } = await import(new URL(path, root).href);
     const found = await journals(loaded, words);
     assert.ok(found.count > 3, `${found.count} messages`);
     assert.deepEqual(found, await journals(original, words));
+  });
+}
+
+/** Loads `mine/x.ts` and starts it, as the lab's worker does. */
+async function start(files: Readonly<Record<string, string>>) {
+  const startup = new StartupErrors();
+  const program = startup.watch(await loadSource({ main: "mine/x.ts", files }));
+  const options = parseTestOptions(
+    "-w echo --bin - --seed x --rate 0 --time-limit 1".split(" "),
+  );
+  return await simulate(options, program).catch((error) => {
+    throw startup.locate(error);
   });
 }
 
@@ -88,11 +99,10 @@ const assertRejected = async (
   files: Readonly<Record<string, string>>,
   place: object,
 ) => {
-  const loading = loadProgram({ main: "mine/x.ts", files }, library);
-  await assert.rejects(loading, (error) => {
+  await assert.rejects(start(files), (error) => {
     assert.ok(error instanceof ProgramError, `${error}`);
     wording.assert(t, error.message, [/blob:\S+\d/g]);
-    assert.partialDeepStrictEqual(error.failure, place);
+    assert.partialDeepStrictEqual(error.position, place);
     return true;
   });
 };
@@ -151,7 +161,8 @@ for (
 
 Deno.test("program: an error at the top level is reported at its line", (t) =>
   assertRejected(t, {
-    "mine/x.ts": "const a = 1;\n\nthrow new Error(`no ${a}`);\n",
+    "mine/x.ts":
+      "const a = 1;\n\nthrow new Error(`no ${a}`);\nexport default a;",
   }, {
     file: "mine/x.ts",
     line: 3,
@@ -170,7 +181,6 @@ for (
     ["a remote module", 'import "https://x.org/y.js";'],
     ["an internal library module", 'import "../lib/node.ts";'],
     ["a missing file", 'import "./y.ts";'],
-    ["a module dynamically", 'export default () => import("./y.ts");'],
   ] as const
 ) {
   Deno.test(`program: importing ${what} is rejected at its line`, (t) =>
@@ -180,31 +190,40 @@ for (
     }));
 }
 
-Deno.test("program: circular imports are rejected", (t) =>
+Deno.test("program: a default export that is not a function is rejected", (t) =>
+  assertRejected(t, { "mine/x.ts": "export default 1;" }, {
+    file: "mine/x.ts",
+  }));
+
+Deno.test("program: calling run() without a guard is rejected at its line", (t) =>
   assertRejected(t, {
-    "mine/x.ts": 'import { y } from "./y.ts";\nexport const x = y;',
-    "mine/y.ts": '\nimport { x } from "./x.ts";\nexport const y = x;',
-  }, { file: "mine/y.ts", line: 2 }));
+    "mine/x.ts": 'import { run } from "glomers";\nawait run(() => {});\n' +
+      "export default () => {};",
+  }, { file: "mine/x.ts", line: 2 }));
+
+Deno.test("program: an edit of an imported file is compiled", async () => {
+  const main = 'import { fail } from "./y.ts";\nexport default fail;';
+  for (const text of ["first", "second"]) {
+    const { explanation } = await start({
+      "mine/x.ts": main,
+      "mine/y.ts": `export function fail() { throw new Error("${text}"); }`,
+    });
+    assert.match(explanation.join(), new RegExp(text));
+  }
+});
 
 Deno.test("program: can import sibling modules, and the library by path or package name", async () => {
-  const program = await loadProgram({
-    main: "mine/x.ts",
-    files: {
-      "mine/x.ts": 'import { type Node } from "../lib/maelstrom.ts";\n' +
-        'import "glomers";\n' +
-        'import { answer } from "./parts/answer.ts";\n' +
-        "export default (node: Node): void => answer(node);",
-      "mine/parts/answer.ts":
-        'import { Node } from "@gossip-glomers/maelstrom";\n' +
-        "export function answer(node: unknown): void {\n" +
-        "  if (!(node instanceof Node)) throw new Error('another library');\n" +
-        "}",
-    },
-  }, library);
-  const options = parseTestOptions(
-    "-w echo --bin - --seed x --rate 0 --time-limit 1".split(" "),
-  );
-  const { explanation } = await simulate(options, program);
+  const { explanation } = await start({
+    "mine/x.ts": 'import { type Node } from "../lib/maelstrom.ts";\n' +
+      'import "glomers";\n' +
+      'import { answer } from "./parts/answer.ts";\n' +
+      "export default (node: Node): void => answer(node);",
+    "mine/parts/answer.ts":
+      'import { Node } from "@gossip-glomers/maelstrom";\n' +
+      "export function answer(node: unknown): void {\n" +
+      "  if (!(node instanceof Node)) throw new Error('another library');\n" +
+      "}",
+  });
   assert.doesNotMatch(explanation.join(), /another library/);
 });
 

@@ -120,9 +120,9 @@ Deno.test("simulate: a nondeterministic program is reported", async () => {
   try {
     await Deno.writeTextFile(
       file,
-      `let calls = 0; // shared by the runs of a process
+      `Array.calls ??= 0; // the runs of a process share the built-in classes
       export default (node) => node.serve("echo", {
-        echo: ({ echo }) => ({ type: "echo_ok", echo: ++calls > 50 || echo }),
+        echo: ({ echo }) => ({ type: "echo_ok", echo: ++Array.calls > 50 || echo }),
       });`,
     );
     const flags = `-w echo --program ${file} --node-count 1 --rate 10 ` +

@@ -3,8 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
-import { SeedPool } from "../../../workbench/search/seed_pool.ts";
+import { places, runProgram } from "../../support/guarded_program.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 
@@ -12,121 +11,27 @@ const wording = await loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** Program templates, keyed by the place where they run the given code. */
-const places: Readonly<Record<string, (code: string) => string>> = {
-  import: (code) => `${code}; export default () => {};`,
-  start: (code) => `export default () => { ${code} };`,
-  "a handler": (code) =>
-    `export default (node) => node.serve("echo", {
-      echo({ echo }) { ${code}; return { type: "echo_ok", echo }; },
-    });`,
-  "a timer": (code) =>
-    `export default (node) => {
-      node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
-      node.after(100, () => { ${code} });
-    };`,
-  "a promise that nobody awaits": (code) =>
-    `export default (node) => node.serve("echo", {
-      echo({ echo }) {
-        (async () => { await null; ${code} })();
-        return { type: "echo_ok", echo };
-      },
-    });`,
-};
-
-/** Runs a seed of a program, with other files in its folder. */
-async function runProgram(
-  text: string,
-  files: Readonly<Record<string, string>> = {},
-) {
-  const folder = await Deno.makeTempDir();
-  try {
-    for (const [name, content] of Object.entries(files)) {
-      await Deno.writeTextFile(`${folder}/${name}`, content);
-    }
-    const program = `${folder}/program.ts`;
-    await Deno.writeTextFile(program, text);
-    await using pool = new SeedPool({
-      programs: [program],
-      size: 1,
-      timeout: 60,
-    });
-    const flags = "-w echo --node-count 2 --time-limit 2 --seed x";
-    const args = [...flags.split(" "), "--program", program];
-    return await pool.run({ run: parseRun(args) });
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-}
-
 /**
  * The name that each error must contain, and the code that triggers the error.
  */
 const accesses: readonly (readonly [name: string, code: string])[] = [
-  ["new Date()", "new Date()"],
-  ["new Date()", "new (new Date(0).constructor)()"],
-  ["Date()", "Date()"],
-  ["Date.now()", "Date.now()"],
-  ["Date.now()", "captured.now()"],
-  ["Temporal.Now.instant()", "Temporal.Now.instant()"],
-  ["performance.now()", "performance.now()"],
-  ["performance.now()", "hooks.performance.now()"],
-  ["performance.timeOrigin", "performance.timeOrigin"],
-  ["Math.random()", "Math.random()"],
-  ["crypto.randomUUID()", "crypto.randomUUID()"],
-  ["crypto.getRandomValues()", "crypto.getRandomValues(new Uint8Array(1))"],
   ["crypto.subtle.digest()", "crypto.subtle.digest('SHA-1', new Uint8Array())"],
-  ["crypto.randomBytes()", "randomBytes(1)"],
-  ["setTimeout()", "setTimeout(() => {})"],
-  ["setTimeout()", "globalThis.setTimeout(() => {})"],
-  ["setInterval()", "setInterval(() => {})"],
-  ["setImmediate()", "setImmediate(() => {})"],
-  ["timers.setTimeout()", "timers.setTimeout(() => {})"],
-  ["timers.setImmediate()", "dynamic.setImmediate(() => {})"],
-  ["timers.setInterval()", "required.setInterval(() => {})"],
-  ["timers.promises.setTimeout()", "sleep(1)"],
-  ["AbortSignal.timeout()", "AbortSignal.timeout(1)"],
   ["fetch()", "fetch('data:,')"],
   ["new WebSocket()", "new WebSocket('data:,')"],
   ["new MessageChannel()", "new MessageChannel()"],
   ["localStorage", "localStorage"],
-  ["process.hrtime()", "process.hrtime()"],
-  ["process.hrtime.bigint()", "hrtime.bigint()"],
-  ["process.nextTick()", "imported.nextTick(() => {})"],
   ["process.pid", "`${pid}`"],
   ["process.exit()", "process.exit()"],
   ["process.getBuiltinModule", "process.getBuiltinModule('timers')"],
   // Indirect access to the same APIs.
-  ["setTimeout()", "globalThis['set' + 'Timeout'](() => {})"],
-  ["setTimeout()", "kept(() => {})"],
-  ["setTimeout()", "Reflect.apply(setTimeout, undefined, [() => {}])"],
-  ["setTimeout()", "setTimeout.bind(null, () => {})()"],
-  ["setTimeout()", "setTimeout.prototype.constructor(() => {})"],
-  ["setTimeout()", "new Function('setTimeout(() => {})')()"],
-  [
-    "setTimeout[nodejs.util.promisify.custom]()",
-    "util.promisify(setTimeout)(1)",
-  ],
-  ["timers.promises", "timers.promises.setTimeout(1)"],
-  [
-    "timers.setTimeout()",
-    "createRequire('/x.js')('timers').setTimeout(() => {})",
-  ],
-  ["timers.promises.scheduler", "scheduler.wait(1)"],
-  ["Date.now()", "(0, eval)('Date.now()')"],
-  ["Date.now()", "Object.getOwnPropertyDescriptor(Date, 'now').value()"],
-  ["Date.now()", "Object.getPrototypeOf(class extends Date {}).now()"],
-  ["new Date()", "Reflect.construct(Date, [])"],
-  ["new Date()", "new (class extends Date {})()"],
-  [
-    "process.hrtime.bigint()",
-    "Object.getOwnPropertyDescriptor(process.hrtime, 'bigint').value()",
-  ],
-  [
-    "process.hrtime()",
-    "Object.getOwnPropertyDescriptors(process).hrtime.value()",
-  ],
-  ["process.uptime()", "Reflect.get(process, 'uptime')()"],
+  ["fetch()", "globalThis['fe' + 'tch']('data:,')"],
+  ["fetch()", "kept('data:,')"],
+  ["fetch()", "Reflect.apply(fetch, undefined, ['data:,'])"],
+  ["fetch()", "new Function('fetch(`data:,`)')()"],
+  ["process.cwd()", "createRequire('/x.js')('process').cwd()"],
+  ["process.cwd()", "dynamic.cwd()"],
+  ["process.cwd()", "required.cwd()"],
+  ["process.cwd()", "Object.getOwnPropertyDescriptors(process).cwd.value()"],
   [
     "Deno.memoryUsage()",
     "Object.getOwnPropertyDescriptor(Deno, 'memoryUsage').value()",
@@ -139,16 +44,8 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
     "vm.Script.runInNewContext()",
     "new vm.Script('Math.random()').runInNewContext()",
   ],
-  ["Date.now()", "vm.runInThisContext('Date.now()')"],
-  // APIs that read the clock implicitly.
-  ["Intl.DateTimeFormat.format()", "new Intl.DateTimeFormat().format()"],
-  [
-    "Intl.DateTimeFormat.formatToParts()",
-    "new Intl.DateTimeFormat().formatToParts()",
-  ],
-  ["new File()", "new File([], 'a')"],
+  // APIs that read the real clock implicitly.
   ["new PerformanceMark()", "new PerformanceMark('a')"],
-  ["console.time()", "console.time('a')"],
   ["perf_hooks.monitorEventLoopDelay()", "hooks.monitorEventLoopDelay()"],
   ["performance.timerify()", "performance.timerify(() => {})"],
   // APIs that use randomness implicitly.
@@ -159,7 +56,6 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["new sqlite.DatabaseSync()", "new DatabaseSync(':memory:')"],
   // APIs that complete in real time.
   ["crypto.scrypt()", "crypto2.scrypt('a', 'b', 8, () => {})"],
-  ["process.nextTick()", "deflate('a', () => {})"],
   ["crypto.subtle.encapsulateKey()", "crypto.subtle.encapsulateKey()"],
   ["new worker_threads.Worker()", "new worker.Worker('/x.js')"],
   ["new worker_threads.MessageChannel()", "new worker.MessageChannel()"],
@@ -184,29 +80,23 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["Deno.exit()", "Deno.exit()"],
 ];
 
-Deno.test("machine guard: real clocks, timers and randomness are blocked, however they are reached", async () => {
+Deno.test("machine guard: nondeterministic APIs are blocked, however they are reached", async () => {
   const attempts = accesses.map(([name, code]) =>
     `attempt(${JSON.stringify(name)}, () => ${code});`
   );
   const verdict = await runProgram(
-    `import crypto2, { randomBytes } from "node:crypto";
+    `import crypto2 from "node:crypto";
     import { Session } from "node:inspector";
     import { createRequire } from "node:module";
     import hooks from "node:perf_hooks";
-    import imported, { cwd, hrtime, pid } from "node:process";
+    import { cwd, pid } from "node:process";
     import { DatabaseSync } from "node:sqlite";
-    import * as util from "node:util";
     import v8 from "node:v8";
     import vm from "node:vm";
     import * as worker from "node:worker_threads";
-    import { scheduler } from "node:timers/promises";
-    import { deflate } from "node:zlib";
-    import * as timers from "node:timers";
     import required from "./package.cjs";
-    import { setTimeout as sleep } from "node:timers/promises";
-    const captured = Date;
-    const kept = setTimeout;
-    const dynamic = await import("timers");
+    const kept = fetch;
+    const dynamic = await import("process");
     const wrong = [];
     function attempt(name, access) {
       try {
@@ -222,31 +112,22 @@ Deno.test("machine guard: real clocks, timers and randomness are blocked, howeve
     ${attempts.join("\n")}
     if (wrong.length > 0) throw new Error(wrong.join("; "));
     ${places["a handler"]("")}`,
-    { "package.cjs": "exports.setInterval = require('timers').setInterval;" },
+    { "package.cjs": "exports.cwd = require('process').cwd;" },
   );
   assert.equal(verdict.valid, true, verdict.explanation.join());
 });
 
 for (const [place, programOf] of Object.entries(places)) {
-  Deno.test(`machine guard: reading the clock in ${place} reports the alternative`, async (t) => {
+  Deno.test(`machine guard: using the network in ${place} reports the alternative`, async (t) => {
     const message = await wording.rejects(
       t,
-      runProgram(programOf("Date.now()")),
+      runProgram(programOf("fetch('data:,')")),
       { name: "UnusableProgram" },
     );
-    assertMentions(message, "Date.now()", "node.now()");
+    assertMentions(message, "fetch()", "node.send()");
     assert.match(message, /program\.ts:\d+/);
   });
 }
-
-Deno.test("machine guard: npm packages are guarded too", async () => {
-  const program = `import fc from "npm:fast-check@4.10.2";` +
-    places["a handler"]("fc.sample(fc.nat(), 1)");
-  await assert.rejects(runProgram(program), {
-    name: "UnusableProgram",
-    message: /Date\.now\(\)/,
-  });
-});
 
 Deno.test("machine guard: deterministic APIs are allowed", async () => {
   const verdict = await runProgram(
@@ -261,7 +142,6 @@ Deno.test("machine guard: deterministic APIs are allowed", async () => {
       new Date(2020, 1), Date.UTC(2020), Date.parse("2020");
       new Intl.DateTimeFormat().format(0);
       new File([], "a", { lastModified: 0 });
-      new PerformanceMark("a", { startTime: 0 });
       runInThisContext("1 + 1");
       resolve("/a", "b");
       process.on("exit", () => {});
@@ -339,7 +219,7 @@ Deno.test("machine guard: the APIs that docs/simulation.md lists as unguarded wo
 });
 
 Deno.test("machine guard: a caught guard error is reported only if the run fails", async () => {
-  const quiet = "try { Math.random(); } catch { /* ignored */ }";
+  const quiet = "try { Deno.cwd(); } catch { /* ignored */ }";
   for (const place of ["import", "a handler"]) {
     const other = places[place](quiet).replace(
       "export default () => {};",
@@ -352,13 +232,13 @@ Deno.test("machine guard: a caught guard error is reported only if the run fails
     places["a handler"](`${quiet} return { type: "echo_ok", echo: "?" }`),
   );
   assert.equal(valid, false);
-  assertMentions(explanation.join("\n"), "Math.random()");
+  assertMentions(explanation.join("\n"), "Deno.cwd()");
 });
 
 Deno.test("machine guard: a search prints the error once and exits with 2", async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
-    await Deno.writeTextFile(file, places["a handler"]("Math.random()"));
+    await Deno.writeTextFile(file, places["a handler"]("fetch('data:,')"));
     const flags = `-w echo --program ${file} --time-limit 2 --seeds 20`;
     const { code, stderr } = await new Deno.Command(Deno.execPath(), {
       args: [
@@ -373,7 +253,7 @@ Deno.test("machine guard: a search prints the error once and exits with 2", asyn
     }).output();
     const text = new TextDecoder().decode(stderr);
     assert.equal(code, 2, text);
-    assert.equal(text.match(/node\.random\(\)/g)?.length, 1, text);
+    assert.equal(text.match(/node\.send\(\)/g)?.length, 1, text);
   } finally {
     await Deno.remove(file);
   }

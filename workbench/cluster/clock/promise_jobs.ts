@@ -8,7 +8,7 @@
  * instead, which takes a few microseconds.
  *
  * The module saves references to the global scheduling functions at import
- * time, because a simulation later disables the real timers.
+ * time, because a simulation later replaces the real timers.
  *
  * @module
  */

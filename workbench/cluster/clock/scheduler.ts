@@ -229,6 +229,7 @@ export class VirtualScheduler implements Scheduler {
   #immediate: Event[] = [];
   #nextImmediate = 0;
   #now = 0;
+  readonly #holds = new Set<() => boolean>();
 
   now(): number {
     return this.#now;
@@ -248,6 +249,17 @@ export class VirtualScheduler implements Scheduler {
   /** The time of the next event that was scheduled with a delay. */
   get nextTime(): number | undefined {
     return this.#queue.peek()?.time;
+  }
+
+  /**
+   * Runs no event whenever a condition is true, so that work in real time can
+   * finish.
+   *
+   * @returns a function that removes the condition
+   */
+  holdWhenever(condition: () => boolean): () => void {
+    this.#holds.add(condition);
+    return () => void this.#holds.delete(condition);
   }
 
   #pop(): Event | undefined {
@@ -275,7 +287,10 @@ export class VirtualScheduler implements Scheduler {
     finished.catch(() => {});
     return new Promise((resolve, reject) => {
       let events = 0;
-      const next = () => {
+      const next = (): void => {
+        if (this.#holds.size > 0 && [...this.#holds].some((holds) => holds())) {
+          return eventLoopTurn(next);
+        }
         try {
           this.afterEach();
         } catch (error) {

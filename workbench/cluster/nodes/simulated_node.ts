@@ -4,7 +4,11 @@
  * @module
  */
 import { Node, type Program, type Runtime } from "../../../lib/maelstrom.ts";
+import { formatStartupError } from "../../../lib/command_line.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";
+import { NodeScope } from "../globals/node_scope.ts";
+import { type LoadedProgram } from "../loader/loaded_program.ts";
+import { ProgramError } from "../loader/program_error.ts";
 import { type Packet } from "../network/journal.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "./node_host.ts";
@@ -19,7 +23,8 @@ import { type Observer } from "../invariants/invariants.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
 
 export interface SimulatedOptions extends ClockOptions {
-  readonly program: Program;
+  /** The program. A plain function shares its modules with the other nodes. */
+  readonly program: Program | LoadedProgram;
   readonly args: readonly string[];
   readonly random: Random;
   readonly log: (text: string) => void;
@@ -49,6 +54,12 @@ const perfectDisk: DiskOptions = {
 /** The minimum duration of a timer with a nonzero delay, in ms. */
 const MIN_DELAY = 0.001;
 
+/** The real time that a module may wait at its top level, in ms. */
+const IMPORT_TIMEOUT = 10_000;
+
+// Save the real clock, because a simulation replaces it.
+const realNow = performance.now.bind(performance);
+
 /**
  * Recognizes the library's `UsageError` by name, because the class is not
  * public.
@@ -59,7 +70,13 @@ const isUsageError = (error: unknown): boolean =>
 export class SimulatedNode implements NodeHost {
   readonly evidence = "";
   #node: Node | undefined;
+  #scope: NodeScope | undefined;
   #incarnation = 0;
+  /**
+   * The messages that have arrived while a module waits at its top level, or
+   * undefined if the program has started.
+   */
+  #unread: Packet[] | undefined;
   /**
    * The actions deferred by a pause, or undefined if the node is not paused.
    */
@@ -87,9 +104,68 @@ export class SimulatedNode implements NodeHost {
   start(): void {
     const { program, onRun } = this.options;
     onRun?.();
-    this.#node = new Node(this.#runtime(++this.#incarnation));
+    const incarnation = ++this.#incarnation;
+    const random = this.options.random.fork(`${incarnation}`);
+    const runtime = this.#runtime(incarnation, random);
+    const node = this.#node = new Node(runtime);
+    if (typeof program === "function") return this.#setUp(node, program);
+    const scope = this.#scope = new NodeScope(runtime, random);
+    scope.enter();
+    let instance: Program | Promise<Program>;
     try {
-      this.#node.start(program);
+      instance = program.instantiate(scope);
+    } catch (error) {
+      return this.#refuseModules(error);
+    }
+    if (instance instanceof Promise) this.#awaitModules(node, scope, instance);
+    else this.#setUp(node, instance);
+  }
+
+  /** Starts a program as soon as its modules have stopped waiting. */
+  #awaitModules(
+    node: Node,
+    scope: NodeScope,
+    instance: Promise<Program>,
+  ): void {
+    const unread: Packet[] = this.#unread = [];
+    // A module that waits without a timer waits for real work, such as the
+    // compilation of WebAssembly. That work must take no virtual time.
+    const deadline = realNow() + IMPORT_TIMEOUT;
+    const release = this.scheduler.holdWhenever(() => {
+      if (this.#node !== node || scope.timers.isWaiting) return false;
+      if (realNow() < deadline) return true;
+      release();
+      const text = "The program's top-level code is still waiting after " +
+        `${IMPORT_TIMEOUT / 1000} s.`;
+      this.#refuseModules(new ProgramError(text));
+      return false;
+    });
+    const whenSettled = <T>(action: (result: T) => void) => (result: T) => {
+      release();
+      if (this.#node === node) this.#unlessFrozen(() => action(result));
+    };
+    instance.then(
+      whenSettled((program: Program) => {
+        this.#unread = undefined;
+        this.#setUp(node, program);
+        for (const packet of unread) this.deliver(packet);
+      }),
+      whenSettled((error) => this.#refuseModules(error)),
+    );
+  }
+
+  #refuseModules(error: unknown): void {
+    const { failed, refused = failed } = this.events;
+    refused(
+      error instanceof ProgramError
+        ? error.message
+        : `The program can't be imported: ${formatStartupError(error)}`,
+    );
+  }
+
+  #setUp(node: Node, program: Program): void {
+    try {
+      node.start(program);
     } catch (error) {
       const { message: text, cause } = error instanceof Error
         ? error
@@ -109,12 +185,11 @@ export class SimulatedNode implements NodeHost {
    * Creates the runtime for one incarnation of the node. Calls to this runtime
    * have no effect once that incarnation is killed.
    */
-  #runtime(incarnation: number): Runtime {
+  #runtime(incarnation: number, random: Random): Runtime {
     const { scheduler } = this;
     const clock = this.#clock;
     const { args, log, warn } = this.options;
     const { sentCopy } = this.events;
-    const random = this.options.random.fork(`${incarnation}`);
     const isAlive = () => this.#incarnation === incarnation && !!this.#node;
     const after = (ms: number, callback: () => void) =>
       scheduler.after(ms, () => {
@@ -177,6 +252,7 @@ export class SimulatedNode implements NodeHost {
 
   #act(action: () => void): void {
     this.options.onRun?.();
+    this.#scope?.enter();
     action();
     this.options.observer?.acted();
   }
@@ -184,6 +260,7 @@ export class SimulatedNode implements NodeHost {
   deliver(packet: Packet): void {
     const node = this.#node;
     if (node === undefined) return;
+    if (this.#unread !== undefined) return void this.#unread.push(packet);
     this.#unlessFrozen(() => {
       if (this.#node !== node) return;
       node.receive({
@@ -206,6 +283,8 @@ export class SimulatedNode implements NodeHost {
 
   #end(): void {
     this.#node = undefined;
+    this.#scope = undefined;
+    this.#unread = undefined;
     this.#frozen = undefined;
   }
 

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { START_DATE } from "../clock/start_date.ts";
 import { SharedPage } from "./linux/shared_page.ts";
 import { CLOCK_PAGE, READ_COST } from "./linux/vdso.ts";
 
@@ -17,8 +18,8 @@ export const CLOCK = { REALTIME: 0, MONOTONIC: 1 } as const;
 /** The clocks that show the date: REALTIME and its COARSE, ALARM and TAI forms. */
 const WALL_CLOCKS: ReadonlySet<number> = new Set([0, 5, 8, 11]);
 
-/** The date at the start of a run, which is the same for WebAssembly nodes. */
-const EPOCH_SECONDS = Date.UTC(2024, 0, 1) / 1000;
+/** The date at the start of a run, in seconds since 1970. */
+const EPOCH_SECONDS = START_DATE / 1000;
 /** The reading of all other clocks at the start of a run. */
 const UPTIME_SECONDS = 1000;
 

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { START_DATE } from "../clock/start_date.ts";
 import { type Random } from "../clock/random.ts";
 import { type SimulatedFolders } from "../disk/simulated_folders.ts";
 import {
@@ -83,8 +84,6 @@ const [CLOCK, READ] = [0, 1];
 /** The sizes of the `subscription` and `event` structures, in bytes. */
 const [SUBSCRIPTION, EVENT] = [48, 32];
 
-/** The wall-clock time at which a simulated run starts, in ms since 1970. */
-const EPOCH = Date.UTC(2024, 0, 1);
 /**
  * The initial monotonic time, in ms. Go treats a reading of 0 as a broken
  * clock.
@@ -397,7 +396,7 @@ export class Wasi {
   /** Returns the reading of a WASI clock, in ns. */
   #time(clock: number): bigint {
     const [begin, ms] = clock === 0
-      ? [EPOCH, this.#wallClock + this.world.ahead]
+      ? [START_DATE, this.#wallClock + this.world.ahead]
       : [0, this.#uptime];
     const whole = Math.floor(ms);
     return BigInt(begin + whole) * 1_000_000n +

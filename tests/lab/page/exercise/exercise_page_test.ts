@@ -61,14 +61,14 @@ testPage(
           /MachineAccess/,
         );
       };
-      await checkSetup("Date.now();");
-      await assertPlain("Date.now()");
+      await checkSetup("fetch('x');");
+      await assertPlain("fetch()");
       await write(
         page,
-        rightAnswer.replace("seen.add(message)", "Math.random()"),
+        rightAnswer.replace("seen.add(message)", "close()"),
       );
       await button(page, "Check").click();
-      await assertPlain("Math.random()");
+      await assertPlain("close()");
     });
 
     await t.step("a wrong answer shows its cause and its line", async () => {

@@ -1,0 +1,27 @@
+/**
+ * Keeps the variables that a program adds to the global object private to one
+ * node.
+ *
+ * @module
+ */
+
+/** The properties that one node has added to `globalThis`. */
+export class GlobalVariables {
+  readonly #builtIn: ReadonlySet<string> = new Set(Object.keys(globalThis));
+  #hidden: PropertyDescriptorMap = {};
+
+  /** Removes the properties, before other code runs. */
+  hide(): void {
+    this.#hidden = {};
+    for (const name of Object.keys(globalThis)) {
+      if (this.#builtIn.has(name)) continue;
+      this.#hidden[name] = Object.getOwnPropertyDescriptor(globalThis, name)!;
+      Reflect.deleteProperty(globalThis, name);
+    }
+  }
+
+  /** Adds the properties again, before the node runs. */
+  restore(): void {
+    Object.defineProperties(globalThis, this.#hidden);
+  }
+}

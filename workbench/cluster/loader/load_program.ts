@@ -1,0 +1,45 @@
+/**
+ * Loads a node program so that every incarnation of every node gets its own
+ * copy of the program's modules, as a process would. A program is compiled
+ * once, and starting a node only evaluates the modules' top-level code.
+ *
+ * @module
+ */
+import { type Program } from "../../../lib/maelstrom.ts";
+import { type LoadedProgram } from "./loaded_program.ts";
+import { exportedNames, ModuleGraph, type ModuleHost } from "./module_graph.ts";
+import { ModuleRegistry } from "./module_instance.ts";
+import { ProgramError } from "./program_error.ts";
+
+/**
+ * Compiles a program.
+ *
+ * @param main the file whose default export is the program's function
+ * @throws {ProgramError} if the program cannot be loaded
+ */
+export async function loadProgram(
+  main: string,
+  host: ModuleHost,
+): Promise<LoadedProgram> {
+  const graph = new ModuleGraph(host);
+  const module = await graph.load(main);
+  const noProgram = () =>
+    new ProgramError(
+      `${main} must export a function as its default export, for example ` +
+        "`export default function (node: Node) { ... }`.",
+      { file: main },
+    );
+  if (!exportedNames(module).includes("default")) throw noProgram();
+  return {
+    shared: [...graph.shared],
+    instantiate(scope) {
+      const registry = new ModuleRegistry(host, scope);
+      const defaultExport = (): Program => {
+        const value = registry.getterOf(module, "default")();
+        if (typeof value !== "function") throw noProgram();
+        return value as Program;
+      };
+      return registry.evaluate(module)?.then(defaultExport) ?? defaultExport();
+    },
+  };
+}

@@ -1,0 +1,24 @@
+/**
+ * The node library as simulated programs import it.
+ *
+ * @module
+ */
+import * as library from "../../../lib/maelstrom.ts";
+
+/** The package names of the library. */
+export const LIBRARY_NAMES: readonly string[] = [
+  "glomers",
+  "@gossip-glomers/maelstrom",
+];
+
+/** The library's exports, with a `run` that explains why it cannot be used. */
+export const simulatedLibrary: Readonly<Record<string, unknown>> = Object
+  .freeze({
+    ...library,
+    run(): never {
+      throw new Error(
+        "run() cannot be called in a simulation, which starts the program's " +
+          "default export itself. Guard the call with `if (import.meta.main)`",
+      );
+    },
+  });

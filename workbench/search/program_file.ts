@@ -1,0 +1,94 @@
+/**
+ * Loads a node program from the file system.
+ *
+ * @module
+ */
+import { readFileSync, statSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { dirname } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { constants, runInThisContext } from "node:vm";
+import { loadProgram } from "../cluster/loader/load_program.ts";
+import { type LoadedProgram } from "../cluster/loader/loaded_program.ts";
+import {
+  type ModuleHost,
+  type Namespace,
+} from "../cluster/loader/module_graph.ts";
+import {
+  LIBRARY_NAMES,
+  simulatedLibrary,
+} from "../cluster/loader/simulated_library.ts";
+import { RunError } from "../cluster/nodes/node_host.ts";
+import { importInTime } from "../cluster/user_module.ts";
+
+/** This module is two folders below the root, in a clone and in the package. */
+const LIBRARY_FOLDER = fileURLToPath(new URL("../../lib/", import.meta.url));
+
+/** Matches the files that only the runtime can load. */
+const NOT_SOURCE = /\/node_modules\/|\.(?:wasm|node)$/;
+
+/**
+ * Compiles the program whose main module is at an absolute path.
+ *
+ * @throws {Error} if the program cannot be loaded
+ */
+export async function loadProgramFile(path: string): Promise<LoadedProgram> {
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) {
+    throw new RunError(`--program: there is no file ${path}`);
+  }
+  return await loadProgram(path, fileHost);
+}
+
+/** Returns the path of a specifier that names a file. */
+function fileOf(specifier: string, importer: string): string | undefined {
+  const isPath = /^(?:\.{0,2}\/|file:)/.test(specifier);
+  return isPath
+    ? fileURLToPath(new URL(specifier, pathToFileURL(importer)))
+    : undefined;
+}
+
+/** Returns a function that imports a module as the given file would. */
+const importerIn = (
+  file: string,
+): (specifier: string, options?: object) => Promise<Namespace> =>
+  runInThisContext("(specifier, options) => import(specifier, options)", {
+    filename: pathToFileURL(file).href,
+    importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
+  });
+
+const fileHost: ModuleHost = {
+  isLibrary(specifier, importer) {
+    const file = fileOf(specifier, importer);
+    if (file === undefined) return LIBRARY_NAMES.includes(specifier);
+    // A user's repository may have its own copy of the library.
+    return file.startsWith(LIBRARY_FOLDER) ||
+      file.endsWith("/lib/maelstrom.ts");
+  },
+  isBuiltIn: isBuiltin,
+  resolve(specifier, importer) {
+    const file = fileOf(specifier, importer);
+    return file === undefined || NOT_SOURCE.test(file) ? undefined : file;
+  },
+  read: (file) => readFileSync(file, "utf8"),
+  // The name is a path and not a URL. Otherwise, if a custom workload imported
+  // the same file, Deno would apply that module's source map to this code.
+  define: (filename, code) => runInThisContext(`(${code})`, { filename }),
+  metaOf: (file) => ({
+    url: pathToFileURL(file).href,
+    main: false,
+    filename: file,
+    dirname: dirname(file),
+    resolve(specifier: string) {
+      const path = fileOf(specifier, file);
+      return path === undefined ? specifier : pathToFileURL(path).href;
+    },
+  }),
+  async importShared({ specifier, type }, importer) {
+    const isOwnLibrary = LIBRARY_NAMES.includes(specifier) ||
+      fileOf(specifier, importer) === `${LIBRARY_FOLDER}maelstrom.ts`;
+    if (isOwnLibrary) return simulatedLibrary;
+    const options = type === undefined ? undefined : { with: { type } };
+    return await importerIn(importer)(specifier, options);
+  },
+  importUncompiled: (file) => importInTime(file),
+};
