@@ -68,6 +68,7 @@ const areas: Record<
   library: () => import("./library.ts"),
   network: () => import("./network.ts"),
   simulation: () => import("./simulation.ts"),
+  loader: () => import("./loader.ts"),
   modules: () => import("./modules.ts"),
   tracer: () => import("./tracer.ts"),
   memory: () => import("./memory.ts"),
