@@ -106,6 +106,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/corpus/corpus_test.ts": () => import("../../../tests/corpus/corpus_test.ts"),
   "tests/counter_test.ts": () => import("../../../tests/counter_test.ts"),
   "tests/cycles_test.ts": () => import("../../../tests/cycles_test.ts"),
+  "tests/differential/verdicts_test.ts": () => import("../../../tests/differential/verdicts_test.ts"),
   "tests/docs_test.ts": () => import("../../../tests/docs_test.ts"),
   "tests/echo_test.ts": () => import("../../../tests/echo_test.ts"),
   "tests/evidence/coincidences_test.ts": () => import("../../../tests/evidence/coincidences_test.ts"),
