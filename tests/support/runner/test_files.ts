@@ -333,6 +333,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/workbench/cluster/nodes/watchdog_test.ts": () => import("../../../tests/workbench/cluster/nodes/watchdog_test.ts"),
   "tests/workbench/cluster/revealed_logs/recorder_test.ts": () => import("../../../tests/workbench/cluster/revealed_logs/recorder_test.ts"),
   "tests/workbench/cluster/terminal_test.ts": () => import("../../../tests/workbench/cluster/terminal_test.ts"),
+  "tests/workbench/cluster/tracer/libc_test.ts": () => import("../../../tests/workbench/cluster/tracer/libc_test.ts"),
   "tests/workbench/cluster/tracer/limits_test.ts": () => import("../../../tests/workbench/cluster/tracer/limits_test.ts"),
   "tests/workbench/cluster/tracer/runtimes_test.ts": () => import("../../../tests/workbench/cluster/tracer/runtimes_test.ts"),
   "tests/workbench/cluster/tracer/syscalls_test.ts": () => import("../../../tests/workbench/cluster/tracer/syscalls_test.ts"),

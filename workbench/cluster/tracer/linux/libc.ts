@@ -84,6 +84,28 @@ export function check(result: number, call: string): number {
   );
 }
 
+/**
+ * Repeats a blocking call until no signal interrupts it. The JavaScript runtime
+ * can overwrite `errno` before it is read, so an error counts only if it occurs
+ * twice in a row.
+ *
+ * @param onRetry called before each further attempt
+ * @throws {TracerLimit} if the call fails
+ */
+export function retryInterrupted(
+  name: string,
+  call: () => number | bigint,
+  onRetry?: () => void,
+): void {
+  let previous: number = constants.errno.EINTR;
+  while (call() < 0) {
+    const error = errno();
+    if (error === previous && error !== constants.errno.EINTR) check(-1, name);
+    previous = error;
+    onRetry?.();
+  }
+}
+
 /** Makes a system call that older versions of glibc do not wrap. */
 export function syscall(number: number, ...args: readonly number[]): number {
   const [a = 0n, b = 0n, c = 0n, d = 0n] = args.map(BigInt);

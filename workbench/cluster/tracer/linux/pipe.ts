@@ -4,8 +4,7 @@
  * @module
  */
 import { statusOf } from "./file_status.ts";
-import { Block, check, errno, libc, OPEN } from "./libc.ts";
-import { ERRNO } from "./syscalls.ts";
+import { Block, check, libc, OPEN, retryInterrupted } from "./libc.ts";
 
 const FCNTL = { GETFL: 3, SETFL: 4 } as const;
 const FIONREAD = 0x541bn;
@@ -49,9 +48,7 @@ export class Pipe {
 
   /** Blocks until one byte arrives, and discards it. */
   awaitByte(): void {
-    while (libc.read(this.readEnd, count.bytes, 1n) < 0) {
-      if (errno() !== ERRNO.INTR) check(-1, "read");
-    }
+    retryInterrupted("read", () => libc.read(this.readEnd, count.bytes, 1n));
   }
 
   /** Reads the available bytes as text. */

@@ -4,8 +4,15 @@
  * @module
  */
 import { readFileSync } from "node:fs";
-import { Block, check, errno, libc, syscall, TracerLimit } from "./libc.ts";
-import { ERRNO, SYS, syscallName } from "./syscalls.ts";
+import {
+  Block,
+  check,
+  libc,
+  retryInterrupted,
+  syscall,
+  TracerLimit,
+} from "./libc.ts";
+import { SYS, syscallName } from "./syscalls.ts";
 
 export const WAIT = {
   NOHANG: 1,
@@ -49,18 +56,20 @@ const signalInfo = new Block(128);
  */
 export function waitFor(tid: number): number {
   let monitor: ProgressMonitor | undefined;
-  while (libc.waitpid(tid, waitStatus.ints, WAIT.ALL) < 0) {
-    if (errno() !== ERRNO.INTR) check(-1, "waitpid");
-    (monitor ??= new ProgressMonitor(tid)).inspect();
-  }
+  retryInterrupted(
+    "waitpid",
+    () => libc.waitpid(tid, waitStatus.ints, WAIT.ALL),
+    () => (monitor ??= new ProgressMonitor(tid)).inspect(),
+  );
   return waitStatus.ints[0];
 }
 
 /** Waits for the next status of a thread that is exiting, without a limit. */
 export function waitForExiting(tid: number): number {
-  while (libc.waitpid(tid, waitStatus.ints, WAIT.ALL) < 0) {
-    if (errno() !== ERRNO.INTR) check(-1, "waitpid");
-  }
+  retryInterrupted(
+    "waitpid",
+    () => libc.waitpid(tid, waitStatus.ints, WAIT.ALL),
+  );
   return waitStatus.ints[0];
 }
 
