@@ -123,7 +123,8 @@ const whyDenied = (path: string, access: string) =>
   `${path} used a resource that the simulation does not provide: ${access}.\n` +
   "A simulated program cannot use files, the network, processes or " +
   "environment variables, because a seed cannot reproduce them. Use the " +
-  "node's messages, disk and arguments instead.";
+  "node's messages, disk and arguments instead. Or make the file executable " +
+  "with a shebang line, and pass it to --bin, which starts it as a process.";
 
 /**
  * Runs a seed while access to the host's nondeterministic APIs is blocked.
