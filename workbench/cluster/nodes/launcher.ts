@@ -4,8 +4,9 @@
  *
  * @module
  */
+import { type Finding } from "../../../checkers/findings/finding.ts";
 import { type History } from "../../../checkers/history.ts";
-import { type TestResult } from "../../store/test_result.ts";
+import { type Validity } from "../../../checkers/result.ts";
 import { type Random } from "../clock/random.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { type ClockOptions } from "../clock/skewed_clock.ts";
@@ -23,6 +24,12 @@ export interface HostOptions extends ClockOptions {
   readonly onSync?: (ms: number) => void;
 }
 
+/** The part of a run's result that a launcher reviews. */
+export interface ReviewedResult {
+  readonly valid: Validity;
+  readonly findings: readonly Finding[];
+}
+
 /** Creates the hosts for the nodes of one simulated run. */
 export interface Launcher {
   host(
@@ -36,5 +43,5 @@ export interface Launcher {
    *
    * @throws {UnsupportedError} if such a limit can explain the whole failure
    */
-  review(result: TestResult, history: History): string[];
+  review(result: ReviewedResult, history: History): string[];
 }

@@ -7,8 +7,8 @@
  *
  * @module
  */
-import { MICROSECOND, MILLISECOND } from "./clock.ts";
-import { type System } from "./system.ts";
+import { MICROSECOND, MILLISECOND, type VirtualClock } from "./clock.ts";
+import { type ProcessTree } from "./process_tree.ts";
 import { type Thread } from "./thread.ts";
 
 /**
@@ -34,6 +34,13 @@ interface Streak {
   yields: number;
 }
 
+/** The part of a node's `System` that polling depends on. */
+interface PolledSystem {
+  readonly clock: VirtualClock;
+  readonly tree: ProcessTree;
+  readonly ioEvents: number;
+}
+
 export class Polling {
   /** The call and the time at which a thread was last held. */
   lastHold: { readonly call: number; readonly time: number } | undefined;
@@ -45,7 +52,7 @@ export class Polling {
    * nodes run the same program, so they share the set and one proof suffices.
    */
   constructor(
-    private readonly system: Pick<System, "clock" | "ioEvents" | "tree">,
+    private readonly system: PolledSystem,
     private readonly provenLoops: Set<number>,
   ) {}
 

@@ -14,11 +14,14 @@ import { join } from "node:path";
 import process from "node:process";
 import { type History } from "../../../checkers/history.ts";
 import { quoted } from "../../../checkers/util/flags.ts";
-import { type TestResult } from "../../store/test_result.ts";
 import { Random } from "../clock/random.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { hasExecutePermission, startCommand } from "../nodes/executable.ts";
-import { type HostOptions, type Launcher } from "../nodes/launcher.ts";
+import {
+  type HostOptions,
+  type Launcher,
+  type ReviewedResult,
+} from "../nodes/launcher.ts";
 import {
   type NodeEvents,
   type NodeHost,
@@ -119,7 +122,7 @@ export class Tracer implements Launcher, Disposable {
     return this.#resources.use(node);
   }
 
-  review({ valid, findings }: TestResult, history: History): string[] {
+  review({ valid, findings }: ReviewedResult, history: History): string[] {
     const silent = this.#nodes.find((node) => node.unmodeledWait !== undefined);
     if (valid === true || silent === undefined) return [];
     const text = `A request to node ${silent.id} was not answered in time ` +
