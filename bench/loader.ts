@@ -22,7 +22,7 @@ const RUNS: Readonly<Record<string, string>> = {
 };
 
 /** The two versions alternate for this many rounds, and the fastest counts. */
-const ROUNDS = 10;
+const ROUNDS = 30;
 const RUNS_PER_ROUND = 30;
 
 /** The highest acceptable ratio of the two CPU times. */

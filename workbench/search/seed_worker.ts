@@ -24,6 +24,7 @@ import { linesOf } from "../../checkers/util/lines.ts";
 import { isModulePath } from "../cluster/user_file.ts";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
 import { StuckNodeWatcher } from "./stuck_node.ts";
+import { loadProgramFile } from "./program_file.ts";
 import { figuresOfRun } from "./run_figures.ts";
 import {
   loadCustomModules,
@@ -55,13 +56,8 @@ const loadedPrograms = new Map<string, LoadedProgram>();
  * @throws {Error} if the file cannot be used
  */
 async function loaded(path: string): Promise<LoadedProgram> {
-  let program = loadedPrograms.get(path);
-  if (program === undefined) {
-    // The other hosts do not need the compiler.
-    const { loadProgramFile } = await import("./program_file.ts");
-    program = await loadProgramFile(path);
-    loadedPrograms.set(path, program);
-  }
+  const program = loadedPrograms.get(path) ?? await loadProgramFile(path);
+  loadedPrograms.set(path, program);
   return program;
 }
 
