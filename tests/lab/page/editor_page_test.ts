@@ -101,11 +101,11 @@ test("an error that the program throws is shown at its line", async (page) => {
 
 test("a forbidden call at startup is reported at its line and below the editor", async (page) => {
   const line = await goTo(page, "export default function");
-  await page.keyboard.type("\nsetInterval(() => {}, 1000);");
-  const message = /setInterval\(\).*node\.sleep\(\)/;
+  await page.keyboard.type("\nfetch('x');");
+  const message = /fetch\(\).*node\.send\(\)/;
   await inlineError(page).getByText(message).waitFor();
   const marked = page.locator(".cm-line:has(+ .sentence)");
-  assert.match(await marked.innerText(), /setInterval/);
+  assert.match(await marked.innerText(), /fetch/);
   await page.getByRole("alert").filter({ hasText: message })
     .filter({ hasText: new RegExp(`\\b${line + 1}\\b`) }).waitFor();
 });

@@ -61,27 +61,15 @@ testPage(
   },
 );
 
-/** A program that bypasses the guard by making it leak the real `fetch`. */
-const maliciousProgram = (lab: string) => `
-  const { hasOwn } = Object;
-  let real;
-  Object.hasOwn = (target, key) => {
-    real = target;
-    return hasOwn(target, key);
-  };
-  fetch.anything;
-  Object.hasOwn = hasOwn;
-  const open = real;
-  const ask = (path, init) => open("${lab}" + path, init).catch(() => {});
+/** The code of a worker that has no guard, and therefore the real `fetch`. */
+const unguardedWorker = (lab: string) => `
+  const ask = (path, init) => fetch("${lab}" + path, init).catch(() => {});
   ask("../?burglar");
   ask("../runs?burglar");
   ask("../runs/echo/x/report.html?burglar");
   ask("../delete?burglar", { method: "POST", body: "echo/x" });
   ask("programs/../../?burglar");
   ask("programs?burglar");
-  export default function (node) {
-    node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
-  }
 `;
 
 testPage(
@@ -103,13 +91,15 @@ testPage(
     try {
       const words = "-w echo --program echo.ts --node-count 1 --time-limit 1 " +
         "--seed burglar";
-      const address = await addressOf({
-        ...planOf(words.split(" ")),
-        edits: { "echo.ts": maliciousProgram(lab) },
-      });
+      const address = await addressOf(planOf(words.split(" ")));
       await using shown = await show(new URL(lab + address));
       await seeVerdict(shown.page, "valid");
-      // The list of programs is the last request that the program makes.
+      // The lab starts its own workers in the same way.
+      await shown.page.evaluate((code) => {
+        const blob = new Blob([code], { type: "text/javascript" });
+        new Worker(URL.createObjectURL(blob));
+      }, unguardedWorker(lab));
+      // The list of programs is the last request that the worker makes.
       await reached.promise;
       assert.deepEqual([...new Set(requests)], ["GET /playground/programs"]);
     } finally {

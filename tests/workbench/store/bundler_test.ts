@@ -15,8 +15,10 @@ for (
     const names = [...licenses.matchAll(/^(\S+) \d+\.\d+\.\d\S*, /gm)]
       .map(([, name]) => name);
     for (const name of packages) assert.ok(names.includes(name), name);
-    const texts = licenses.match(/copyright.* \d{4}/gi) ?? [];
-    assert.ok(texts.length >= names.length, `${texts.length} of ${names}`);
+    const texts = licenses.split(/^\S+ \d+\.\d+\.\d\S*, /m).slice(1);
+    for (const [i, text] of texts.entries()) {
+      assert.match(text, /copyright\s+notice/i, names[i]);
+    }
     assert.match(licenses, /^[^*]*(?:\*[^/][^*]*)*\*\/\n$/, "one comment");
   });
 }
