@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { canonicalJson } from "../util/json.ts";
 import { looksKeyed } from "../util/keyed.ts";
 import { checkLinearizability } from "../linearizability/check.ts";
 import {
@@ -28,7 +29,15 @@ import {
 } from "../linearizability/multi_registers.ts";
 import { partitionOfEvents } from "../linearizability/calls.ts";
 import { partitionOf } from "../linearizability/compact_parts.ts";
-import { casRegister as registerModel } from "../linearizability/models/register.ts";
+import {
+  keyValue,
+  type KeyValueOperation,
+  textOf,
+} from "../linearizability/models/key_value.ts";
+import {
+  casRegister as registerModel,
+  type RegisterOperation,
+} from "../linearizability/models/register.ts";
 import { RegisterStarts } from "../linearizability/register_starts.ts";
 import { checkUnorderedQueue } from "../linearizability/unordered_queues.ts";
 import { type History } from "../history.ts";
@@ -40,8 +49,21 @@ import {
 import { initial } from "./initial_flag.ts";
 import { checkFromInitial } from "./initial_values.ts";
 import { type Judge, judge } from "./definition.ts";
+import { checkingRemovals, type Deletable } from "./removals.ts";
 import * as schemas from "./schemas.ts";
 import { missingFences, withGaps } from "./unjudged.ts";
+
+const REGISTERS: Deletable<RegisterOperation> = {
+  model: registerModel,
+  stateOf: canonicalJson,
+  found: (operation) => registerModel.onlyIn?.(operation),
+};
+
+const STRINGS: Deletable<KeyValueOperation> = {
+  model: keyValue,
+  stateOf: textOf,
+  found: ({ f, value }) => f === "get" ? value : undefined,
+};
 
 function checkRegisters(
   history: History,
@@ -49,7 +71,10 @@ function checkRegisters(
 ): CheckResult {
   const isKeyed = looksKeyed(history);
   const partition = partitionOfEvents(history, registerModel, isKeyed);
-  const result = checkFromInitial(initial, new RegisterStarts(partition));
+  const result = checkFromInitial(
+    initial,
+    checkingRemovals(history, REGISTERS, new RegisterStarts(partition)),
+  );
   const hasVersions = history.some((op) => VERSION_FIELD in op);
   return hasVersions
     ? combine(result, checkVersions(history, isKeyed))
@@ -177,10 +202,13 @@ export const objectJudges: readonly Judge[] = [
     comparesAsText: true,
     flags: { initial },
     check: (history, { initial }) =>
-      checkFromInitial(initial, {
-        from: (value, isProbe) => checkKeyValues(history, value, isProbe),
-        fromObserved: () => inferKeyValues(history),
-      }),
+      checkFromInitial(
+        initial,
+        checkingRemovals(history, STRINGS, {
+          from: (value, isProbe) => checkKeyValues(history, value, isProbe),
+          fromObserved: () => inferKeyValues(history),
+        }),
+      ),
   }),
   linearizable(
     noop,

@@ -15,6 +15,7 @@ import { type CheckResult, combine } from "../result.ts";
 import { withTypes } from "../findings/types_differ.ts";
 import { counted } from "../findings/words.ts";
 import { type Judge, type ModelOptions } from "./definition.ts";
+import { uncheckedResult } from "./unjudged.ts";
 import { unknownResult } from "./unknown_result.ts";
 
 /** A verdict and the history that it applies to. */
@@ -47,6 +48,8 @@ export interface Requested {
 export interface Prepared extends Omit<Judgment, "result"> {
   /** The options to pass to the checker. */
   readonly checkerOptions: ModelOptions;
+  /** The number of client operations in the file. */
+  readonly recordedCount: number;
   /** Whether the workbench recorded the history. */
   readonly isVerbatim: boolean;
   /** The data for reading the file again, if it is ambiguous. */
@@ -94,6 +97,10 @@ export function prepare(
     history,
     options,
     checkerOptions,
+    recordedCount: recording.operations.reduce(
+      (count, { process }) => count + Number(process !== NEMESIS),
+      0,
+    ),
     isVerbatim,
     ambiguity: doubts.length > 0 ? { recording, doubts } : undefined,
     notes: weaker === undefined ? notes : [
@@ -110,10 +117,17 @@ export function judgePrepared(
   judge: Judge,
 ): Judgment {
   let result = judge.check(history, checkerOptions);
-  if (result.valid === false && ambiguity !== undefined) {
-    const { recording, doubts } = ambiguity;
-    if (!isInvalidEitherWay(recording, doubts, judge, checkerOptions)) {
+  if (ambiguity !== undefined) {
+    const { recording } = ambiguity;
+    const doubts = ambiguity.doubts.filter(({ isUnchecked }) => !isUnchecked);
+    const unchecked = ambiguity.doubts.filter(({ isUnchecked }) => isUnchecked);
+    if (
+      result.valid === false && doubts.length > 0 &&
+      !isInvalidEitherWay(recording, doubts, judge, checkerOptions)
+    ) {
       result = inDoubt(result, doubts);
+    } else if (result.valid === true && unchecked.length > 0) {
+      result = combine(result, uncheckedResult(unchecked));
     }
   }
   // Skip these checks for histories that the workbench recorded. The workbench

@@ -10,7 +10,9 @@ import { canonicalJson } from "../util/json.ts";
 import { byKey, looksKeyed } from "../util/keyed.ts";
 import { valueOf } from "../linearizability/calls.ts";
 import { fenceIn } from "../linearizability/models/mutex.ts";
-import { combine } from "../result.ts";
+import { type Doubt } from "../normalize/assumptions.ts";
+import { asFlags } from "../normalize/mapping.ts";
+import { type CheckResult, combine } from "../result.ts";
 import { keyOf, setElements } from "../sets/set_elements.ts";
 import { counted, eventName } from "../findings/words.ts";
 import { type Judge } from "./definition.ts";
@@ -56,6 +58,17 @@ export function withGaps<F extends Flags>(
       return result;
     },
   };
+}
+
+/** Returns the verdict for results or errors that the model cannot check. */
+export function uncheckedResult(unchecked: readonly Doubt[]): CheckResult {
+  const flags = asFlags(...unchecked.map(({ entry }) => entry));
+  return unknownResult(
+    "unjudged-operation",
+    "A result or an error could not be checked",
+    `${unchecked.map(({ text }) => text).join(" ")} To check the history ` +
+      `without this information, add ${flags}.`,
+  );
 }
 
 function successes(history: History): Op[] {

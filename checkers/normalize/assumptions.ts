@@ -32,6 +32,11 @@ export interface Doubt {
    * an entry.
    */
   readonly confirmation: string | undefined;
+  /**
+   * Whether the model cannot check the stricter interpretation, so that a valid
+   * verdict is in doubt rather than an invalid one.
+   */
+  readonly isUnchecked?: boolean;
 }
 
 export class Assumptions {
@@ -77,6 +82,16 @@ export class Assumptions {
 
   doubt(text: string, entry: string, confirmation?: string): void {
     this.#doubts.set(entry, { text, entry, confirmation });
+  }
+
+  /**
+   * Records that an operation reports something that the model cannot check.
+   *
+   * @param entry the `--map` entry that discards the information
+   */
+  unchecked(text: string, entry: string): void {
+    const doubt = { text, entry, confirmation: undefined, isUnchecked: true };
+    this.#doubts.getOrInsert(entry, doubt);
   }
 
   get applied(): readonly Assumption[] {

@@ -152,7 +152,7 @@ function completedValue(operation: Operation): unknown {
       return describesLock ? result : argument;
     }
     case "deletion":
-      return argument;
+      return result ?? argument;
     default:
       return result ?? (isNothing(argument) ? result : argument);
   }

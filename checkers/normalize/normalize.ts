@@ -25,6 +25,8 @@ import { Decoder } from "./records/decoder.ts";
 import { type Recording } from "./records/interpret.ts";
 import { NO_SIGNALS, signalsOf } from "./records/parts.ts";
 import { type Timeline } from "./records/recording.ts";
+import { blankFields } from "./rules/blank_fields.ts";
+import { deletions } from "./rules/deletions.ts";
 import { functionNames } from "./rules/function_names.ts";
 import { keys } from "./rules/keys.ts";
 import { operands } from "./rules/operands.ts";
@@ -43,6 +45,7 @@ import { standardCommits } from "./standard/standard_transactions.ts";
 /** The rules for a model with a schema, in the order in which they run. */
 const RULES: readonly Rule[] = [
   functionNames,
+  blankFields,
   operands,
   keys,
   versions,
@@ -51,6 +54,7 @@ const RULES: readonly Rule[] = [
   unusedOutcomes,
   sums,
   updateResults,
+  deletions,
   shapes,
   steps,
   unusedFields,

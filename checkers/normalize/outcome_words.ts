@@ -4,9 +4,11 @@
  *
  * @module
  */
+import { ErrorCode, errorName } from "../../lib/errors.ts";
 import { fold } from "../formats/field_names.ts";
 import { isInteger } from "../util/integers.ts";
 import { type Meaning } from "./mapping.ts";
+import { isRecord } from "./values.ts";
 
 /**
  * The meaning of a word.
@@ -170,6 +172,59 @@ export function topicOf(
   if (ABSENCE.test(message)) return "absence";
   if (TIMEOUT.test(message)) return "timeout";
   return TRANSPORT_FAULT.test(message) ? "transport" : undefined;
+}
+
+/** The transport faults that can occur after a request has been delivered. */
+const LOST_REPLY =
+  /reset|pipe|eof\b|closed|socket|network|cancel|unavailable|conn\w*[ _]?(lost|abort|drop|broke|err)|lost conn|leader\w* (changed|lost)/i;
+/** The faults that prevent a request from being delivered. */
+const UNDELIVERED = /refused|unreachable|no such host/i;
+
+/** Checks whether an error leaves open whether the request took effect. */
+export function mayHaveLostReply(message: string): boolean {
+  return TIMEOUT.test(message) ||
+    LOST_REPLY.test(message) && !UNDELIVERED.test(message);
+}
+
+/** Checks whether a message may say that the key of a request is missing. */
+export function mayReportAbsence(message: string): boolean {
+  return ABSENCE.test(message) && !TRANSPORT_FAULT.test(message) &&
+    !UNDELIVERED.test(message);
+}
+
+/** Returns the identifying part of an error such as `["no-key", "x"]`. */
+export function codeOf(error: unknown): unknown {
+  if (typeof error !== "object") return error;
+  const candidates = isRecord(error)
+    ? [error.code, error.name, error.type, error.message]
+    : [error].flat();
+  const known = candidates.find((part) =>
+    typeof part === "string" && meaningOfWord(part) !== undefined
+  );
+  return known ?? error;
+}
+
+/**
+ * Checks for an error of Maelstrom, such as `[20, "no key"]`, which the register
+ * models interpret themselves.
+ */
+export function isMaelstromError(error: unknown): boolean {
+  return Array.isArray(error) &&
+    (typeof error[0] === "number" || OBSERVATIONS.includes(error[0]));
+}
+
+const OBSERVATIONS = [ErrorCode.keyDoesNotExist, ErrorCode.preconditionFailed]
+  .map((code) => errorName(code));
+
+/** Returns what the error of a failed operation says about the object. */
+export function observationIn(
+  error: unknown,
+): "absent" | "mismatch" | undefined {
+  const code = codeOf(error);
+  const meaning = meaningOfWord(code);
+  if (meaning === "absent" || meaning === "mismatch") return meaning;
+  const isAbsent = typeof code === "string" && mayReportAbsence(code);
+  return isAbsent ? "absent" : undefined;
 }
 
 /** Returns `KeyError` for a message such as `KeyError: 'a'`. */

@@ -64,7 +64,10 @@ export interface Update extends Declared {
   readonly increments?: readonly string[];
 }
 
-/** An operation that removes its key. It is checked as a write of `null`. */
+/**
+ * An operation that removes its key. It is checked as a write of `null`, unless
+ * it reports whether the key existed.
+ */
 export interface Deletion extends Declared {
   readonly kind: "deletion";
   /** The name of the update operation to which the deletion is converted. */

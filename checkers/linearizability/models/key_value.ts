@@ -7,6 +7,7 @@
  */
 import { stringifyJson } from "../../util/json.ts";
 import { type HistoryModel } from "../model.ts";
+import { REMOVAL } from "./removals.ts";
 
 export interface KeyValueOperation {
   readonly f: "get" | "put" | "append";
@@ -39,6 +40,9 @@ export const keyValue: HistoryModel<string, KeyValueOperation> = {
     }
   },
   operation({ f, input, output, type }) {
+    if (f === REMOVAL) {
+      return type === "fail" ? undefined : { f: "put", value: "" };
+    }
     if (f !== "get" && f !== "put" && f !== "append") {
       throw new TypeError(
         `a key-value store supports get, put and append, but not ${f}`,

@@ -6,6 +6,7 @@
 import { ErrorCode, errorName } from "../../../lib/errors.ts";
 import { canonicalJson } from "../../util/json.ts";
 import { type Call, type HistoryModel } from "../model.ts";
+import { REMOVAL } from "./removals.ts";
 
 /** An operation on a register. Values are serialized as JSON. */
 export type RegisterOperation =
@@ -111,6 +112,8 @@ function registerOperation(call: Call): RegisterOperation | undefined {
         : undefined;
     case "write":
       return type === "fail" ? undefined : { f, value: json(input) };
+    case REMOVAL:
+      return type === "fail" ? undefined : { f: "write", value: NOTHING };
     case "cas": {
       const [from, to] = (Array.isArray(input) ? input : []).map(json);
       const values = { from: from ?? NOTHING, to: to ?? NOTHING };

@@ -8,7 +8,7 @@
  */
 import { ErrorCode, errorName } from "../../../lib/errors.ts";
 import { fold, nameInPath } from "../../formats/field_names.ts";
-import { show } from "../../formats/format.ts";
+import { type HistoryError, show } from "../../formats/format.ts";
 import { isOpType } from "../../history.ts";
 import { capital, withArticle } from "../../findings/words.ts";
 import { ANY_WORD, asFlags, MappingError } from "../mapping.ts";
@@ -22,15 +22,20 @@ import {
 } from "../operation.ts";
 import {
   asWord,
+  codeOf,
   errorClassOf,
+  isMaelstromError,
+  mayHaveLostReply,
   meaningOfWord,
+  observationIn,
   topicOf,
   type WordMeaning,
 } from "../outcome_words.ts";
 import { fieldOf, type Signal } from "../records/parts.ts";
 import { unknownWord } from "../records/suggestions.ts";
 import { isCompareAndSet } from "../schema.ts";
-import { isNothing, isRecord, isZeroValue } from "../values.ts";
+import { isNothing, isZeroValue } from "../values.ts";
+import { type FlagUse, flagUses } from "./false_flags.ts";
 
 /**
  * The interpretation of one signal (a field that indicates the outcome). It is
@@ -39,7 +44,7 @@ import { isNothing, isRecord, isZeroValue } from "../values.ts";
  * - `unsuccessful`: a flag such as `success: false`, without a reason.
  * - `not-found`: the flag `found: false`, which may mean that the key was
  *   missing or merely that the client never set the field.
- * - `timeout-message`: an error in free text that mentions a timeout.
+ * - `lost-reply`: an error that mentions a timeout or a broken connection.
  * - `message`: any other error in free text.
  * - `unknown`: a word that is not in the list.
  */
@@ -47,7 +52,7 @@ type Reading =
   | WordMeaning
   | "unsuccessful"
   | "not-found"
-  | "timeout-message"
+  | "lost-reply"
   | "message"
   | "unknown";
 
@@ -59,7 +64,7 @@ const PRECEDENCE: readonly Reading[] = [
   "info",
   "absent",
   "mismatch",
-  "timeout-message",
+  "lost-reply",
   "fail",
   "unknown",
   "message",
@@ -69,6 +74,9 @@ const PRECEDENCE: readonly Reading[] = [
 ];
 
 const NO_ERROR = /^(none|nil|null|<nil>|noerror|0+)$/;
+
+/** The words for success that may only mean that the operation has ended. */
+const ENDED = /^(done|completed?)$/i;
 
 const DESCRIPTIONS: Partial<Record<Reading, string>> = {
   ok: "success",
@@ -80,21 +88,29 @@ const DESCRIPTIONS: Partial<Record<Reading, string>> = {
   mismatch: "a refused compare-and-set",
 };
 
+/** A signal and its interpretation. */
+interface Evidence extends Signal {
+  readonly reading: Reading;
+  /** Whether the user chose the interpretation with `--map`. */
+  readonly isMapped: boolean;
+}
+
 export const outcomes: Rule = {
   name: "outcomes",
   apply(context, assume) {
+    const flags = flagUses(context.operations);
     for (const operation of context.operations) {
       const { response, irregularEnd } = operation.recorded;
       if (response === undefined) continue;
       const { type } = response;
       if (type === "fail" || type === "info") {
         operation.outcome = type;
-        if (type === "fail") readErrorOfFailure(operation, context, assume);
+        if (type === "fail") readFailure(operation, context, assume);
         continue;
       }
       operation.outcome = "ok";
       const isStatedOk = operation.signals.length > 0
-        ? decide(operation, context, assume)
+        ? decide(operation, flags, context, assume)
         : type === "ok";
       if (irregularEnd !== undefined && operation.outcome === "ok") {
         checkIrregularEnd(operation, isStatedOk);
@@ -104,44 +120,55 @@ export const outcomes: Rule = {
 };
 
 /**
- * Interprets an event such as `{type: "fail", error: "empty"}`. Jepsen discards
- * failed operations. This function keeps the information in the error, because
- * the claim that the operation found nothing can be checked.
+ * Keeps what a failed operation observed, as in `{type: "fail", error:
+ * "empty"}`. Jepsen discards failed operations, but the claim that an operation
+ * found nothing can be checked.
  */
-function readErrorOfFailure(
+function readFailure(
   operation: Operation,
-  { mapping, log, isChecked }: Context,
+  context: Context,
   assume: Assume,
 ): void {
-  const { f, schema, error } = operation;
-  const word = isNothing(error) ? undefined : asWord(error);
-  if (word === undefined || !isChecked) return;
-  const mapped = mapping.meaningOf(word, "error");
-  const meaning = mapped ?? (log.isStrict ? undefined : meaningOfWord(word));
-  if (meaning === "absent" && schema.kind === "query") {
-    operation.outcome = "ok";
-    operation.result = undefined;
-    setAbsent(operation);
-  } else if (meaning === "mismatch" && isCompareAndSet(operation.schema)) {
-    setRefused(operation);
-  } else return;
-  if (mapped !== undefined) return;
-  const text = `A failed ${f} with the error ${show(word)} is read as ` +
-    `${DESCRIPTIONS[meaning]}.`;
-  assume(text, operation);
-  log.doubt(
-    `${text} It may instead have observed nothing.`,
-    `error.${word}=fail`,
-    `error.${word}=${meaning}`,
-  );
+  const { log, isChecked, schema: model } = context;
+  const { f, schema, signals } = operation;
+  if (!isChecked || schema.kind === "opaque") return;
+  if (schema.kind === "transaction") return;
+  const isCas = isCompareAndSet(schema);
+  const readsCodes = model.versions === true && schema.kind !== "deletion";
+  for (const signal of signals) {
+    const { field, role, value } = signal;
+    if (role !== "error" && role !== "status") continue;
+    if (readsCodes && isMaelstromError(value)) continue;
+    const mapped = mappedMeaning(signal, operation, context);
+    const meaning = mapped ?? (log.isStrict ? undefined : observationIn(value));
+    if (meaning === "mismatch" && isCas) setRefused(operation);
+    else if (meaning === "absent") {
+      if (schema.kind === "query") operation.result = undefined;
+      if (!setAbsent(operation, signal, context)) return;
+    } else continue;
+    if (mapped !== undefined) return;
+    const word = wordOf(signal);
+    const text = `A failed ${f} with the ${role} ${show(word)} is read as ` +
+      `${DESCRIPTIONS[meaning]}.`;
+    assume(text, operation);
+    // A compare-and-set has no other way to report a missing key.
+    if (isCas && meaningOfWord(word) === "absent") return;
+    const scope = role === "error" ? role : nameInPath(field);
+    return log.doubt(
+      `${text} It may instead have observed nothing.`,
+      `${scope}.${word}=fail`,
+      `${scope}.${word}=${meaning}`,
+    );
+  }
 }
 
 /**
- * Sets an operation's outcome, and returns whether any field explicitly reports
- * success.
+ * Combines all signals of an operation into its outcome, and returns whether any
+ * field explicitly reports success.
  */
 function decide(
   operation: Operation,
+  flags: ReadonlyMap<string, FlagUse>,
   context: Context,
   assume: Assume,
 ): boolean {
@@ -150,45 +177,69 @@ function decide(
   const isPlainOk = operation.signals.length === 1 && first.role === "status" &&
     first.value === "ok" && !context.mapping.hasWords;
   if (isPlainOk) return true;
-  const readings = new Map<Reading, Signal>();
-  for (const signal of operation.signals) {
-    const reading = read(signal, operation, context, assume);
-    if (reading !== undefined) readings.getOrInsert(reading, signal);
-  }
-  const isStatedOk = readings.has("ok") ||
-    operation.recorded.response?.type === "ok";
-  const statedFailure = readings.get("fail");
+  const all = operation.signals.flatMap((signal) =>
+    evidenceOf(signal, operation, context) ?? []
+  );
+  const isTypeOk = operation.recorded.response?.type === "ok";
+  const isStatedOk = isTypeOk || all.some(({ reading }) => reading === "ok");
+  const success: Signal | undefined = isTypeOk
+    ? { field: "type", role: "status", value: "ok" }
+    : all.find(({ reading, value }) =>
+      reading === "ok" && !ENDED.test(`${value}`)
+    );
   // The standard status `fail` guarantees that the operation did not take
   // effect, so it overrides any signal that suggests an indeterminate outcome.
-  if (statedFailure?.role === "status" && statedFailure.value === "fail") {
-    readings.delete("info");
-    readings.delete("timeout-message");
+  const isDefinite = all.some(({ role, value }) =>
+    role === "status" && value === "fail"
+  );
+  const evidence = all.filter((item) => {
+    const { reading, field } = item;
+    if (reading === "info" || reading === "lost-reply") return !isDefinite;
+    const use = reading === "unsuccessful" ? flags.get(field) : undefined;
+    return use === undefined || !context.isChecked ||
+      !isUnset(operation, item, use, success, context, assume);
+  });
+  const find = (wanted: Reading) =>
+    evidence.find(({ reading }) => reading === wanted);
+  const reading = PRECEDENCE.find(find);
+  const signal = reading && find(reading);
+  for (const item of evidence) {
+    if (item === signal || item.reading === "ok") {
+      noteWord(item, operation, assume);
+    }
   }
-  const reading = PRECEDENCE.find((reading) => readings.has(reading));
-  const signal = reading && readings.get(reading);
-  if (reading === undefined || signal === undefined) return isStatedOk;
+  if (signal === undefined) return isStatedOk;
+  if (success && context.isChecked && contradictsSuccess(signal, operation)) {
+    throw refuseConflict(operation, success, signal);
+  }
 
-  switch (reading) {
+  switch (signal.reading) {
     case "unknown":
       throw refuseWord(operation, signal);
-    case "timeout-message":
+    case "lost-reply":
     case "message":
+      // An unknown word can weaken a failure, but is no outcome of its own.
+      if (isSingleWord(signal.value) && !find("fail")) {
+        throw refuseWord(operation, signal);
+      }
       readMessage(operation, signal, isStatedOk, assume);
       break;
     case "unsuccessful":
       readUnsuccessful(
         operation,
         signal,
-        readings.has("not-found"),
+        find("not-found") !== undefined,
         context,
         assume,
       );
       break;
     case "not-found":
-      if (operation.schema.kind === "query") setAbsent(operation);
+      if (operation.schema.kind === "query") {
+        setAbsent(operation, signal, context);
+      }
       break;
     case "absent":
-      setAbsent(operation);
+      setAbsent(operation, signal, context);
       break;
     case "mismatch":
       setRefused(operation);
@@ -196,23 +247,151 @@ function decide(
     default:
       operation.outcome = reading === "fail" ? "fail" : "info";
       if (!isOpType(signal.value)) operation.error ??= signal.value;
+      if (reading === "fail") readFailure(operation, context, assume);
   }
   return isStatedOk;
 }
 
-function read(
-  { field, role, value }: Signal,
+/**
+ * Checks whether a flag that is `false` was merely left unset, so that it says
+ * nothing about this operation.
+ *
+ * @param success a signal that reports that the operation succeeded
+ * @throws {HistoryError} if the flag may be unset in the whole file
+ */
+function isUnset(
+  operation: Operation,
+  signal: Signal,
+  { alwaysFalse, padsQueries, padsAll, isEverTrue }: FlagUse,
+  success: Signal | undefined,
+  { log }: Context,
+  assume: Assume,
+): boolean {
+  const { f, schema, result } = operation;
+  const { field } = signal;
+  if (padsAll) {
+    throw refusal(
+      operation,
+      `"${field}" is false in every operation, so it may never have been ` +
+        `set. If so, add ${asFlags(`ignore=${field}`)}. If every operation ` +
+        `failed, add ${asFlags(`${nameInPath(field)}.false=fail`)}`,
+    );
+  }
+  const isConstant = alwaysFalse.has(f);
+  const text = `"${field}" is read as unset in ${withArticle(f)}.`;
+  if (schema.kind === "query") {
+    if (isLookup(operation, field) || !isConstant && !success) return false;
+    // Checking a read cannot hide a violation, but discarding it can.
+    if (!isConstant || !success || isZeroValue(result)) {
+      log.doubt(
+        `${text} However, false may mean that the ${f} failed.`,
+        `${f}.false=fail`,
+        `${f}.false=ok`,
+      );
+    }
+  } else {
+    const belongsElsewhere = isConstant && isEverTrue &&
+      (success !== undefined || padsQueries);
+    if (!belongsElsewhere || mayBeRefused(operation)) return false;
+  }
+  assume(text, operation);
+  return true;
+}
+
+/** Checks for Go's `value, ok := store[key]`, where `ok` means "found". */
+function isLookup({ schema }: Operation, field: string): boolean {
+  return schema.kind === "query" && /(^|\.)ok$/i.test(field);
+}
+
+/**
+ * Checks whether the request can succeed while the operation is refused, as for
+ * a compare-and-set or a lock.
+ */
+function mayBeRefused({ schema }: Operation): boolean {
+  return schema.kind === "opaque" || schema.kind === "update" &&
+      (schema.result === "decision" || schema.result === "fence");
+}
+
+/**
+ * Checks whether a signal denies a success, rather than describing the result of
+ * a successful request.
+ */
+function contradictsSuccess(
+  { reading, field, isMapped }: Evidence,
+  operation: Operation,
+): boolean {
+  if (isMapped || operation.schema.kind === "opaque") return false;
+  if (reading === "info" || reading === "error") return true;
+  if (reading !== "fail" && reading !== "unsuccessful") return false;
+  return !mayBeRefused(operation) && !isLookup(operation, field);
+}
+
+function refuseConflict(
+  operation: Operation,
+  success: Signal,
+  failure: Evidence,
+): HistoryError {
+  const { field, role, value, reading } = failure;
+  const scope = role === "success" ? operation.f : nameInPath(field);
+  const flag = (meaning: string) =>
+    asFlags(`${scope}.${wordOf(failure)}=${meaning}`);
+  return refusal(
+    operation,
+    `the fields "${success.field}" (${show(success.value)}) and "${field}" ` +
+      `(${show(value)}) disagree about the outcome of the ${operation.f}. ` +
+      `If it succeeded, add ${flag("ok")}. Otherwise, add ` +
+      flag(reading === "info" || reading === "error" ? "info" : "fail"),
+  );
+}
+
+/** Returns the word by which a `--map` entry refers to a signal's value. */
+function wordOf({ role, value }: Signal): string {
+  const code = role === "error" ? codeOf(value) : value;
+  return errorClassOf(code) ?? asWord(code) ?? ANY_WORD;
+}
+
+function scopesOf({ field, role }: Signal, { f }: Operation): string[] {
+  const isOwn = role === "result" || role === "success";
+  return isOwn ? [f, field, role] : [field, role];
+}
+
+/** Returns the meaning that a `--map` entry gives to a signal's value. */
+function mappedMeaning(
+  signal: Signal,
   operation: Operation,
   { mapping }: Context,
-  assume: Assume,
-): Reading | undefined {
-  const word = asWord(role === "error" ? codeOf(value) : value);
-  const scopes = role === "result" ? [operation.f, field, role] : [field, role];
-  const errorClass = role === "error" ? errorClassOf(value) : undefined;
-  const mapped = [word, errorClass]
-    .map((name) => name && mapping.meaningOf(name, ...scopes))
+): WordMeaning | undefined {
+  if (!mapping.hasWords) return undefined;
+  const { role, value } = signal;
+  const words = role === "error"
+    ? [asWord(codeOf(value)), errorClassOf(value)]
+    : [asWord(value)];
+  const scopes = scopesOf(signal, operation);
+  return words.map((word) => word && mapping.meaningOf(word, ...scopes))
     .find(Boolean) || undefined;
-  if (mapped !== undefined) return mapped;
+}
+
+/** Interprets one signal, or returns undefined if it says nothing. */
+function evidenceOf(
+  signal: Signal,
+  operation: Operation,
+  context: Context,
+): Evidence | undefined {
+  const { field, role, value } = signal;
+  let mapped = mappedMeaning(signal, operation, context);
+  const standard = mapped ?? read(signal);
+  if (standard === undefined) return undefined;
+  if (["unknown", "message", "lost-reply"].includes(standard)) {
+    mapped = context.mapping.meaningOf(
+      ANY_WORD,
+      ...scopesOf(signal, operation),
+    );
+  }
+  const isMapped = mapped !== undefined;
+  return { field, role, value, reading: mapped ?? standard, isMapped };
+}
+
+function read({ field, role, value }: Signal): Reading | undefined {
   if (role === "success") return value ? "ok" : "unsuccessful";
   if (role === "found") return value ? undefined : "not-found";
   if (role === "flag") {
@@ -220,34 +399,36 @@ function read(
     return value ? meaningOfWord(name.replace(/^is_?/i, "")) : undefined;
   }
   if (isNothing(value) || value === "") return undefined;
-  if (role === "error") {
-    if (isZeroValue(value) || NO_ERROR.test(fold(word ?? ""))) return undefined;
-    if (value === true) return "error";
-  }
+  if (role !== "error") return meaningOfWord(value) ?? "unknown";
+  const word = asWord(codeOf(value));
+  if (isZeroValue(value) || NO_ERROR.test(fold(word ?? ""))) return undefined;
+  if (value === true) return "error";
   const meaning = meaningOfWord(word);
-  if (meaning === undefined) {
-    const isText = role === "error" && (word === undefined || /\s/.test(word));
-    const fallback = mapping.meaningOf(ANY_WORD, ...scopes);
-    if (fallback !== undefined || !isText) return fallback ?? "unknown";
-    return topicOf(show(value)) === "timeout" ? "timeout-message" : "message";
+  if (meaning !== undefined) return meaning;
+  const text = show(value);
+  if (topicOf(text) !== "absence" && mayHaveLostReply(text)) {
+    return "lost-reply";
   }
-  const isAcknowledgement = role === "result" && meaning === "ok";
-  if (!(role === "status" && isOpType(word)) && !isAcknowledgement) {
-    const description = DESCRIPTIONS[meaning] ?? meaning;
-    assume(`${show(word)} in "${field}" means ${description}.`, operation);
-  }
-  return meaning;
+  return isSingleWord(value) ? "unknown" : "message";
 }
 
-/** Returns the identifying part of an error such as `[20, "no such key"]`. */
-function codeOf(error: unknown): unknown {
-  const candidates = isRecord(error)
-    ? [error.code, error.name, error.type, error.message]
-    : [error].flat();
-  const known = candidates.find((part) =>
-    typeof part === "string" && meaningOfWord(part) !== undefined
-  );
-  return known ?? error;
+function isSingleWord(error: unknown): boolean {
+  const word = asWord(error);
+  return word !== undefined && !/\s/.test(word);
+}
+
+/** Records the meaning that was given to a word other than a standard one. */
+function noteWord(
+  { field, role, value, reading, isMapped }: Evidence,
+  operation: Operation,
+  assume: Assume,
+): void {
+  const word = asWord(role === "error" ? codeOf(value) : value);
+  const isPlain = role === "status" && isOpType(word) ||
+    role === "result" && reading === "ok";
+  if (isMapped || isPlain || meaningOfWord(word) === undefined) return;
+  const description = DESCRIPTIONS[reading] ?? reading;
+  assume(`${show(word)} in "${field}" means ${description}.`, operation);
 }
 
 function refuseWord(
@@ -312,11 +493,13 @@ function readMessage(
  */
 function readUnsuccessful(
   operation: Operation,
-  { field }: Signal,
+  signal: Signal,
   isNotFound: boolean,
-  { log, isChecked }: Context,
+  context: Context,
   assume: Assume,
 ): void {
+  const { field } = signal;
+  const { log, isChecked } = context;
   const { schema, result } = operation;
   if (!isChecked && !field.includes(".")) {
     operation.outcome = "info";
@@ -325,10 +508,9 @@ function readUnsuccessful(
       operation,
     );
   }
-  // In Go, `value, ok := store[key]` sets `ok` to false if the key is missing.
-  const isLookup = schema.kind === "query" && /(^|\.)ok$/i.test(field);
-  if (isLookup && !isZeroValue(result)) return;
-  if (schema.kind === "query" && !isLookup) {
+  const findsNothing = isLookup(operation, field);
+  if (findsNothing && !isZeroValue(result)) return;
+  if (schema.kind === "query" && !findsNothing) {
     operation.outcome = "fail";
     return assume(
       `${
@@ -337,10 +519,10 @@ function readUnsuccessful(
       operation,
     );
   }
-  if (isLookup || isNotFound && schema.kind === "deletion") {
-    setAbsent(operation);
+  if (findsNothing || isNotFound && schema.kind === "deletion") {
+    setAbsent(operation, signal, context);
   } else setRefused(operation);
-  const text = isLookup
+  const text = findsNothing
     ? `${
       capital(withArticle(operation.f))
     } with "${field}" set to false is read as finding nothing.`
@@ -353,7 +535,7 @@ function readUnsuccessful(
   log.doubt(
     `${text} It may instead have timed out.`,
     `${flag}=info`,
-    `${flag}=${isLookup ? "absent" : refused}`,
+    `${flag}=${findsNothing ? "absent" : refused}`,
   );
 }
 
@@ -370,10 +552,14 @@ export function setRefused(operation: Operation): void {
 
 /**
  * Records that an operation found its key missing. The checker treats this as
- * an observation of the key's state.
+ * an observation of the key's state. Returns whether the model can check it.
  */
-function setAbsent(operation: Operation): void {
-  const { schema, result } = operation;
+function setAbsent(
+  operation: Operation,
+  signal: Signal,
+  { log }: Context,
+): boolean {
+  const { f, schema, result } = operation;
   if (schema.kind === "query") {
     if (!isZeroValue(result)) {
       throw refusal(
@@ -382,20 +568,38 @@ function setAbsent(operation: Operation): void {
           `result ${show(result)}`,
       );
     }
-    operation.result = null;
-    operation.error = undefined;
-    operation.signals = [];
-  } else if (schema.kind === "deletion") {
-    operation.f = schema.read;
-    operation.schema = { kind: "query", result: "any" };
-    operation.result = null;
-    operation.error = undefined;
-  } else {
-    operation.outcome = "fail";
-    if (isCompareAndSet(operation.schema)) {
-      setError(operation, ErrorCode.keyDoesNotExist);
-    }
+    setFoundNothing(operation);
+    return true;
   }
+  if (schema.kind === "deletion") {
+    setFoundNothing(operation);
+    return true;
+  }
+  operation.outcome = "fail";
+  if (isCompareAndSet(schema)) {
+    setError(operation, ErrorCode.keyDoesNotExist);
+    return true;
+  }
+  if (schema.kind === "update" && schema.argument === "any") {
+    log.unchecked(
+      `The ${f} on line ${lineOf(operation)} reports a missing key, but the ` +
+        `model's ${f} does not depend on whether the key exists.`,
+      `${nameInPath(signal.field)}.${wordOf(signal)}=fail`,
+    );
+  }
+  return false;
+}
+
+/** Turns a query or a deletion into a successful read of `null`. */
+export function setFoundNothing(operation: Operation): void {
+  if (operation.schema.kind === "deletion") {
+    operation.f = operation.schema.read;
+    operation.schema = { kind: "query", result: "any" };
+  }
+  operation.outcome = "ok";
+  operation.result = null;
+  operation.error = undefined;
+  operation.signals = [];
 }
 
 function setError(operation: Operation, code: number): void {

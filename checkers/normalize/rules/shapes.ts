@@ -46,7 +46,7 @@ export const shapes: Rule = {
       const { schema, outcome } = operation;
       if (schema.kind === "update") checkArgument(operation, schema, assume);
       else if (schema.kind === "deletion") {
-        operation.f = schema.write;
+        if (operation.result === undefined) operation.f = schema.write;
         operation.argument = null;
       } else if (outcome === "ok" && schema.kind === "query") {
         checkResult(operation, schema, context, assume);

@@ -29,11 +29,11 @@ export const updateResults: Rule = {
     refuseNullDecisions(context.operations);
     for (const operation of context.operations) {
       const { schema, outcome, argument, result, sum } = operation;
-      const isUpdate = schema.kind === "update" || schema.kind === "deletion";
-      if (!isUpdate || outcome !== "ok" || sum !== undefined) continue;
+      if (schema.kind !== "update" || outcome !== "ok") continue;
+      if (sum !== undefined) continue;
       const isEcho = result === argument || sameJson(result, argument);
       if (isNothing(result) || result === "" || isEcho) continue;
-      const kind = schema.kind === "update" ? schema.result : "count";
+      const kind = schema.result;
       readResult(operation, kind === "sum" ? "count" : kind, context, assume);
     }
   },

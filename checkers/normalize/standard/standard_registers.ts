@@ -25,7 +25,7 @@ import { isOpType, NEMESIS } from "../../history.ts";
 import { NONE } from "../../util/operation_table.ts";
 import { Assumptions, describeAssumptions } from "../assumptions.ts";
 import { originOf } from "../normalize.ts";
-import { meaningOfWord } from "../outcome_words.ts";
+import { isMaelstromError, observationIn } from "../outcome_words.ts";
 import { orderEvents } from "../records/event_order.ts";
 import { CONTINUES_AFTER_INFO, describeOpen } from "../records/pairing.ts";
 import { Processes } from "../records/processes.ts";
@@ -275,7 +275,7 @@ function isPlainOutcome(
 ): boolean {
   if (isNothing(error) || error === "" || type === "info") return true;
   if (type === "ok") return false;
-  const meaning = meaningOfWord(error);
-  return !(f === "read" && meaning === "absent") &&
-    !(f === "cas" && meaning === "mismatch");
+  if (isMaelstromError(error)) return true;
+  const observation = observationIn(error);
+  return observation === undefined || observation === "mismatch" && f !== "cas";
 }

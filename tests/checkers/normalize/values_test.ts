@@ -388,7 +388,7 @@ const cases: readonly Case[] = [
       })),
       ...op(1, "read", null, null),
     ],
-    true,
+    "refused",
     NOTED,
   ]),
   [

@@ -66,7 +66,7 @@ import {
 } from "./options.ts";
 import { realTimeNotes } from "./real_time.ts";
 import { namingFile, readSource, type Source } from "./source.ts";
-import { type Verdict, verdictOn } from "./verdict.ts";
+import { formatOutcomes, type Verdict, verdictOn } from "./verdict.ts";
 import { indent, say } from "../../../cluster/terminal.ts";
 
 export const command: CommandModule = {
@@ -140,6 +140,7 @@ export function summaryOf(
     model: judge.name,
     options: own,
     operations,
+    outcomes: verdict.outcomes,
     results: stored?.folder,
     report: stored?.page,
   };
@@ -302,7 +303,13 @@ async function checkLoaded(name: string, loaded: Loaded): Promise<Checked> {
     checked,
     judge.neverOk?.(own),
   );
-  const verdict = verdictOn(history, checked, notes, hasTimestamps);
+  const verdict = verdictOn(
+    history,
+    checked,
+    notes,
+    hasTimestamps,
+    prepared.recordedCount,
+  );
   const { valid, findings } = again ?? verdict;
   return {
     source,
@@ -395,19 +402,16 @@ function formatChecked(
   { asMaelstrom, verbose }: CheckOptions,
   { folder, page }: StoredPaths,
 ): string {
-  const { valid, checked, findings, notes, operations, latencies } = verdict;
+  const { valid, checked, findings, notes, outcomes, latencies } = verdict;
   const isDetailed = verbose || valid === true;
   const requested = Object.values(own).flat().filter((value) =>
     typeof value === "string"
   );
-  const figures = [
-    ...row("operations", `${operations}`),
-    ...row("latency", formatQuantiles(latencies)),
-  ];
   const rows = [
     ...row("history", `${source.name}, ${source.format}`),
     ...row("checked", [judge.name, ...requested].join(", ")),
-    ...isDetailed ? figures : [],
+    ...row("operations", formatOutcomes(outcomes)),
+    ...isDetailed ? row("latency", formatQuantiles(latencies)) : [],
     ...isDetailed || page === undefined ? row("results", folder) : [],
     ...row("report", page),
     formatVerdictLine(valid, explainedTypes(checked)),
@@ -428,11 +432,13 @@ function formatLine(
   { source, judge, verdict }: Checked,
   stored: StoredPaths | undefined,
 ): string {
-  const { valid, checked, operations } = verdict;
+  const { valid, checked, outcomes } = verdict;
   const kinds = valid === true ? [] : anomalyTypes(checked);
   return [
     `${verdictName(valid).padEnd(11)} ${source.name}`,
-    `  ${[judge.name, `${operations} operations`, ...kinds].join(", ")}`,
+    `  ${
+      [judge.name, formatOutcomes(outcomes, "operations"), ...kinds].join(", ")
+    }`,
     ...stored === undefined ? [] : [`  ${stored.page ?? stored.folder}`],
   ].join("");
 }

@@ -19,7 +19,10 @@ import {
 } from "../../../../checkers/result.ts";
 import { latenciesOf } from "../../../../checkers/run/latencies.ts";
 import { type History } from "../../../../checkers/history.ts";
-import { countOperations } from "../../../run/verdict/checks.ts";
+import {
+  countOutcomes,
+  type OutcomeCounts,
+} from "../../../../checkers/models/outcome_counts.ts";
 
 /** The verdict on a history, with its findings and statistics. */
 export interface Verdict extends Reported {
@@ -33,6 +36,7 @@ export interface Verdict extends Reported {
   readonly latencies: Quantiles;
   /** The number of operations that clients invoked. */
   readonly operations: number;
+  readonly outcomes: OutcomeCounts;
   readonly notes: readonly string[];
 }
 
@@ -41,25 +45,35 @@ export interface Verdict extends Reported {
  *
  * @param notes the assumptions that were made in reading the history
  * @param isTimed whether the history has real timestamps
+ * @param recorded the number of operations in the file, including ignored ones
  */
 export function verdictOn(
   history: History | CompactHistory,
   checked: CheckResult,
   notes: readonly string[],
   isTimed: boolean,
+  recorded?: number,
 ): Verdict {
   const isCompact = history instanceof CompactHistory;
   const latencies = () =>
     isCompact ? quantiles(history.latencies()) ?? {} : latenciesOf(history);
+  const outcomes = countOutcomes(history, recorded);
   return {
     valid: checked.valid,
     asMaelstrom: asMaelstrom([checked]),
     checked,
     latencies: isTimed ? latencies() : {},
-    operations: isCompact
-      ? history.annotations.operationCount
-      : countOperations(history),
+    operations: outcomes.checked + outcomes.failed + outcomes.indeterminate,
+    outcomes,
     ...reported(findingsOf(checked)),
     notes: [...notes, ...checked.notes ?? []],
   };
+}
+
+/** Formats counts as `5 (3 checked, 1 failed, 1 indeterminate, 0 ignored)`. */
+export function formatOutcomes(outcomes: OutcomeCounts, noun = ""): string {
+  const counts = Object.entries(outcomes);
+  const total = counts.reduce((sum, [, count]) => sum + count, 0);
+  const parts = counts.map(([outcome, count]) => `${count} ${outcome}`);
+  return `${total}${noun && ` ${noun}`} (${parts.join(", ")})`;
 }

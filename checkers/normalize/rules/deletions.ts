@@ -1,0 +1,95 @@
+/**
+ * The rule that keeps what a deletion reports about its key. A deletion that
+ * found nothing is checked as a read of `null`, and one that removed a value
+ * requires the key to have had one.
+ *
+ * @module
+ */
+import { fold, nameInPath } from "../../formats/field_names.ts";
+import { show } from "../../formats/format.ts";
+import { sameJson } from "../../util/json.ts";
+import { ANY_WORD } from "../mapping.ts";
+import {
+  type Assume,
+  type Context,
+  lineOf,
+  type Operation,
+  type Rule,
+} from "../operation.ts";
+import { asWord } from "../outcome_words.ts";
+import { isNothing, isZeroValue } from "../values.ts";
+import { setFoundNothing } from "./outcomes.ts";
+
+/** The outcome words that say that the key existed. */
+const EXISTED = /^(is)?(deleted|found)$/;
+
+export const deletions: Rule = {
+  name: "deletions",
+  apply(context, assume) {
+    const { operations } = context;
+    if (!operations.some(({ schema }) => schema.kind === "deletion")) return;
+    // A value that writes return as well may only be an acknowledgment.
+    const ofWrites = new Set(
+      operations.filter(({ schema, resultFrom }) =>
+        schema.kind === "update" && resultFrom !== "value"
+      ).map(({ result }) => result),
+    );
+    for (const operation of operations) {
+      if (operation.schema.kind !== "deletion") continue;
+      if (operation.outcome !== "ok") operation.result = undefined;
+      else readDeletion(operation, ofWrites, context, assume);
+    }
+  },
+};
+
+/** Leaves a result on the deletion only if it removed a value. */
+function readDeletion(
+  operation: Operation,
+  ofWrites: ReadonlySet<unknown>,
+  { mapping, log }: Context,
+  assume: Assume,
+): void {
+  const { f, argument, result, resultFrom } = operation;
+  operation.result = undefined;
+  const isEcho = sameJson(result, argument);
+  const isSilent = isNothing(result) || isEcho ||
+    isZeroValue(result) && result !== 0 && result !== false;
+  const report = isSilent ? reportInSignals(operation) : result;
+  if (report === undefined) return;
+  const word = asWord(report) ?? ANY_WORD;
+  const mapped = mapping.meaningOf(word, f, "result") ??
+    mapping.meaningOf(ANY_WORD, f, "result");
+  if (mapped === "fail" || mapped === "info") operation.outcome = mapped;
+  if (mapped === "absent") setFoundNothing(operation);
+  if (mapped !== undefined) return;
+
+  const isCount = report === 0 || report === 1;
+  if (!isCount && typeof report !== "boolean") {
+    return log.unchecked(
+      `The ${f} on line ${lineOf(operation)} returned ${show(report)}, which ` +
+        "the model cannot check.",
+      `${f}.${ANY_WORD}=ok`,
+    );
+  }
+  const text = `A ${f} that reports ${report} is read as ` +
+    (report ? "removing a value." : "finding nothing.");
+  assume(text, operation);
+  if (!isCount || resultFrom === "value" || ofWrites.has(report)) {
+    log.doubt(
+      `${text} However, ${report} may say nothing about the key.`,
+      `${f}.${word}=${report === false ? "info" : "ok"}`,
+    );
+  }
+  if (report) operation.result = report;
+  else setFoundNothing(operation);
+}
+
+/** Returns whether the outcome fields say that the key existed, if they do. */
+function reportInSignals({ signals }: Operation): boolean | undefined {
+  for (const { field, role, value } of signals) {
+    if (role === "found") return value === true;
+    const word = role === "success" && value ? nameInPath(field) : value;
+    if (typeof word === "string" && EXISTED.test(fold(word))) return true;
+  }
+  return undefined;
+}
