@@ -82,6 +82,7 @@ const areas: Record<
   histories: () => import("./checkers/histories.ts"),
   porcupine: () => import("./peers/areas/porcupine.ts"),
   porcupine_hard: () => import("./peers/areas/porcupine_hard.ts"),
+  porcupine_custom: () => import("./peers/areas/porcupine_custom.ts"),
   porcupine_verdicts: () => import("./peers/areas/porcupine_verdicts.ts"),
   check: () => import("./peers/areas/check.ts"),
   list_append_growth: async () => {

@@ -61,7 +61,7 @@ export interface Model<State, Operation = Call> {
    * Returns a key that identifies a state. Two states must have the same key if
    * and only if they are equal.
    *
-   * @default the state's JSON, or the state itself if it is a string or number
+   * @default states are compared by their contents, including Maps and Sets
    */
   key?(state: State): string | number;
   /**

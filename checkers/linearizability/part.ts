@@ -7,6 +7,7 @@ import { type Description, type Draft } from "../findings/finding.ts";
 import { type History, type Op } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
 import { type HistoryModel, type Interval, type Model } from "./model.ts";
+import { asJson } from "./search/states.ts";
 
 /** An operation of the model, with its invocation and completion events. */
 export interface Placeable<Operation> {
@@ -94,5 +95,6 @@ export function describeState<State, Operation>(
   model: Model<State, Operation>,
   state: State,
 ): string {
-  return model.describeState?.(state) ?? `the state is ${stringifyJson(state)}`;
+  return model.describeState?.(state) ??
+    `the state is ${stringifyJson(asJson(state))}`;
 }

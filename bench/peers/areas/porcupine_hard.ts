@@ -6,33 +6,14 @@
  * @module
  */
 import { type Row } from "../../row.ts";
-import { buildPorcupine, check, EXIT } from "../commands.ts";
 import {
   collectionHistory,
   FEW_VALUES,
-  type Input,
   registerHistory,
   withStaleRead,
 } from "../inputs/histories.ts";
-import { measure, measureWithLimit } from "../measure.ts";
-import { ratio } from "../ratios.ts";
-import { inWorkspace, type Workspace } from "../workspace.ts";
-
-const area = "porcupine_hard";
-
-/**
- * Porcupine's limit for each history, in seconds of CPU time. A limit on the
- * elapsed time would give it less CPU time on a busy machine.
- */
-const TIMEOUT = 10;
-
-interface Case {
-  readonly work: string;
-  readonly input: Input;
-  readonly verdict: "valid" | "invalid";
-  /** The target, as a multiple of Porcupine's CPU time. */
-  readonly limit?: number;
-}
+import { type Case, compareCases } from "../porcupine_cases.ts";
+import { inWorkspace } from "../workspace.ts";
 
 const cases: readonly Case[] = [
   {
@@ -86,28 +67,5 @@ const cases: readonly Case[] = [
   },
 ];
 
-function* compare(workspace: Workspace): Generator<Row> {
-  const porcupine = buildPorcupine(workspace.folder);
-  if (porcupine === undefined) return;
-  for (const { work, input, verdict, limit } of cases) {
-    const file = workspace.write(input);
-    const ours = measure({
-      ...check(file),
-      codes: [EXIT[verdict], EXIT.unknown],
-    });
-    const argv = [porcupine, "-model", file.model, file.path];
-    const theirs = measureWithLimit(TIMEOUT, { argv });
-    if (!theirs.timedOut && theirs.stdout.trim() !== verdict) {
-      throw new Error(`${work}: Porcupine's verdict is ${theirs.stdout}`);
-    }
-    const other = theirs.timedOut ? "Porcupine, which timed out" : "Porcupine";
-    const comparison = { area, work, ours, other, theirs };
-    const time = ratio("seconds", comparison, limit);
-    yield ours.code === EXIT.unknown
-      ? { ...time, target: "a definite verdict", pass: false }
-      : time;
-    yield ratio("megabytes", comparison);
-  }
-}
-
-export const rows = (): Iterable<Row> => inWorkspace(compare);
+export const rows = (): Iterable<Row> =>
+  inWorkspace((workspace) => compareCases(workspace, "porcupine_hard", cases));

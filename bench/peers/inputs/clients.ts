@@ -17,6 +17,8 @@ export interface Outcome {
 export interface Request {
   readonly f: string;
   readonly value: unknown;
+  /** Whether the request never times out. */
+  readonly isReliable?: boolean;
   /** Applies the request to the object atomically. */
   apply(): Outcome;
 }
@@ -84,7 +86,7 @@ export function* runClients(
       completed++;
       clients[id] = { process };
       yield event(outcome.type, process, request.f, outcome.value);
-    } else if (random.chance(indeterminate)) {
+    } else if (!request.isReliable && random.chance(indeterminate)) {
       if (random.chance(0.5)) request.apply();
       completed++;
       clients[id] = { process: process + clientCount };

@@ -42,7 +42,7 @@ func readHistory(path string, object object) ([]porcupine.Operation, error) {
 	var operations []porcupine.Operation
 	addIndeterminate := func(call invocation) {
 		if call.F != "read" {
-			input := object.parse(call.event, false)
+			input := object.parse(call.event, nil)
 			operations = append(operations, porcupine.Operation{Input: input, Call: call.line, Return: never})
 		}
 	}
@@ -64,7 +64,7 @@ func readHistory(path string, object object) ([]porcupine.Operation, error) {
 		delete(pending, e.Process)
 		switch e.Type {
 		case "ok":
-			input := object.parse(e, true)
+			input := object.parse(call.event, &e)
 			operations = append(operations, porcupine.Operation{Input: input, Call: call.line, Return: line})
 		case "info":
 			addIndeterminate(call)

@@ -13,7 +13,7 @@ import (
 )
 
 func main() {
-	name := flag.String("model", "cas-register", "cas-register, fifo-queue or stack")
+	name := flag.String("model", "cas-register", "cas-register, fifo-queue, stack or revisions")
 	flag.Parse()
 	log.SetFlags(0)
 	object, found := objects[*name]

@@ -21,13 +21,25 @@ type operation struct {
 // An object is a Porcupine model, together with a parser for its operations.
 type object struct {
 	model porcupine.Model
-	parse func(e event, completed bool) operation
+	// parse receives a nil reply if the outcome is indeterminate.
+	parse func(call event, reply *event) any
 }
 
 var objects = map[string]object{
-	"cas-register": {registers, parseRegisterOperation},
-	"fifo-queue":   {collection("enqueue", takeFirst), parseCollectionOperation},
-	"stack":        {collection("push", takeLast), parseCollectionOperation},
+	"cas-register": {registers, fromLastEvent(parseRegisterOperation)},
+	"fifo-queue":   {collection("enqueue", takeFirst), fromLastEvent(parseCollectionOperation)},
+	"stack":        {collection("push", takeLast), fromLastEvent(parseCollectionOperation)},
+	"revisions":    {revisions, parseStoreOperation},
+}
+
+// fromLastEvent adapts a parser for operations whose replies repeat the request.
+func fromLastEvent(parse func(e event, completed bool) operation) func(event, *event) any {
+	return func(call event, reply *event) any {
+		if reply == nil {
+			return parse(call, false)
+		}
+		return parse(*reply, true)
+	}
 }
 
 // nothing represents JSON's null: an unwritten register or an empty collection.

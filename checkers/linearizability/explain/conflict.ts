@@ -45,7 +45,12 @@ export function minimalConflict<State, Operation>(
     const recent = earlier.slice(Math.max(0, earlier.length - size));
     // The set of all earlier operations plus the last one is already known to
     // be a conflict, so it needs no search.
-    if (size >= earlier.length || conflicts(recent) === true) {
+    const answer = size >= earlier.length || conflicts(recent);
+    // Without `result`, no update can be left out of a search. If the updates
+    // produce too many states, the searches that minimize a conflict would fail
+    // in the same way.
+    if (answer === "unknown" && model.result === undefined) return undefined;
+    if (answer === true) {
       const others = minimize(recent, conflicts);
       return others && [...others, last];
     }

@@ -9,6 +9,7 @@
 import { type Validity } from "../../result.ts";
 import { stringifyJson } from "../../util/json.ts";
 import { type Interval, type Model } from "../model.ts";
+import { asJson } from "../search/states.ts";
 import { type Budget } from "./budget.ts";
 
 /** An operation, and whether a linearization must contain it. */
@@ -37,7 +38,7 @@ export function stateKey<State, Operation>(
   model: Model<State, Operation>,
   state: State,
 ): string {
-  return stringifyJson(model.key?.(state) ?? state);
+  return stringifyJson(model.key?.(state) ?? asJson(state));
 }
 
 /**

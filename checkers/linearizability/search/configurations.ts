@@ -26,7 +26,8 @@ const CHOICE = 3;
 const DEPTH = 4;
 const NEXT_ALIKE = 5;
 const NEXT_OPEN = 6;
-const SETS = 7;
+const VISITS = 7;
+const SETS = 8;
 
 /** A configuration in a mutable buffer that the search reuses. */
 export interface Draft {
@@ -184,9 +185,16 @@ export class Configurations {
     return this.#get(id, NEXT_OPEN);
   }
 
-  setNextOpen(id: number, next: number): void {
+  /** Returns the number of times that the search has visited a configuration. */
+  visits(id: number): number {
+    return this.#get(id, VISITS);
+  }
+
+  setOpen(id: number, visits: number, next: number): void {
     const chunk = this.#chunks[id >> CHUNK_BITS];
-    chunk[(id & CHUNK_MASK) * this.#width + NEXT_OPEN] = next;
+    const start = (id & CHUNK_MASK) * this.#width;
+    chunk[start + VISITS] = visits;
+    chunk[start + NEXT_OPEN] = next;
   }
 
   /**
@@ -260,7 +268,8 @@ export class Configurations {
   }
 }
 
-function mix(hash: number, word: number): number {
+/** Adds a 32-bit word to a hash. */
+export function mix(hash: number, word: number): number {
   const mixed = Math.imul(hash ^ Math.imul(word, 0xcc9e2d51), 0x1b873593);
   return mixed ^ (mixed >>> 15);
 }

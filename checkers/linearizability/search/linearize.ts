@@ -64,10 +64,9 @@ export function linearize<State, Operation>(
   const [transitions, operations] = numbered(model, intervals);
   const found = search(transitions, operations, limits);
   if (found.linearizable === true) return found;
-  // A model without a lost state is never pruned, so a second search with the
-  // same limits would repeat the first.
-  const isShort = limits.configurations <= LONGEST_ORDER_CONFIGURATIONS;
-  if (isShort && model.lost === undefined) return found;
+  // A model without a lost state is never pruned, so a second search would
+  // repeat the first.
+  if (model.lost === undefined) return found;
   // Pruning abandons an order as soon as it is certain to fail, so the first
   // search may not have found the longest valid order. Search again without
   // pruning to find that order for the report.

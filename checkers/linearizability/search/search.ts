@@ -27,13 +27,14 @@
  * - A state is discarded if a required operation can no longer happen from it,
  *   according to {@linkcode Model.mayLeadTo}.
  *
- * The search is depth-first. It prefers the highest level and, within a level,
- * the configuration that has used the fewest indeterminate operations.
+ * Without indeterminate operations, the search is depth-first. agenda.ts
+ * describes the order in general.
  *
  * @module
  */
 import { type Validity } from "../../result.ts";
-import { add, has, remove, size } from "./bits.ts";
+import { Agenda } from "./agenda.ts";
+import { add, has, remove } from "./bits.ts";
 import { Configurations, type Draft, NONE } from "./configurations.ts";
 import { type Interval } from "../model.ts";
 import { Lookahead } from "./lookahead.ts";
@@ -78,12 +79,6 @@ export interface Limits {
 }
 
 /**
- * Configurations that have used at least this many indeterminate operations
- * share the lowest priority.
- */
-const MAX_RANK = 15;
-
-/**
  * The number of attempted transitions that count as one configuration toward
  * the limit on configurations.
  */
@@ -109,16 +104,7 @@ class Search {
   readonly #timeline: Timeline;
   readonly #outlook: Lookahead | undefined;
   readonly #seen: Configurations;
-  /**
-   * The heads of the linked lists of open configurations, which are waiting to
-   * be expanded. Each configuration is expanded in two visits (see `#expand`).
-   * There is one list for each combination of level, number of used
-   * indeterminate operations, and visit.
-   */
-  readonly #open: Int32Array;
-  readonly #openCounts: Int32Array;
-  readonly #ranks: number;
-  #deepest = 0;
+  readonly #agenda: Agenda;
   /**
    * The last step of the longest order so far, or of the linearization once it
    * is found.
@@ -151,9 +137,7 @@ class Search {
     this.#seen = new Configurations(width, indeterminate.length);
     this.#node = this.#seen.draft();
     this.#child = this.#seen.draft();
-    this.#ranks = Math.min(indeterminate.length, MAX_RANK) + 1;
-    this.#open = new Int32Array(levels * 2 * this.#ranks).fill(NONE);
-    this.#openCounts = new Int32Array(levels + 1);
+    this.#agenda = new Agenda(this.#seen, levels, indeterminate.length > 0);
     this.#met = new Int32Array(
       operations.reduce((a, b) => Math.max(a, b), 0) + 1,
     );
@@ -169,7 +153,7 @@ class Search {
       return this.#result(false);
     }
     while (!this.#isFound) {
-      const next = this.#next();
+      const next = this.#agenda.take();
       if (next === NONE) return this.#result(false);
       const cost = this.#seen.size +
         this.#attempts / ATTEMPTS_PER_CONFIGURATION;
@@ -177,16 +161,17 @@ class Search {
       if (cost > limits.configurations || bytes > limits.bytes) {
         return this.#result("unknown");
       }
-      this.#expand(next >> 1, (next & 1) === 1);
+      this.#expand(next);
     }
     return this.#result(true);
   }
 
   /**
-   * Expands a configuration. The first visit tries the operation that completes
-   * next, and the second visit tries all others.
+   * Expands a configuration in several visits. The first visit tries the
+   * operation that completes next, and the second tries the other running
+   * operations. Later visits try the indeterminate operations.
    */
-  #expand(id: number, isSecond: boolean): void {
+  #expand(id: number): void {
     const seen = this.#seen;
     if (seen.isSubsumed(id)) return;
     const node = this.#node;
@@ -195,8 +180,9 @@ class Search {
     const unnoticed = this.#unnoticed(id);
     const timeline = this.#timeline;
     const first = timeline.ended[level];
-    if (!isSecond) {
-      this.#push(id, node, true);
+    const visit = seen.visits(id);
+    if (visit === 0) {
+      this.#agenda.add(id, 1);
       this.#try(id, first, unnoticed, true);
       return;
     }
@@ -210,15 +196,34 @@ class Search {
       if (has(node.placed, timeline.bits[other])) continue;
       if (!this.#isMet(other, moment) && other !== first) choices.push(other);
     }
-    for (let i = 0; i < timeline.indeterminateBegun[level]; i++) {
-      if (has(node.used, i)) continue;
-      const other = timeline.indeterminate[i];
-      if (!this.#isMet(other, moment)) choices.push(other);
-    }
+    if (visit > 1) return this.#tryIndeterminate(id, visit - 2, unnoticed);
+    if (timeline.indeterminateBegun[level] > 0) this.#agenda.add(id, 2, true);
     // Push in reverse so that the earliest completion is explored first.
     for (let i = choices.length - 1; i >= 0 && !this.#isFound; i--) {
-      const hasEnded = timeline.ends[choices[i]] < Infinity;
-      this.#try(id, choices[i], unnoticed, hasEnded);
+      this.#try(id, choices[i], unnoticed, true);
+    }
+  }
+
+  /**
+   * Tries one batch of indeterminate operations. An operation usually takes
+   * effect soon after its invocation or never, so batch 0 is the most recent
+   * operation, batch 1 is the two before it, batch 2 the four before those, and
+   * so on. Each batch has a higher tier than the previous one.
+   */
+  #tryIndeterminate(id: number, batch: number, unnoticed: number): void {
+    const { indeterminate, indeterminateBegun } = this.#timeline;
+    const { level, used } = this.#node;
+    const choices = this.#choices;
+    choices.length = 0;
+    for (let i = 0; i < indeterminateBegun[level]; i++) {
+      if (has(used, i) || this.#isMet(indeterminate[i], this.#moment)) continue;
+      choices.push(indeterminate[i]);
+    }
+    const to = choices.length + 1 - (1 << batch);
+    const from = Math.max(0, to - (1 << batch));
+    if (from > 0) this.#agenda.add(id, this.#seen.visits(id) + 1, true);
+    for (let i = from; i < to && !this.#isFound; i++) {
+      this.#try(id, choices[i], unnoticed, false);
     }
   }
 
@@ -319,36 +324,7 @@ class Search {
       child.state = this.#outlook.settled(child.state, child.level);
     }
     const id = this.#seen.add(child, parent, choice);
-    if (id !== NONE) this.#push(id, child, false);
-  }
-
-  // The queue of open configurations.
-
-  #push(id: number, { level, used }: Draft, isSecond: boolean): void {
-    const rank = Math.min(size(used), this.#ranks - 1);
-    const at = 2 * (level * this.#ranks + rank) + (isSecond ? 1 : 0);
-    this.#seen.setNextOpen(id, this.#open[at]);
-    this.#open[at] = id;
-    this.#openCounts[level]++;
-    if (level > this.#deepest) this.#deepest = level;
-  }
-
-  /**
-   * Removes the next open configuration from the queue. Returns `2 * id` for a
-   * first visit, `2 * id + 1` for a second visit, or `NONE` if the queue is
-   * empty.
-   */
-  #next(): number {
-    while (this.#openCounts[this.#deepest] === 0) {
-      if (this.#deepest === 0) return NONE;
-      this.#deepest--;
-    }
-    let at = 2 * this.#deepest * this.#ranks;
-    while (this.#open[at] === NONE) at++;
-    const id = this.#open[at];
-    this.#open[at] = this.#seen.nextOpen(id);
-    this.#openCounts[this.#deepest]--;
-    return 2 * id + (at & 1);
+    if (id !== NONE) this.#agenda.add(id, 0);
   }
 
   // The result of the search.

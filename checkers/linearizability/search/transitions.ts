@@ -5,6 +5,7 @@
  */
 import { canonicalJson } from "../../util/json.ts";
 import { type Model } from "../model.ts";
+import { States } from "./states.ts";
 
 /**
  * The value that `step` returns if an operation is impossible in the given
@@ -47,28 +48,15 @@ export interface Transitions {
 /** The maximum number of cached transitions. */
 const MAX_CACHE_SIZE = 1 << 18;
 
-/**
- * The estimated overhead of one state in bytes, excluding the key under which
- * the state is interned.
- */
-const BYTES_OF_STATE = 100;
-
-/**
- * The estimated size of a non-string state, in bytes per character of its key.
- */
-const BYTES_OF_OBJECT = 4;
-
 /** Interns a model's states and operations as the search encounters them. */
 export class ModelTransitions<State, Operation> implements Transitions {
   readonly #model: Model<State, Operation>;
-  readonly #states: State[] = [];
-  readonly #stateIds = new Map<string | number, number>();
+  readonly #states: States<State>;
   readonly #operations: Operation[] = [];
   readonly #operationIds = new Map<string, number>();
   /** A direct-mapped cache of (state, operation, next state) triples. */
   readonly #cache: Int32Array;
   readonly #mask: number;
-  #bytes = 0;
 
   /**
    * @param expected the approximate number of operations, which determines the
@@ -76,20 +64,21 @@ export class ModelTransitions<State, Operation> implements Transitions {
    */
   constructor(model: Model<State, Operation>, expected: number) {
     this.#model = model;
+    this.#states = new States(model);
     let size = 64;
     while (size < 8 * expected && size < MAX_CACHE_SIZE) size *= 2;
     this.#mask = size - 1;
     this.#cache = new Int32Array(3 * size).fill(-1);
-    this.#stateId(model.init);
+    this.#states.idOf(model.init);
   }
 
   get lost(): number {
     const { lost } = this.#model;
-    return lost === undefined ? IMPOSSIBLE : this.#stateId(lost);
+    return lost === undefined ? IMPOSSIBLE : this.#states.idOf(lost);
   }
 
   get bytes(): number {
-    return this.#bytes;
+    return this.#states.bytes;
   }
 
   /** Returns the ID of an operation. Equal operations have the same ID. */
@@ -110,11 +99,12 @@ export class ModelTransitions<State, Operation> implements Transitions {
     if (cache[at] === state && cache[at + 1] === operation) {
       return cache[at + 2];
     }
-    const next = this.#model.step(
-      this.#states[state],
-      this.#operations[operation],
-    );
-    const id = next === undefined ? IMPOSSIBLE : this.#stateId(next);
+    const before = this.#states.at(state);
+    const next = this.#model.step(before, this.#operations[operation]);
+    let id = IMPOSSIBLE;
+    if (next !== undefined) {
+      id = next === before ? state : this.#states.idOf(next);
+    }
     cache[at] = state;
     cache[at + 1] = operation;
     cache[at + 2] = id;
@@ -123,7 +113,7 @@ export class ModelTransitions<State, Operation> implements Transitions {
 
   mayLeadTo(state: number, operation: number): boolean {
     return this.#model.mayLeadTo?.(
-      this.#states[state],
+      this.#states.at(state),
       this.#operations[operation],
     ) ?? true;
   }
@@ -134,41 +124,11 @@ export class ModelTransitions<State, Operation> implements Transitions {
 
   result(operation: number): number {
     const result = this.#model.result?.(this.#operations[operation]);
-    return result === undefined ? IMPOSSIBLE : this.#stateId(result);
+    return result === undefined ? IMPOSSIBLE : this.#states.idOf(result);
   }
 
   onlyIn(operation: number): number {
     const state = this.#model.onlyIn?.(this.#operations[operation]);
-    return state === undefined ? IMPOSSIBLE : this.#stateId(state);
+    return state === undefined ? IMPOSSIBLE : this.#states.idOf(state);
   }
-
-  #stateId(state: State): number {
-    const key = this.#model.key?.(state) ?? keyOf(state);
-    const known = this.#stateIds.get(key);
-    if (known !== undefined) return known;
-    const id = this.#states.push(state) - 1;
-    this.#stateIds.set(key, id);
-    this.#bytes += BYTES_OF_STATE;
-    if (typeof key !== "string") return id;
-    const isText = typeof state === "string";
-    this.#bytes += key.length * (isText ? 1 : 1 + BYTES_OF_OBJECT);
-    return id;
-  }
-}
-
-/**
- * Returns the default key of a state.
- *
- * @throws {TypeError} if the state is a Map or Set, because JSON would omit its
- * contents
- */
-function keyOf(state: unknown): string | number {
-  if (typeof state === "string" || typeof state === "number") return state;
-  if (state instanceof Map || state instanceof Set) {
-    throw new TypeError(
-      "a model whose states are Maps or Sets must define a `key` function that " +
-        "returns the same string for equal states",
-    );
-  }
-  return canonicalJson(state);
 }

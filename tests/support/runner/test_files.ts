@@ -40,6 +40,7 @@ export const testFiles: Record<string, () => Promise<unknown>> = {
   "tests/checkers/kafka/check_test.ts": () => import("../../../tests/checkers/kafka/check_test.ts"),
   "tests/checkers/kafka/properties_test.ts": () => import("../../../tests/checkers/kafka/properties_test.ts"),
   "tests/checkers/linearizability/conflict_test.ts": () => import("../../../tests/checkers/linearizability/conflict_test.ts"),
+  "tests/checkers/linearizability/custom_models_test.ts": () => import("../../../tests/checkers/linearizability/custom_models_test.ts"),
   "tests/checkers/linearizability/empty_takes_test.ts": () => import("../../../tests/checkers/linearizability/empty_takes_test.ts"),
   "tests/checkers/linearizability/explanations_test.ts": () => import("../../../tests/checkers/linearizability/explanations_test.ts"),
   "tests/checkers/linearizability/monitors_test.ts": () => import("../../../tests/checkers/linearizability/monitors_test.ts"),

@@ -1,0 +1,61 @@
+/**
+ * Compares the `check` command with Porcupine on histories that Porcupine may
+ * not finish.
+ *
+ * @module
+ */
+import { type Row } from "../row.ts";
+import { buildPorcupine, check, EXIT } from "./commands.ts";
+import { type Input } from "./inputs/histories.ts";
+import { measure, measureWithLimit } from "./measure.ts";
+import { ratio } from "./ratios.ts";
+import { type Workspace } from "./workspace.ts";
+
+/**
+ * Porcupine's limit for each history, in seconds of CPU time. A limit on the
+ * elapsed time would give it less CPU time on a busy machine.
+ */
+const TIMEOUT = 10;
+
+/** A history and its expected verdict. */
+export interface Case {
+  readonly work: string;
+  readonly input: Input;
+  readonly verdict: "valid" | "invalid";
+  /** The target, as a multiple of Porcupine's CPU time. */
+  readonly limit?: number;
+}
+
+/**
+ * Returns the ratios of CPU time and memory for each case.
+ *
+ * @param model the name of Porcupine's model, if it differs from ours
+ */
+export function* compareCases(
+  workspace: Workspace,
+  area: string,
+  cases: readonly Case[],
+  model?: string,
+): Generator<Row> {
+  const porcupine = buildPorcupine(workspace.folder);
+  if (porcupine === undefined) return;
+  for (const { work, input, verdict, limit } of cases) {
+    const file = workspace.write(input);
+    const ours = measure({
+      ...check(file),
+      codes: [EXIT[verdict], EXIT.unknown],
+    });
+    const argv = [porcupine, "-model", model ?? file.model, file.path];
+    const theirs = measureWithLimit(TIMEOUT, { argv });
+    if (!theirs.timedOut && theirs.stdout.trim() !== verdict) {
+      throw new Error(`${work}: Porcupine's verdict is ${theirs.stdout}`);
+    }
+    const other = theirs.timedOut ? "Porcupine, which timed out" : "Porcupine";
+    const comparison = { area, work, ours, other, theirs };
+    const time = ratio("seconds", comparison, limit);
+    yield ours.code === EXIT.unknown
+      ? { ...time, target: "a definite verdict", pass: false }
+      : time;
+    yield ratio("megabytes", comparison);
+  }
+}

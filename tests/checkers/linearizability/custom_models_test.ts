@@ -1,0 +1,104 @@
+import assert from "node:assert/strict";
+import { type Input } from "../../../bench/peers/inputs/histories.ts";
+import {
+  revisionHistory,
+  withStaleRange,
+} from "../../../bench/peers/inputs/revisions.ts";
+import revisions from "../../../bench/peers/revision_model.ts";
+import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
+import { describeState } from "../../../checkers/linearizability/part.ts";
+import { linearize } from "../../../checkers/linearizability/search/linearize.ts";
+import { States } from "../../../checkers/linearizability/search/states.ts";
+
+/** Checks a history, and counts the calls of the model's `step`. */
+function check(input: Input) {
+  let steps = 0;
+  const step: typeof revisions.step = (state, call) => {
+    steps++;
+    return revisions.step(state, call);
+  };
+  const { valid } = checkLinearizability(
+    [...input.events()],
+    { ...revisions, step },
+    { limits: { configurations: 200_000, bytes: Infinity } },
+  );
+  return { valid, steps };
+}
+
+const history = (indeterminate: number, seed: string) =>
+  revisionHistory({ operations: 1144, clients: 8, indeterminate, seed });
+
+Deno.test("custom models: unfinished writes need few steps in a valid history", () => {
+  for (const seed of ["x", "y", "z"]) {
+    const { valid, steps } = check(history(0.085, seed));
+    assert.equal(valid, true, seed);
+    assert.ok(steps < 100_000, `${seed}: ${steps} steps`);
+  }
+});
+
+Deno.test("custom models: a violation is found and explained in few steps", () => {
+  const { valid, steps } = check(withStaleRange(history(0, "x"), 1000));
+  assert.equal(valid, false);
+  assert.ok(steps < 50_000, `${steps} steps`);
+});
+
+Deno.test("custom models: states that differ only inside a Map are distinct", () => {
+  type Operation = { write: number } | { read: number };
+  const model = {
+    name: "map",
+    init: { values: new Map([["x", 0]]) },
+    step(state: { values: Map<string, number> }, operation: Operation) {
+      if ("write" in operation) {
+        return { values: new Map(state.values).set("x", operation.write) };
+      }
+      return state.values.get("x") === operation.read ? state : undefined;
+    },
+  };
+  const verdict = (read: number) =>
+    linearize(model, [
+      { operation: { write: 1 }, begin: 0, end: 1 },
+      { operation: { read }, begin: 2, end: 3 },
+    ]).linearizable;
+  assert.deepEqual([verdict(0), verdict(1)], [false, true]);
+  assert.ok(describeState(model, model.init).includes('[["x",0]]'));
+});
+
+Deno.test("custom models: states have the same ID only if their contents are equal", () => {
+  const distinct = () => [
+    1,
+    "1",
+    1n,
+    1.5,
+    NaN,
+    null,
+    true,
+    "true",
+    [],
+    {},
+    new Map(),
+    new Set(),
+    [[]],
+    [1],
+    ["1"],
+    [1n],
+    [null],
+    [NaN],
+    { a: 1, b: 2 },
+    { a: 2, b: 1 },
+    { a: undefined },
+    { b: undefined },
+    [1, 2],
+    new Map([[1, 2]]),
+    new Set([1, 2]),
+    new Set([2, 1]),
+    new Date(1),
+    new Date(2),
+    Uint8Array.of(1),
+    Uint8Array.of(2),
+  ];
+  const states = new States<unknown>({});
+  const ids = distinct().map((state) => states.idOf(state));
+  assert.deepEqual(ids, [...ids.keys()]);
+  assert.deepEqual(distinct().map((state) => states.idOf(state)), ids);
+  assert.equal(states.idOf({ b: 2, a: 1 }), states.idOf({ a: 1, b: 2 }));
+});
