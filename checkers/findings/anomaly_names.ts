@@ -103,13 +103,18 @@ export const anomalyNames = {
   ),
   "refused": entry(
     "spurious rejection",
-    "A compare-and-set was rejected although the expected value was present.",
+    "A compare-and-set was rejected as a mismatch although the expected value was present, or as missing although the key existed.",
     "A compare-and-set was rejected although its precondition was met",
   ),
   "forgotten": entry(
     "lost write",
     "A key was reported as missing after it was known to exist.",
     "A key was reported as missing after it was known to exist",
+  ),
+  "vanished-value": entry(
+    "vanished value",
+    "A key that no operation had written was reported as missing after it was known to have a value.",
+    "A key was reported as missing after it was known to have a value",
   ),
   "undecided": undecided,
   "unconfirmed-initial-value": entry(
@@ -348,10 +353,20 @@ export const anomalyNames = {
     "No order of the reads and writes preserves the order of each client.",
     "The clients' reads and writes contradict each other",
   ),
+  "unexplained-null": entry(
+    "missing value",
+    "Transactions delete keys, and no order of the deletes explains the results of the reads.",
+    "No order of the deletes explains the reads",
+  ),
   "lost-update": entry(
     "lost update",
     "Transactions read the same version of a key and each wrote to that key.",
     "Transactions updated the same version of {key}",
+  ),
+  "overwritten-update": entry(
+    "lost update",
+    "A transaction read a key, missed another transaction's update of it, and then updated the key itself.",
+    "A transaction updated {key} without seeing the previous update",
   ),
   "G-single-item": entry(
     "read skew",

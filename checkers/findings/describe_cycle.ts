@@ -355,13 +355,21 @@ function summarize(
       called: "internal",
     };
   }
+  // The reader missed a write to a key and then wrote over it.
+  const isOverwritten = antiDependencies.length === 1 &&
+    dependencies.every(({ key }) => sameJson(key ?? null, missed.key)) &&
+    dependencies.some(({ type, after }) =>
+      type === "ww" && after === missed.before
+    );
+  const name = isOverwritten ? { called: "overwritten-update" } : {};
   if (dependencies.length > 2) {
     const isSingle = antiDependencies.length === 1 &&
       isInTimeline(missed.before) && isInTimeline(missed.after);
-    if (!isSingle) return cycle;
+    if (!isSingle) return { ...cycle, ...name };
     return {
       headline:
         say`${missed.before} missed a write of ${missed.after}, although ${missed.after} must precede it`,
+      ...name,
     };
   }
   const [first, second] = dependencies;
@@ -377,7 +385,7 @@ function summarize(
       called: "lost-update",
     };
   }
-  return { headline: pairHeadline(dependencies) ?? cycle.headline };
+  return { headline: pairHeadline(dependencies) ?? cycle.headline, ...name };
 }
 
 /** Checks whether a transaction's first access to a key is a read. */

@@ -40,17 +40,24 @@ const PARTS = 5;
 /**
  * Describes a transaction. If it accesses any of the keys in `focus`, only its
  * accesses to those keys are described.
+ *
+ * @param deletes whether its writes of null were recorded as deletes
  */
 export function describeTransaction(
   microOperations: readonly MicroOperation[],
   focus: Focus,
+  deletes = false,
 ): Sentence {
   const keys = focus.keys ?? (focus.key === undefined ? [] : [focus.key]);
   const atKeys = microOperations.filter(([f, name]) =>
     f === "poll" || keys.some((key) => sameJson(key, name))
   );
   const parts = groupAdjacent(atKeys.length > 0 ? atKeys : microOperations)
-    .map((some) => part(some, focus));
+    .map((some) =>
+      deletes && some.every(([f, , value]) => f === "w" && value === null)
+        ? say`deleted ${nameOf(some[0][1])}`
+        : part(some, focus)
+    );
   return and(
     parts.length > PARTS ? [...parts.slice(0, PARTS), say`more`] : parts,
   );

@@ -6,8 +6,9 @@
  */
 import { type Op } from "../history.ts";
 import { sameJson } from "../util/json.ts";
+import { recordsDeletes } from "./deletes.ts";
 import { type Fact } from "./facts.ts";
-import { say, type Sentence, token } from "./sentence.ts";
+import { plain, say, type Sentence, token } from "./sentence.ts";
 import { displayValue, nameOf } from "./words.ts";
 
 /** A read, write or append of a transaction. */
@@ -113,6 +114,10 @@ export function writeClause(
   key: unknown,
   values: Sentence,
 ): Clause {
+  if (recordsDeletes(invocation) && plain(values) === "null") {
+    const verb = end.type === "ok" ? "deleted" : "tried to delete";
+    return { text: say`${verb} ${nameOf(key)}` };
+  }
   const functions = microOperationsOf(invocation).map(({ f }) => f);
   const kind = (["append", "send"] as const).find((f) => functions.includes(f));
   const { past, attempt } = WRITE_VERBS[kind ?? "w"];

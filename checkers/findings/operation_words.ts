@@ -16,6 +16,7 @@ import {
   type Focus,
   isTransaction,
 } from "./describe_transaction.ts";
+import { functionOf, recordsDeletes } from "./deletes.ts";
 import { capital, displayValue, isNothing, nameOf } from "./words.ts";
 
 /**
@@ -59,7 +60,16 @@ export function outcome({ complete }: Pair): string {
   if (mentionsTimeout(complete)) {
     return ", which timed out and is recorded as failed";
   }
-  return isRefused(complete) ? ", which was refused" : ", which failed";
+  return isRefused(complete)
+    ? `, which was refused${refusalReason(complete)}`
+    : ", which failed";
+}
+
+/** Returns a clause such as ` because the key was not found`, or an empty string. */
+export function refusalReason(complete: Op): string {
+  return codeOf(complete) === ErrorCode.keyDoesNotExist
+    ? " because the key was not found"
+    : "";
 }
 
 /** Checks whether a read failed because its key does not exist. */
@@ -75,21 +85,30 @@ export function describeAction(
 ): Sentence {
   const valueOf = (op: Op): unknown =>
     focus.key === undefined ? op.value : valueAtKey(op, focus.key);
+  const deletes = recordsDeletes(invoke);
+  // A delete that found no key is checked as a read.
+  if (
+    deletes && ["read", "get"].includes(invoke.f) && complete?.type === "ok"
+  ) {
+    return say`found nothing to delete`;
+  }
   if (isMissingKey(complete)) return say`found nothing`;
+  const requested = withShortSteps(invoke);
   if (complete?.type !== "ok") {
-    const attempt = isTransaction(invoke.value)
-      ? describeRequests(invoke.value, focus)
-      : verbOf(invoke.f).attempt(valueOf(invoke), focus);
+    const attempt = isTransaction(requested)
+      ? describeRequests(requested, focus, deletes)
+      : verbOf(functionOf(invoke)).attempt(valueOf(invoke), focus);
     return say`tried to ${attempt}`;
   }
-  if (isTransaction(invoke.value)) {
-    const { value } = complete;
+  if (isTransaction(requested)) {
+    const value = withShortSteps(complete);
     return describeTransaction(
-      isTransaction(value) ? value : invoke.value,
+      isTransaction(value) ? value : requested,
       focus,
+      deletes,
     );
   }
-  const phrase = verbOf(invoke.f)
+  const phrase = verbOf(functionOf(invoke))
     .success(valueOf(invoke), valueOf(complete), focus);
   // If an increment returns the new sum, that sum is the only part of the
   // operation that can be wrong, so the description must include it.
@@ -97,6 +116,21 @@ export function describeAction(
   return sumAfter === undefined
     ? phrase
     : say`${phrase} and got the sum ${displayValue(sumAfter)}`;
+}
+
+const SHORT_STEPS: ReadonlyMap<unknown, string> = new Map([
+  ["read", "r"],
+  ["write", "w"],
+]);
+
+/** Returns an event's value, with the steps `read` and `write` as `r` and `w`. */
+function withShortSteps({ f, value }: Op): unknown {
+  if (f !== "txn" || !Array.isArray(value)) return value;
+  return value.map((step) =>
+    Array.isArray(step) && SHORT_STEPS.has(step[0])
+      ? step.with(0, SHORT_STEPS.get(step[0]))
+      : step
+  );
 }
 
 /** The maximum number of micro-operations listed for an attempted transaction. */
@@ -109,6 +143,7 @@ const MAX_REQUESTS = 5;
 function describeRequests(
   transaction: readonly (readonly unknown[])[],
   { key, keys = key === undefined ? [] : [key] }: Focus,
+  deletes: boolean,
 ): Sentence {
   const inFocus = transaction.filter(([, name]) =>
     keys.some((key) => sameJson(key, name))
@@ -117,6 +152,7 @@ function describeRequests(
     ([f, key, value]) => {
       if (f === "poll") return say`poll`;
       if (f === "r") return say`read ${nameOf(key)}`;
+      if (deletes && value === null) return say`delete ${nameOf(key)}`;
       const verb = f === "w" ? "write" : `${f}`;
       return say`${verb} ${displayValue(value)} to ${nameOf(key)}`;
     },
@@ -185,6 +221,7 @@ const verbs: ReadonlyMap<string, Verb> = new Map(Object.entries<Verb>({
   "read-init": read,
   write: regular("write", "wrote"),
   put: regular("write", "wrote"),
+  delete: regular("delete", "deleted", () => say`the value`),
   append: regular("append", "appended"),
   add: regular("add", "added"),
   broadcast: regular("broadcast", "broadcast"),

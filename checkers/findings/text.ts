@@ -111,11 +111,22 @@ function withHeadline({ headline }: Finding, lines: string[]): string[] {
 }
 
 function timeline(steps: readonly Step[]): string[] {
-  const times = steps.map(({ at }) => `${(at / 1000).toFixed(3)} s`);
+  const times = formatTimes(steps.map(({ at }) => at));
   const width = Math.max(...times.map(({ length }) => length));
   return steps.map(({ text }, i) =>
     `  ${times[i].padStart(width)}  ${plain(text)}`
   );
+}
+
+/**
+ * Formats times, given in ms, as seconds. The precision is a millisecond, or a
+ * microsecond or nanosecond if different times would otherwise look the same.
+ */
+function formatTimes(times: readonly number[]): string[] {
+  const format = (digits: number): string[] =>
+    times.map((at) => `${(at / 1000).toFixed(digits)} s`);
+  const distinct = (digits: number): number => new Set(format(digits)).size;
+  return format([3, 6].find((digits) => distinct(digits) === distinct(9)) ?? 9);
 }
 
 /** Omits the middle of a long timeline. */

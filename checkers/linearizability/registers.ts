@@ -277,13 +277,18 @@ function findForgotten(
     `${complete?.index} and found nothing`;
   const witness = lastUpdateBefore(others, found) ?? since.by;
   const concurrent = others.filter((call) => isUpdateDuring(call, found));
-  const describe = () =>
-    describeForgotten(
+  const isWritten = others.some((call) =>
+    call.operation.f !== "read" && call.invoke.index < invoke.index
+  );
+  const describe = (): Explanation => ({
+    ...describeForgotten(
       keyOf(part, key !== undefined),
       witness,
       found,
       concurrent,
-    );
+    ),
+    ...(!isWritten && { called: "vanished-value" }),
+  });
   return { linearizable: false, order, stuck: [invoke], explanation, describe };
 }
 

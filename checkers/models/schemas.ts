@@ -68,6 +68,7 @@ export const keyValue: Schema = {
 
 const READ_STEP = ["r", "read", "get", "select"];
 const WRITE_STEP = ["w", "write", "set", "put", "update"];
+const DELETE_STEP = ["d", "delete", "del", "remove"];
 const APPEND_STEP = ["append", "a", "push"];
 
 const registerSteps: Transaction = {
@@ -79,7 +80,11 @@ const registerSteps: Transaction = {
 
 export const rwRegister: Schema = {
   operations: {
-    txn: { ...registerSteps, example: '[["r","x",1],["w","y",2]]' },
+    txn: {
+      ...registerSteps,
+      deletion: { names: DELETE_STEP, write: "w" },
+      example: '[["r","x",1],["w","y",2]]',
+    },
     read: { ...read, aliases: READ_STEP, asStep: "r" },
     write: { ...write, aliases: WRITE_STEP, asStep: "w" },
   },
@@ -92,6 +97,7 @@ export const multiRegister: Schema = {
       ...registerSteps,
       steps: { read: READ_STEP, write: WRITE_STEP, r: [], w: [] },
       reads: ["read", "r"],
+      deletion: { names: DELETE_STEP, write: "write" },
       example: '[["read","x",1],["write","y",2]]',
     },
     read: { ...read, aliases: READ_STEP, asStep: "read" },

@@ -48,7 +48,7 @@ export function checkRwRegisterFromInitial(
     hasUnwrittenValue = true;
     if (isStated) return sameJson(value, statedValue(initial));
     return initial === ANY || isZeroValue(value);
-  });
+  }, !isStated || statedValue(initial) === null);
   // If no read returned a value that was never written, every key started
   // empty, so the reads already agree.
   if (result.valid === false || !hasUnwrittenValue && !isStated) return result;

@@ -5,6 +5,7 @@
  * @module
  */
 import { SUM } from "../counters/counter_sums.ts";
+import { DELETES } from "../findings/deletes.ts";
 import { type Fields } from "../formats/format.ts";
 import { type History, isOpType, NEMESIS, type Op } from "../history.ts";
 import { canonicalJson } from "../util/json.ts";
@@ -101,7 +102,7 @@ export function buildHistory(
       events.add(withObservations(completion, operation));
     } else if (operation !== undefined) {
       table.invoke(id, events.length, operation.key);
-      events.add(eventOf(request, {
+      const invocation = eventOf(request, {
         index,
         time,
         type: "invoke",
@@ -109,7 +110,10 @@ export function buildHistory(
         f: operation.f,
         value: withKey(operation.key, invokedValue(operation), request.value),
         error: request === response ? undefined : request.error,
-      }, keepsFields));
+      }, keepsFields);
+      events.add(
+        operation.deletes ? { ...invocation, [DELETES]: true } : invocation,
+      );
     }
   }
   const { isKeyed } = options;

@@ -21,6 +21,11 @@ export interface Operation {
   /** The model's name for the function. */
   f: string;
   schema: OperationSchema;
+  /**
+   * Whether the operation was recorded as a delete or with a delete step, which
+   * the model may check as a write of null.
+   */
+  deletes?: boolean;
   /** The key, or undefined if there is none. */
   key: unknown;
   /**

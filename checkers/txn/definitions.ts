@@ -41,6 +41,8 @@ const definitions: Readonly<Record<string, string>> = {
     "that respects each client's order",
   "lost-update": "several transactions read the same version of a key and " +
     "then updated it, so none of them saw the others' updates",
+  "overwritten-update": "a transaction read a key, missed another " +
+    "transaction's update of it, and then updated the key itself",
   "G-single-item": "a dependency cycle in which exactly one transaction " +
     "missed a write of the next one",
   "G-nonadjacent-item": "a dependency cycle in which several nonadjacent " +

@@ -19,7 +19,7 @@ import { modelsOf, type TxnOptions } from "./result.ts";
 import { type Transactions, transactions } from "./transactions.ts";
 
 /** Checks transactions against a single model. */
-type Judge = (
+export type Judge = (
   txns: Transactions,
   model: string,
   recheck?: Recheck,

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { functionOf } from "../../findings/deletes.ts";
 import { say, type Sentence } from "../../findings/sentence.ts";
 import { who } from "../../history.ts";
 import { describeState, type Placeable } from "../part.ts";
@@ -114,12 +115,13 @@ export function nounOf(
 ): string {
   const { invoke } = call;
   const similar = shown.filter((other) =>
-    other.invoke.f === invoke.f && other.invoke.process === invoke.process
+    functionOf(other.invoke) === functionOf(invoke) &&
+    other.invoke.process === invoke.process
   ).sort((a, b) => a.invoke.index - b.invoke.index);
   const ordinal = similar.length > 1
     ? `${ORDINALS[similar.indexOf(call)]} `
     : "";
-  return `the ${ordinal}${invoke.f} by ${who(invoke)}`;
+  return `the ${ordinal}${functionOf(invoke)} by ${who(invoke)}`;
 }
 
 /**

@@ -5,6 +5,7 @@
  * @module
  */
 import { ErrorCode } from "../../../lib/errors.ts";
+import { functionOf } from "../../findings/deletes.ts";
 import { eventFact } from "../../findings/facts.ts";
 import { type Cause } from "../../findings/finding.ts";
 import { say } from "../../findings/sentence.ts";
@@ -134,7 +135,7 @@ export function describeFailedWriters(
   const shown = writers.filter(({ invoke }) => invoke.index < observedAt)
     .slice(-MAX_STEPS);
   const culprits = shown.length === 1
-    ? `a failed ${shown[0].invoke.f}`
+    ? `a failed ${functionOf(shown[0].invoke)}`
     : "failed operations";
   return {
     headline: observer === undefined
@@ -155,7 +156,7 @@ function causeOf(writers: readonly Placeable<unknown>[]): Cause {
   );
   const isSingle = writers.length === 1;
   const culprits = isSingle
-    ? `the failed ${writers[0].invoke.f}`
+    ? `the failed ${functionOf(writers[0].invoke)}`
     : counted(writers.length, "failed operation");
   const test = `A valid order exists if ${culprits} took effect.`;
   if (!writers.every(hasIndefiniteError)) {
@@ -174,7 +175,7 @@ function causeOf(writers: readonly Placeable<unknown>[]): Cause {
 
 function listFailures(writers: readonly Placeable<unknown>[]): string {
   const lines = writers.slice(0, MAX_LISTED).map(({ invoke, complete }) => {
-    const request = `${invoke.f} ${
+    const request = `${functionOf(invoke)} ${
       shorten(stringifyJson(invoke.value ?? null))
     }`;
     const error = complete?.error === undefined

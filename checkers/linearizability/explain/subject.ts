@@ -11,6 +11,7 @@ import { type Step } from "../../findings/finding.ts";
 import {
   describeAction,
   describeOperation,
+  refusalReason,
 } from "../../findings/operation_words.ts";
 import { say, type Sentence } from "../../findings/sentence.ts";
 import { capital, nameOf } from "../../findings/words.ts";
@@ -61,7 +62,7 @@ export function clauseOf(
   const { invoke, complete } = call;
   const action = describeAction(call, { key, values: [] });
   const isRefusal = complete?.type === "fail" && invoke.f !== "read";
-  const outcome = isRefusal ? " and was refused" : "";
+  const outcome = isRefusal ? ` and was refused${refusalReason(complete)}` : "";
   const client = isCapitalized ? capital(who(invoke)) : who(invoke);
   return say`${client} ${action}${atKey(key)}${outcome}`;
 }

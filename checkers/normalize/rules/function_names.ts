@@ -51,6 +51,9 @@ export const functionNames: Rule = {
     }
     if (unknown.size > 0) throw refuseUnknown(unknown, context);
     refuseOpposites(aliasesUsed);
+    for (const operation of context.operations) {
+      if (operation.schema.kind === "deletion") operation.deletes = true;
+    }
   },
 };
 

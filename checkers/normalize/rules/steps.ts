@@ -206,10 +206,30 @@ class StepReader {
       return undefined;
     }
     const name = this.#nameOf(word);
+    if (this.#isDeletion(word)) return this.#deletion(name, key, value);
     if (value === undefined && !this.schema.reads.includes(name)) {
       return undefined;
     }
     return value === undefined ? [name, key] : [name, key, value];
+  }
+
+  #isDeletion(word: string): boolean {
+    const wanted = fold(this.context.mapping.functionName(word) ?? word);
+    return this.schema.deletion?.names.includes(wanted) ?? false;
+  }
+
+  /** Returns the write of null that stands for a delete step. */
+  #deletion(write: string, key: unknown, value: unknown): Step {
+    if (value !== undefined && value !== null && value !== "") {
+      throw refusal(
+        this.operation,
+        `the delete of ${show(key)} has the value ${show(value)}, but a ` +
+          "delete step has only a key. If the value is what the key held, " +
+          "record a read step before the delete",
+      );
+    }
+    this.operation.deletes = true;
+    return [write, key, null];
   }
 
   /** Returns the name, key and value of a step that is a record. */
@@ -226,12 +246,17 @@ class StepReader {
     const value = request.value ?? request.input;
     const isRead = typeof request.f === "string" &&
       this.schema.reads.includes(this.#nameOf(request.f));
+    if (typeof request.f === "string" && this.#isDeletion(request.f)) {
+      return [request.f, key, output ?? value];
+    }
     const read = output === undefined ? request.value : output;
     return [request.f, key, isRead ? read : value ?? request.value];
   }
 
   #nameOf(word: string): string {
-    const { schema: { steps }, context: { mapping, modelName } } = this;
+    const { schema: { steps, deletion }, context: { mapping, modelName } } =
+      this;
+    if (deletion !== undefined && this.#isDeletion(word)) return deletion.write;
     const wanted = fold(mapping.functionName(word) ?? word);
     const names = Object.keys(steps);
     const name = names.find((name) =>

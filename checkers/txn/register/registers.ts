@@ -22,11 +22,6 @@ export const INITIAL = -1;
  */
 export interface Registers {
   readonly count: number;
-  /**
-   * Whether some reads of null were omitted because they could have returned
-   * either the initial state or a null that a transaction wrote.
-   */
-  readonly isAmbiguous: boolean;
   readonly keyCount: number;
   /** The index of each transaction in {@linkcode Transactions}. */
   readonly txnOf: Int32Array;
@@ -93,7 +88,6 @@ export function registersOf(
   const readFrom = new IntList();
   const writeKey = new IntList();
   const writtenBy = new Int32Array(keys.length).fill(INITIAL);
-  let isAmbiguous = false;
   txnOf.forEach((t, n) => {
     for (let m = start[t]; m < start[t + 1]; m++) {
       const k = key[m];
@@ -103,10 +97,7 @@ export function registersOf(
         continue;
       }
       if (status[t] !== Status.ok) continue;
-      if (version[m] === NIL && hasNulls?.[k] === 1) {
-        isAmbiguous = writtenBy[k] !== t || isAmbiguous;
-        continue;
-      }
+      if (version[m] === NIL && hasNulls?.[k] === 1) continue;
       const writer = version[m] === NIL ? INITIAL : writerOf(version[m]);
       if (writer === t || writer === undefined) continue;
       readKey.push(k);
@@ -116,7 +107,6 @@ export function registersOf(
     writeStart[n + 1] = writeKey.length;
   });
   return {
-    isAmbiguous,
     count: txnOf.length,
     keyCount: keys.length,
     txnOf,

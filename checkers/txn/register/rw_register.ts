@@ -42,7 +42,9 @@ import {
   singleObjectAnomalies,
 } from "../single_objects.ts";
 import { decideModels, type Decision } from "./decisions.ts";
-import { judgeHistory } from "../each_model.ts";
+import { checkDeletes, type Judgment } from "../deletes/deletes.ts";
+import { hasDeletes } from "../deletes/sources.ts";
+import { type Judge, judgeHistory } from "../each_model.ts";
 import { findLostUpdates } from "../lost_updates.ts";
 import { checkRegisters } from "./reads.ts";
 import {
@@ -92,20 +94,24 @@ const beyondElle = {
 
 /**
  * Checks a history of `["r", key, value]` and `["w", key, value]`
- * micro-operations.
+ * micro-operations. A write of null deletes its key.
+ *
+ * @param mayStartEmpty whether the initial state of a key can be null
  */
 export function checkRwRegister(
   history: History,
   options: TxnOptions,
   canBeInitial: CanBeInitial = isZeroValue,
+  mayStartEmpty = true,
 ): CheckResult {
   return judgeHistory(
     history,
     "w",
     options,
-    (txns, model, recheck) =>
-      proveValid(txns, model, canBeInitial) ??
-        judge(txns, model, canBeInitial, recheck).result,
+    withDeletes(mayStartEmpty, (txns, model, recheck) => {
+      const result = proveValid(txns, model, canBeInitial);
+      return result ? { result } : judge(txns, model, canBeInitial, recheck);
+    }),
   );
 }
 
@@ -121,8 +127,26 @@ export function searchRwRegister(
     history,
     "w",
     options,
-    (txns, model, recheck) => judge(txns, model, isZeroValue, recheck).result,
+    withDeletes(
+      true,
+      (txns, model, recheck) => judge(txns, model, isZeroValue, recheck),
+    ),
   );
+}
+
+/** Extends a check that ignores ambiguous reads of null to one that decides them. */
+function withDeletes(
+  mayStartEmpty: boolean,
+  check: (txns: Transactions, model: string, recheck?: Recheck) => Judgment,
+): Judge {
+  return (txns, model, recheck) => {
+    const unambiguous = () => check(txns, model, recheck).result;
+    if (!hasDeletes(txns)) return unambiguous();
+    return checkDeletes(txns, model, mayStartEmpty, {
+      unique: (rewritten) => check(rewritten, model),
+      unambiguous,
+    });
+  };
 }
 
 /** Returns a valid result if a witness is found, and undefined otherwise. */
@@ -274,19 +298,13 @@ class RwRegister {
       (v) => this.versions.seenWriter(v),
       this.versions.hasNulls,
     );
-    const { undecided, ...decision } = decideModels(
+    return decideModels(
       this.txns,
       registers,
       options,
       this.#anomalies,
       () => this.versions.replaced(),
     );
-    if (!registers.isAmbiguous) return { undecided, ...decision };
-    const key = this.txns.keys[this.versions.hasNulls.indexOf(1)];
-    const why = `null was written to key ${stringifyJson(key)}, so a ` +
-      "read of null may return either that write or the initial state";
-    const doubtful = decision.satisfied.map((model) => `${model} (${why})`);
-    return { ...decision, undecided: [...undecided, ...doubtful] };
   }
 
   /**

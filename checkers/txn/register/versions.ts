@@ -148,13 +148,10 @@ export class RegisterVersions implements Versions {
       }
       if (status[t] === Status.fail) continue;
       for (let m = start[t]; m < start[t + 1]; m++) {
-        if (isWrite[m] === 0 || last[key[m]] !== m) continue;
-        const v = version[m];
-        if (v === NIL) {
-          this.hasNulls[key[m]] = 1;
-          continue;
-        }
-        this.writer[v] = t;
+        if (isWrite[m] === 0) continue;
+        // Even a null that is overwritten can be read, by its own transaction.
+        if (version[m] === NIL) this.hasNulls[key[m]] = 1;
+        else if (last[key[m]] === m) this.writer[version[m]] = t;
       }
     }
   }

@@ -303,20 +303,6 @@ for (const [model, text] of Object.entries(violations)) {
   });
 }
 
-Deno.test("solver: a written null cannot be distinguished from the initial state", (t) => {
-  const { valid, explanation } = check(
-    "strict-serializable",
-    `
-    w x 1
-
-    w x _, w y 1
-
-    r x _, r y 1`,
-  );
-  assert.equal(valid, "unknown");
-  wording.assert(t, explanation?.join("\n"));
-});
-
 Deno.test("solver: the transactions of a proof's evidence are named in the order of its cycle", () => {
   let proofs = 0;
   for (let seed = 0; seed < 20; seed++) {

@@ -9,6 +9,7 @@ export const snapshotFiles: Record<string, () => Promise<{ default: string }>> =
   "tests/snapshots/checkers/findings/causes_test.snap": () => import("../../../tests/snapshots/checkers/findings/causes_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/findings/evidence_test.snap": () => import("../../../tests/snapshots/checkers/findings/evidence_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/findings/models_test.snap": () => import("../../../tests/snapshots/checkers/findings/models_test.snap", { with: { type: "text" } }),
+  "tests/snapshots/checkers/findings/recorded_names_test.snap": () => import("../../../tests/snapshots/checkers/findings/recorded_names_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/formats/csv_test.snap": () => import("../../../tests/snapshots/checkers/formats/csv_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/formats/damage_test.snap": () => import("../../../tests/snapshots/checkers/formats/damage_test.snap", { with: { type: "text" } }),
   "tests/snapshots/checkers/formats/edn_test.snap": () => import("../../../tests/snapshots/checkers/formats/edn_test.snap", { with: { type: "text" } }),

@@ -1,0 +1,179 @@
+/**
+ * Checks register transactions that delete keys.
+ *
+ * Each delete is treated as the write of a unique value. A history satisfies a
+ * model if and only if it does so for some choice of a source for each read of
+ * null. The search checks the likeliest choice with the ordinary checker, learns
+ * from each violation which sources conflict, and tries again.
+ *
+ * @module
+ */
+import { type Anomalies } from "../../findings/anomalies.ts";
+import { operationsOf } from "../../findings/instance.ts";
+import { type CheckResult } from "../../result.ts";
+import { prohibitedBy } from "../result.ts";
+import { type Transactions } from "../transactions.ts";
+import { type Choice, Choices } from "./choices.ts";
+import { Excerpts } from "./excerpts.ts";
+import { undecidedResult, unexplainedResult } from "./results.ts";
+import { type NullRead, nullReads } from "./sources.ts";
+
+/** The work limit, in micro-operations checked, apart from `FULL_CHECKS`. */
+const WORK_LIMIT = 3_000_000;
+/** The number of checks of the whole history that the limit always allows. */
+const FULL_CHECKS = 10;
+/** The fixed cost of a check, in micro-operations. */
+const CHECK_COST = 100;
+
+/** The result of a check, with the anomalies unless a witness proved it valid. */
+export interface Judgment {
+  readonly result: CheckResult;
+  readonly anomalies?: Anomalies;
+}
+
+/** The checks on which the search relies. */
+export interface Checks {
+  /** Checks a history of unique writes. */
+  readonly unique: (txns: Transactions) => Judgment;
+  /** Checks the original history, but ignores the ambiguous reads of null. */
+  readonly unambiguous: () => CheckResult;
+}
+
+/**
+ * Checks a history with deletes against a model.
+ *
+ * @param mayStartEmpty whether the initial state of a key can be null
+ */
+export function checkDeletes(
+  txns: Transactions,
+  model: string,
+  mayStartEmpty: boolean,
+  checks: Checks,
+): CheckResult {
+  const prohibited = prohibitedBy({ consistencyModels: [model] });
+  const reads = nullReads(txns, prohibited, mayStartEmpty);
+  return new Search(txns, model, prohibited, reads, checks).run();
+}
+
+/** The result of a check, with the transactions of each violation. */
+interface Attempt {
+  readonly result: CheckResult;
+  readonly violations: readonly (readonly number[])[];
+}
+
+/** Sources that cause a violation, and the transactions of that violation. */
+interface Refuted {
+  readonly choice: Choice;
+  readonly members: readonly number[];
+}
+
+class Search {
+  readonly #excerpts: Excerpts;
+  readonly #refuted: Refuted[] = [];
+  #work: number;
+
+  constructor(
+    private readonly txns: Transactions,
+    private readonly model: string,
+    private readonly prohibited: ReadonlySet<string>,
+    private readonly reads: readonly NullRead[],
+    private readonly checks: Checks,
+  ) {
+    this.#excerpts = new Excerpts(txns, reads);
+    this.#work = WORK_LIMIT + FULL_CHECKS * txns.key.length;
+  }
+
+  run(): CheckResult {
+    const choices = new Choices(this.reads, (work) => this.#spend(work));
+    let proposal = choices.next();
+    let attempt = proposal && "choice" in proposal
+      ? this.#check(proposal.choice)
+      : undefined;
+    if (attempt?.result.valid === true) return attempt.result;
+    // A violation that needs no choice of sources has the clearer explanation.
+    const unambiguous = this.checks.unambiguous();
+    if (unambiguous.valid === false) return unambiguous;
+
+    for (; proposal !== undefined; proposal = choices.next()) {
+      if ("unexplained" in proposal) return this.#invalid(proposal.unexplained);
+      attempt ??= this.#check(proposal.choice);
+      if (attempt.result.valid !== false) return attempt.result;
+      for (const refuted of this.#conflictsIn(proposal.choice, attempt)) {
+        this.#refuted.push(refuted);
+        if (refuted.choice.size === 0) return this.#invalid([]);
+        choices.exclude(refuted.choice);
+      }
+      attempt = undefined;
+    }
+    return undecidedResult(this.model, this.reads.length);
+  }
+
+  #spend(work: number): boolean {
+    this.#work -= work;
+    return this.#work > 0;
+  }
+
+  #check(choice: Choice, members?: ReadonlySet<number>): Attempt {
+    const { txns, origins } = this.#excerpts.of(choice, members);
+    this.#spend(txns.key.length + CHECK_COST);
+    const { result, anomalies } = this.checks.unique(txns);
+    if (anomalies === undefined) return { result, violations: [] };
+    const violations = [...anomalies.counts.keys()]
+      .filter((type) => this.prohibited.has(type))
+      .flatMap((type) => anomalies.of(type))
+      .map((instance) => operationsOf(instance).map((i) => origins[i]));
+    return { result, violations };
+  }
+
+  /**
+   * Returns at least one conflict in a choice that failed. A violation can
+   * usually be reproduced with its own transactions, which is much cheaper than
+   * checking the whole history.
+   */
+  #conflictsIn(choice: Choice, { violations }: Attempt): Refuted[] {
+    const { start } = this.txns;
+    const conflicts = violations.flatMap((violation) => {
+      const members = this.#excerpts.withWriters(violation, choice);
+      const local = new Map<number, number>();
+      for (const txn of members) {
+        for (let step = start[txn]; step < start[txn + 1]; step++) {
+          const source = choice.get(step);
+          if (source !== undefined) local.set(step, source);
+        }
+      }
+      const isReproduced = this.#check(local, members).result.valid === false;
+      return isReproduced
+        ? [{ choice: this.#minimize(local, members), members: violation }]
+        : [];
+    });
+    if (conflicts.length > 0) return conflicts;
+    const minimal = this.#minimize(choice);
+    const [members = []] = this.#check(minimal).violations;
+    return [{ choice: minimal, members }];
+  }
+
+  /** Removes the sources that a violation does not need. */
+  #minimize(choice: Choice, members?: ReadonlySet<number>): Choice {
+    let needed = choice;
+    const remove = (steps: readonly number[]): void => {
+      if (steps.length === 0 || this.#work <= 0) return;
+      const rest = new Map(needed);
+      for (const step of steps) rest.delete(step);
+      if (this.#check(rest, members).result.valid === false) needed = rest;
+      else if (steps.length > 1) {
+        remove(steps.slice(0, steps.length >> 1));
+        remove(steps.slice(steps.length >> 1));
+      }
+    };
+    remove([...choice.keys()]);
+    return needed;
+  }
+
+  #invalid(unexplained: readonly NullRead[]): CheckResult {
+    const steps = new Set(unexplained.map(({ step }) => step));
+    const others = this.#refuted
+      .filter(({ choice }) => choice.keys().every((step) => steps.has(step)))
+      .flatMap(({ members }) => members);
+    return unexplainedResult(this.txns, this.model, unexplained, others);
+  }
+}
