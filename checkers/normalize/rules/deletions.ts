@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { fold, nameInPath } from "../../formats/field_names.ts";
+import { fold } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
 import { sameJson } from "../../util/json.ts";
 import { ANY_WORD } from "../mapping.ts";
@@ -18,10 +18,10 @@ import {
 } from "../operation.ts";
 import { asWord } from "../outcome_words.ts";
 import { isNothing, isZeroValue } from "../values.ts";
-import { setFoundNothing } from "./outcomes.ts";
+import { isRemovalFlag, setFoundNothing } from "./outcomes.ts";
 
 /** The outcome words that say that the key existed. */
-const EXISTED = /^(is)?(deleted|found)$/;
+const EXISTED = /^(deleted|found)$/;
 
 export const deletions: Rule = {
   name: "deletions",
@@ -85,11 +85,13 @@ function readDeletion(
 }
 
 /** Returns whether the outcome fields say that the key existed, if they do. */
-function reportInSignals({ signals }: Operation): boolean | undefined {
-  for (const { field, role, value } of signals) {
-    if (role === "found") return value === true;
-    const word = role === "success" && value ? nameInPath(field) : value;
-    if (typeof word === "string" && EXISTED.test(fold(word))) return true;
+function reportInSignals(operation: Operation): boolean | undefined {
+  for (const signal of operation.signals) {
+    const { role, value } = signal;
+    if (role === "found" || isRemovalFlag(signal, operation)) {
+      return value === true;
+    }
+    if (typeof value === "string" && EXISTED.test(fold(value))) return true;
   }
   return undefined;
 }

@@ -371,6 +371,15 @@ function mappedMeaning(
     .find(Boolean) || undefined;
 }
 
+/** Checks for a flag such as `deleted`, which is the result of a deletion. */
+export function isRemovalFlag(
+  { field, role }: Signal,
+  { schema }: Operation,
+): boolean {
+  return schema.kind === "deletion" && role === "success" &&
+    /^(is)?deleted$/.test(fold(nameInPath(field)));
+}
+
 /** Interprets one signal, or returns undefined if it says nothing. */
 function evidenceOf(
   signal: Signal,
@@ -379,6 +388,9 @@ function evidenceOf(
 ): Evidence | undefined {
   const { field, role, value } = signal;
   let mapped = mappedMeaning(signal, operation, context);
+  if (mapped === undefined && isRemovalFlag(signal, operation)) {
+    return undefined;
+  }
   const standard = mapped ?? read(signal);
   if (standard === undefined) return undefined;
   if (["unknown", "message", "lost-reply"].includes(standard)) {

@@ -192,11 +192,12 @@ function neededRole(
       return isNothing(recorded.request.process) && isScalar(value)
         ? "process"
         : undefined;
-    case "count":
-      return outcome === "ok" && schema.kind === "update" && !value &&
-          operation.resultFrom === "value"
-        ? "output"
-        : undefined;
+    case "count": {
+      const isInformative = schema.kind === "update" && !value ||
+        schema.kind === "deletion";
+      const lacksOutput = outcome === "ok" && operation.resultFrom === "value";
+      return isInformative && lacksOutput ? "output" : undefined;
+    }
     case "condition": {
       // Outside a request, a field that looks like a version or a time to live
       // may be part of the result rather than an argument.

@@ -176,6 +176,20 @@ const cases: readonly Case[] = [
     "unknown",
   ],
   [
+    "a delete that deleted nothing",
+    operations(put(1), del({ deleted: 0 })),
+    "unknown",
+  ],
+  ["the same, correctly", operations(del(ok({ deleted: 0 })), put(1)), true],
+  [
+    "a delete with an unused count",
+    operations(put(1), del({ rows_affected: 0 })),
+    "refused",
+  ],
+  ["the same, resolved", operations(put(1), del({ rows_affected: 0 })), false, [
+    "output=rows_affected",
+  ]],
+  [
     "a delete that returns something else",
     operations(put(1), del({ result: 7 })),
     "unknown",
