@@ -1,7 +1,7 @@
 /**
  * Chooses a source for each read of null so that no known conflict recurs. The
  * search is backtracking with learned conflicts (Ginsberg, Dynamic
- * Backtracking, JAIR 1993).
+ * Backtracking, 1993).
  *
  * @module
  */

@@ -24,6 +24,8 @@ const WORK_LIMIT = 3_000_000;
 const FULL_CHECKS = 10;
 /** The fixed cost of a check, in micro-operations. */
 const CHECK_COST = 100;
+/** The numbers of neighboring transactions with which to reproduce a violation. */
+const MARGINS = [0, 16, 128];
 
 /** The result of a check, with the anomalies unless a witness proved it valid. */
 export interface Judgment {
@@ -127,13 +129,33 @@ class Search {
 
   /**
    * Returns at least one conflict in a choice that failed. A violation can
-   * usually be reproduced with its own transactions, which is much cheaper than
+   * usually be reproduced with nearby transactions, which is much cheaper than
    * checking the whole history.
    */
   #conflictsIn(choice: Choice, { violations }: Attempt): Refuted[] {
-    const { start } = this.txns;
-    const conflicts = violations.flatMap((violation) => {
-      const members = this.#excerpts.withWriters(violation, choice);
+    const conflicts = violations
+      .flatMap((violation) => this.#reproduce(choice, violation) ?? []);
+    return conflicts.length > 0 ? conflicts : [this.#refute(choice)];
+  }
+
+  /** Returns a small conflict in a choice that causes a violation. */
+  #refute(choice: Choice, members?: ReadonlySet<number>): Refuted {
+    const minimal = this.#minimize(choice, members);
+    const [violation = []] = this.#check(minimal, members).violations;
+    return { choice: minimal, members: violation };
+  }
+
+  /** Finds the conflict behind a violation among the transactions near it. */
+  #reproduce(
+    choice: Choice,
+    violation: readonly number[],
+  ): Refuted | undefined {
+    const { start, count } = this.txns;
+    for (const margin of MARGINS) {
+      const nearby = violation.flatMap((txn) =>
+        Array.from({ length: 2 * margin + 1 }, (_, i) => txn - margin + i)
+      ).filter((txn) => txn >= 0 && txn < count);
+      const members = this.#excerpts.withWriters(nearby, choice);
       const local = new Map<number, number>();
       for (const txn of members) {
         for (let step = start[txn]; step < start[txn + 1]; step++) {
@@ -141,15 +163,10 @@ class Search {
           if (source !== undefined) local.set(step, source);
         }
       }
-      const isReproduced = this.#check(local, members).result.valid === false;
-      return isReproduced
-        ? [{ choice: this.#minimize(local, members), members: violation }]
-        : [];
-    });
-    if (conflicts.length > 0) return conflicts;
-    const minimal = this.#minimize(choice);
-    const [members = []] = this.#check(minimal).violations;
-    return [{ choice: minimal, members }];
+      if (this.#check(local, members).result.valid !== false) continue;
+      return this.#refute(local, members);
+    }
+    return undefined;
   }
 
   /** Removes the sources that a violation does not need. */
