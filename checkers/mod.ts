@@ -1,8 +1,6 @@
 /**
- * Checks recorded histories for consistency. A history lists the operations
- * that
- * clients performed on a system such as a database, a queue or a lock. A
- * checker
+ * Checks recorded histories for consistency. A history lists the operations that
+ * clients performed on a system such as a database, a queue or a lock. A checker
  * decides whether a consistency model allows the results of those operations.
  * This module runs in Deno, in Node.js and in browsers.
  *
@@ -26,6 +24,7 @@
  */
 export { check, type CheckOptions } from "./models/check_history.ts";
 export { type ModelInfo, type ModelOption, models } from "./models/listing.ts";
+export { type Converter, type RecordOrigin } from "./formats/convert.ts";
 export { type FormatInfo, formats, HistoryError } from "./formats/read.ts";
 export { type Assumption } from "./normalize/assumptions.ts";
 export { type MapEntries } from "./normalize/mapping.ts";

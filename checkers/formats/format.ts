@@ -28,8 +28,9 @@ export class HistoryError extends Error {
   /** The name of the error class. */
   override readonly name = "HistoryError";
   /**
-   * Suggested entries for the `map` option of `readHistory` that are likely to
-   * resolve the problem.
+   * The entries for the `map` option of `readHistory` that resolve the problem,
+   * if only one reading of the file fits. Otherwise, the list is empty and the
+   * message names the candidates.
    */
   readonly suggestions: readonly string[] = [];
 

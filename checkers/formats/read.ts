@@ -27,6 +27,7 @@ import { kv } from "./kv.ts";
 import { transactionLines } from "./transaction_lines.ts";
 import { jsonl } from "./json/jsonl.ts";
 import { decodeText } from "./text.ts";
+import { textLines } from "./text_lines.ts";
 
 export { type FormatInfo, HistoryError } from "./format.ts";
 
@@ -42,6 +43,20 @@ export interface Records {
   readonly format?: FormatInfo;
   /** Notes for the user about the assumptions that the format's reader made. */
   readonly notes: readonly string[];
+  /** The files that were merged to produce the records, if there were several. */
+  readonly parts?: readonly FilePart[];
+}
+
+/** One of the files of a merged history. */
+export interface FilePart {
+  readonly name: string;
+  /** The number that is added to the file's own line numbers. */
+  readonly offset: number;
+}
+
+/** The records of a single file. */
+export interface FileRecords extends Records {
+  readonly format: FormatInfo;
 }
 
 /** The maximum number of records, which bounds the memory of a check. */
@@ -108,7 +123,7 @@ export class RecordList implements RecordSink {
 }
 
 /** The facts about a file apart from its records. */
-type FileFacts = Required<Pick<Records, "format" | "notes">>;
+type FileFacts = Pick<FileRecords, "format" | "notes">;
 
 /**
  * Parses a file into records.
@@ -121,7 +136,7 @@ export async function readRecords(
   chunks: Chunks,
   name?: string,
   maxRecords = MAX_RECORDS,
-): Promise<Required<Records>> {
+): Promise<FileRecords> {
   const list = new RecordList();
   const { format, notes } = await streamRecords(chunks, list, name, maxRecords);
   return { records: list.records, lines: list.lines, format, notes };
@@ -220,7 +235,9 @@ async function peek(
 }
 
 function formatNamed(name: string): Format {
-  const found = allFormats.find((candidate) => candidate.name === name);
+  const found = [...allFormats, textLines].find((candidate) =>
+    candidate.name === name
+  );
   if (found !== undefined) return found;
   throw new HistoryError(
     `unknown format ${name}. The formats are ${formatNames()}`,
@@ -244,7 +261,8 @@ function textFormatOf(head: string): TextFormat {
     `the format of a file that starts with ${
       quoted(head)
     } is not recognized. ` +
-      `The formats are ${formatNames()}. Remove any text before the first record`,
+      `The formats are ${formatNames()}. Remove any text before the first record, ` +
+      "or parse the lines yourself with --format lines and --convert FILE.ts",
   );
 }
 

@@ -7,10 +7,15 @@
 import { abridge } from "../findings/abridge.ts";
 import { HistoryError, show } from "../formats/format.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
+import { unknownFunction } from "../normalize/advice.ts";
 import { type Doubt } from "../normalize/assumptions.ts";
-import { asFlags, MappingError } from "../normalize/mapping.ts";
+import { asFlags } from "../normalize/mapping.ts";
 import { normalize, type Normalized } from "../normalize/normalize.ts";
-import { interpret, type Recording } from "../normalize/records/interpret.ts";
+import {
+  interpret,
+  type Recording,
+  withEntries,
+} from "../normalize/records/interpret.ts";
 import { type CheckResult, combine } from "../result.ts";
 import { withTypes } from "../findings/types_differ.ts";
 import { counted } from "../findings/words.ts";
@@ -150,22 +155,9 @@ export function normalizeFor(recording: Recording, judge: Judge): Normalized {
       process !== NEMESIS && !functions.includes(f)
     );
   if (!unknown) return normalize(recording, judge);
-  throw new MappingError(
-    `${name} has no function ${unknown.f}. Its functions are ` +
-      functions.join(", "),
-    unknown.line,
-    [`f.${unknown.f}=${functions[0]}`],
-    `If it is another name for ${functions[0]}`,
-  );
-}
-
-/** Interprets the same file again, with additional `--map` entries. */
-export function withEntries(
-  { file, interpretation }: Recording,
-  entries: readonly string[],
-): Recording {
-  const map = [...interpretation.map, ...entries];
-  return interpret(file, { ...interpretation, map });
+  throw unknownFunction(`${name} has no function ${unknown.f}`, unknown.line, [
+    unknown.f,
+  ], functions);
 }
 
 /**
@@ -179,7 +171,11 @@ function isInvalidEitherWay(
   options: ModelOptions,
 ): boolean {
   try {
-    const lenient = withEntries(recording, doubts.map(({ entry }) => entry));
+    const entries = doubts.map(({ entry }) => entry);
+    const lenient = interpret(
+      recording.file,
+      withEntries(recording.interpretation, entries),
+    );
     const { history } = normalize(lenient, judge);
     return judge.check(history, options).valid === false;
   } catch (error) {

@@ -158,6 +158,9 @@ function completedValue(operation: Operation): unknown {
     case "deletion":
       return result ?? argument;
     default:
+      if (schema.kind === "opaque" && schema.result === "recorded") {
+        return outcome === "ok" ? result ?? null : argument;
+      }
       return result ?? (isNothing(argument) ? result : argument);
   }
 }

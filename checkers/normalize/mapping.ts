@@ -183,21 +183,24 @@ export function asFlags(...entries: readonly string[]): string {
  * entries.
  */
 export class MappingError extends HistoryError {
+  override readonly suggestions: readonly string[];
+
   /**
    * @param problem the cause, without a final period
-   * @param suggestions the entries that are most likely to resolve the problem
-   * @param condition the condition under which the suggestions apply, such as
-   * "If it means success"
-   * @param alternatives a sentence about other ways to resolve the problem
+   * @param entries the entries that resolve the problem under the condition
+   * @param condition the condition, such as `If it is in "verb"`
+   * @param alternatives the other readings of the file, with their entries. If
+   * there are any, the error lists them and suggests none.
    */
   constructor(
     problem: string,
     line: number | undefined,
-    override readonly suggestions: readonly string[],
+    entries: readonly string[],
     condition: string,
     alternatives = "",
   ) {
-    const remedy = `${condition}, add ${asFlags(...suggestions)}`;
+    const remedy = `${condition}, add ${asFlags(...entries)}`;
     super(`${problem}. ${remedy}${alternatives && ` ${alternatives}`}`, line);
+    this.suggestions = alternatives === "" ? entries : [];
   }
 }

@@ -7,6 +7,7 @@
  * @module
  */
 import { type History, NEMESIS } from "../history.ts";
+import { withTestedAdvice } from "./advice.ts";
 import {
   type Assumption,
   Assumptions,
@@ -22,7 +23,7 @@ import {
 } from "./operation.ts";
 import { needsNoRules } from "./packed_operations.ts";
 import { Decoder } from "./records/decoder.ts";
-import { type Recording } from "./records/interpret.ts";
+import { interpret, type Recording, withEntries } from "./records/interpret.ts";
 import { NO_SIGNALS, signalsOf } from "./records/parts.ts";
 import { type Timeline } from "./records/recording.ts";
 import { blankFields } from "./rules/blank_fields.ts";
@@ -31,6 +32,7 @@ import { functionNames } from "./rules/function_names.ts";
 import { keys } from "./rules/keys.ts";
 import { operands } from "./rules/operands.ts";
 import { outcomes } from "./rules/outcomes.ts";
+import { recordedOperands, recordedResults } from "./rules/recorded_values.ts";
 import { replies } from "./rules/replies.ts";
 import { genericOperands, genericResults } from "./rules/schemaless.ts";
 import { shapes } from "./rules/shapes.ts";
@@ -63,7 +65,8 @@ const RULES: readonly Rule[] = [
 /**
  * The kinds of consumers that use a history without declaring a schema.
  *
- * - `own-model`: a custom sequential model, which receives keys and outputs.
+ * - `own-model`: a custom sequential model, which receives inputs and outputs
+ *   as they were recorded.
  * - `workload`: a workload's checker, which receives every field of the events.
  * - `reader`: the caller of `readHistory`, which may choose a model later.
  */
@@ -71,11 +74,10 @@ export type Schemaless = "own-model" | "workload" | "reader";
 
 const SCHEMALESS_RULES: Record<Schemaless, readonly Rule[]> = {
   "own-model": [
-    genericOperands,
-    replies,
+    recordedOperands,
     outcomes,
     unusedOutcomes,
-    genericResults(true),
+    recordedResults,
     unusedFields,
   ],
   "workload": [
@@ -83,10 +85,10 @@ const SCHEMALESS_RULES: Record<Schemaless, readonly Rule[]> = {
     replies,
     outcomes,
     unusedOutcomes,
-    genericResults(false),
+    genericResults,
     unusedFields,
   ],
-  "reader": [genericOperands, replies, outcomes, genericResults(false)],
+  "reader": [genericOperands, replies, outcomes, genericResults],
 };
 
 /** The model that a history is normalized for. */
@@ -120,7 +122,19 @@ const LATE_START = 1e10;
  *
  * @throws {HistoryError} if the history cannot be read without guessing
  */
-export function normalize(
+export function normalize(recording: Recording, target: Target): Normalized {
+  return withTestedAdvice(
+    recording.file,
+    () => applyRules(recording, target),
+    (sample, entries) =>
+      applyRules(
+        interpret(sample, withEntries(recording.interpretation, entries)),
+        target,
+      ),
+  );
+}
+
+function applyRules(
   recording: Recording,
   { name, schema }: Target,
 ): Normalized {
@@ -138,7 +152,7 @@ export function normalize(
     decoder: new Decoder(mapping, log),
     log,
     operations: operationsOf(recording, exempt),
-    isKeyed: false,
+    isKeyed: isSchemaless ? undefined : false,
     isChecked: schema !== "reader",
   };
   for (const rule of isSchemaless ? SCHEMALESS_RULES[schema] : RULES) {
@@ -152,7 +166,7 @@ export function normalize(
   const keepsTimes = schema === "reader" || interpretation.isVerbatim;
   const history = buildHistory(recording, context.operations, {
     origin: keepsTimes ? 0 : originOf(recording.timeline, log),
-    isKeyed: isSchemaless ? context.isKeyed || undefined : context.isKeyed,
+    isKeyed: context.isKeyed,
     exempt,
     keepsFields: schema === "workload" || schema === "reader",
   });

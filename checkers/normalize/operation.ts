@@ -76,8 +76,11 @@ export interface Context {
    * The client operations. A rule may remove operations that have no effect.
    */
   operations: Operation[];
-  /** Whether operations have keys. The rule `keys` decides this. */
-  isKeyed: boolean;
+  /**
+   * Whether operations have keys, which the rule `keys` decides. Without a
+   * schema, undefined leaves the decision to the checker.
+   */
+  isKeyed: boolean | undefined;
 }
 
 /**

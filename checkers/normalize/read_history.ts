@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { type Converter, convertRecords } from "../formats/convert.ts";
 import { readRecords } from "../formats/read.ts";
 import { type History } from "../history.ts";
 import { entriesOf, type MapEntries } from "./mapping.ts";
@@ -45,6 +46,11 @@ export interface ReadOptions {
    */
   readonly map?: MapEntries;
   /**
+   * A function that turns each record into standard events or operations, as
+   * with `--convert`. It runs before `map` is applied.
+   */
+  readonly convert?: Converter;
+  /**
    * Whether to reject a file that cannot be read without making assumptions.
    *
    * @default false
@@ -82,9 +88,10 @@ const origins = new WeakMap<History, { recording: Recording; copy: History }>();
  */
 export async function readHistory(
   chunks: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>,
-  { format, map, strict = false }: ReadOptions = {},
+  { format, map, convert, strict = false }: ReadOptions = {},
 ): Promise<ReadHistory> {
-  const file = await readRecords(chunks, format);
+  const read = await readRecords(chunks, format);
+  const file = convert === undefined ? read : convertRecords(read, convert);
   const recording = interpret(file, { map: entriesOf(map), strict });
   const { history, notes } = eventsOf(recording);
   origins.set(history, { recording, copy: [...history] });

@@ -101,9 +101,9 @@ export interface Opaque extends Declared {
   readonly kind: "opaque";
   /**
    * The shape of the result, if it is known. If it is `steps`, the argument is
-   * also a list of steps.
+   * also a list of steps. A `recorded` result is passed on as it is.
    */
-  readonly result?: "list" | "steps" | "balances";
+  readonly result?: "list" | "steps" | "balances" | "recorded";
 }
 
 export type OperationSchema = Query | Update | Deletion | Transaction | Opaque;

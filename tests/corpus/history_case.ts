@@ -53,7 +53,7 @@ async function checkContent(
   try {
     if (typeof content === "string") Deno.writeTextFileSync(path, content);
     else Deno.writeFileSync(path, content);
-    const checked = await check(path, parseCheckOptions([path, ...flags]));
+    const checked = await check([path], parseCheckOptions([path, ...flags]));
     // The temporary path differs each time.
     const source = { ...checked.source, name: "history" };
     const stored = { folder: "store", page: "report.html" };

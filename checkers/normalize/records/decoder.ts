@@ -105,12 +105,18 @@ export class Decoder {
     const known = kind?.decode(record);
     if (known !== undefined) return known;
     const fields = this.#fieldsOf(record, "");
+    resolveStart(fields);
     this.#resolveTypeAndFunction(fields);
     resolveTimes(fields);
     const flattened = fields.flatMap((field) => this.#flatten(field, fields));
     const parts = this.#assemble(flattened, record, line);
     if (isRepeatable(fields, flattened)) kind?.remember(parts);
-    return parts;
+    const split = fields.find((field) => !flattened.includes(field));
+    if (split === undefined) return parts;
+    return {
+      ...parts,
+      wholeRequest: { field: split.path, value: split.value },
+    };
   }
 
   /**
@@ -459,11 +465,27 @@ function byShape(field: Field): Field {
   const isRequestId = role === "input" && field.claim === Claim.VagueAlias &&
     /^req/i.test(field.path) && typeof value !== "object";
   if (isRequestId) return { ...field, role: undefined };
-  if (role === "start" && field.claim !== Claim.Mapped && value !== null) {
-    if (isRecord(value)) return { ...field, role: "input" };
-    if (!isTimeLike(value)) return { ...field, role: "type-or-f" };
+  const isRequest = role === "start" && field.claim !== Claim.Mapped &&
+    isRecord(value);
+  return isRequest ? { ...field, role: "input" } : field;
+}
+
+/**
+ * Decides whether a field such as `call` holds a start time or a name. If the
+ * record has an end and lacks only a start, the field is a malformed start time.
+ */
+function resolveStart(fields: readonly Field[]): void {
+  const has = (...roles: readonly unknown[]) =>
+    fields.some(({ role }) => roles.includes(role));
+  const starts = fields.filter(({ role }) => role === "start");
+  const lacksOnlyStart = starts.length === 1 && !has("time") &&
+    has("end", "end-or-output", "duration") && has("f", "type-or-f");
+  for (const field of starts) {
+    const { claim, value } = field;
+    const isName = claim !== Claim.Mapped && value !== null &&
+      !isTimeLike(value);
+    if (isName && !lacksOnlyStart) field.role = "type-or-f";
   }
-  return field;
 }
 
 /**

@@ -100,7 +100,7 @@ function stepsBackOnlyBetweenLogs(
  * @returns undefined if the events of some process are not in chronological
  * order
  */
-function sortByTime(
+export function sortByTime(
   processes: readonly Process[],
   events: readonly EventId[],
   times: readonly number[],

@@ -1,14 +1,13 @@
 /**
  * Determines the order and times of events in a history that records
- * invocations
- * and completions separately.
+ * invocations and completions separately.
  *
  * @module
  */
 import { HistoryError, show } from "../../formats/format.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { isNothing } from "../values.ts";
-import { disorderOf } from "./disorder.ts";
+import { disorderOf, sortByTime } from "./disorder.ts";
 import { fieldOf, type Parts } from "./parts.ts";
 import {
   DEFAULT_SPACING,
@@ -74,14 +73,7 @@ export function orderEvents(
   log: Assumptions,
 ): Timeline {
   const { events, recordAt, lineAt } = file;
-  const clock = new Times(log, events.length);
-  for (let position = 0; position < events.length; position++) {
-    const parts = recordAt(position);
-    const boundary = isCompletion(events[position]) ? "end" : "start";
-    const role = isNothing(parts.time) ? boundary : "time";
-    clock.add(parts[role], fieldOf(parts, role), lineAt(position));
-  }
-  const times = clock.end();
+  const { times, count: timedCount } = readTimes(file, log);
   const indices = readIndices(events.length, recordAt, lineAt);
   const disorder = disorderOf(file, times, indices.restarts);
   const order = areLinesOrdered ? undefined : disorder.order;
@@ -120,13 +112,13 @@ export function orderEvents(
     );
   }
 
-  const hasTimes = clock.count > 0;
+  const hasTimes = timedCount > 0;
   if (!hasTimes) {
     log.observe(
       "No event has a time. Events are shown 1 ms apart, in the order of the " +
         "file.",
     );
-  } else if (clock.count < events.length) {
+  } else if (timedCount < events.length) {
     log.observe(
       "Some events have no time, so they are given the time of the previous event.",
     );
@@ -146,6 +138,54 @@ export function orderEvents(
     indices: order === undefined ? indices.all : undefined,
     hasTimes,
   };
+}
+
+/**
+ * Puts the events of several merged files in order of time.
+ *
+ * @throws {HistoryError} if the timestamps do not determine the order
+ */
+export function orderMergedEvents(
+  file: FileEvents,
+  log: Assumptions,
+): Timeline {
+  const { events, lineAt, processAt } = file;
+  const { times } = readTimes(file, log);
+  const untimed = times.findIndex(isNaN);
+  if (untimed >= 0) {
+    throw new HistoryError(
+      "the event has no time, so the files cannot be merged",
+      lineAt(untimed),
+    );
+  }
+  const processes = events.map((_, position) => processAt(position));
+  const order = sortByTime(processes, events, times);
+  if (order === undefined) {
+    throw new HistoryError(
+      "the timestamps of a process go backward. Each client needs its own " +
+        "process ID, and the files of one client must be listed in order",
+    );
+  }
+  return {
+    events: order.map((position) => events[position]),
+    times: order.map((position) => times[position]),
+    hasTimes: true,
+  };
+}
+
+/** Returns each event's time in ns, or NaN, and how many events have a time. */
+function readTimes(
+  { events, recordAt, lineAt }: FileEvents,
+  log: Assumptions,
+): { times: number[]; count: number } {
+  const clock = new Times(log, events.length);
+  for (let position = 0; position < events.length; position++) {
+    const parts = recordAt(position);
+    const boundary = isCompletion(events[position]) ? "end" : "start";
+    const role = isNothing(parts.time) ? boundary : "time";
+    clock.add(parts[role], fieldOf(parts, role), lineAt(position));
+  }
+  return { times: clock.end(), count: clock.count };
 }
 
 function readIndices(

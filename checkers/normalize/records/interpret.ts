@@ -6,10 +6,13 @@
  */
 import { type Records } from "../../formats/read.ts";
 import { HistoryError } from "../../formats/format.ts";
+import { partAt } from "../../formats/merge.ts";
+import { withTestedAdvice } from "../advice.ts";
 import { Assumptions } from "../assumptions.ts";
 import { Mapping } from "../mapping.ts";
+import { isNothing } from "../values.ts";
 import { Decoder } from "./decoder.ts";
-import { inFileOrder, orderEvents } from "./event_order.ts";
+import { inFileOrder, orderEvents, orderMergedEvents } from "./event_order.ts";
 import { orderIntervals } from "./interval_order.ts";
 import { Pairing } from "./pairing.ts";
 import {
@@ -62,7 +65,36 @@ export function interpret(
   file: Records,
   interpretation: Interpretation,
 ): Recording {
-  const { records, lines, format } = file;
+  return withTestedAdvice(
+    file,
+    () => interpretRecords(file, interpretation),
+    (sample, entries) => {
+      const { style } = interpretRecords(
+        sample,
+        withEntries(interpretation, entries),
+      );
+      // Any field of outcome words, such as a log level, would pass for a type.
+      if (style === "completions") {
+        throw new HistoryError("no operation begins");
+      }
+    },
+  );
+}
+
+/** Adds `--map` entries to the user's instructions. */
+export const withEntries = (
+  interpretation: Interpretation,
+  entries: readonly string[],
+): Interpretation => ({
+  ...interpretation,
+  map: [...interpretation.map, ...entries],
+});
+
+function interpretRecords(
+  file: Records,
+  interpretation: Interpretation,
+): Recording {
+  const { records, lines, format, parts: files } = file;
   if (records.length === 0) throw new HistoryError("the file has no events");
   const mapping = new Mapping(interpretation.map);
   const log = new Assumptions(interpretation.strict);
@@ -79,7 +111,13 @@ export function interpret(
     const parts = interpretation.isVerbatim
       ? decoder.decodeVerbatim(record)
       : decoder.decode(record, line);
-    pairing.add(parts, line);
+    // A log of events that names no client is the log of a single client.
+    const isOwnLog = files !== undefined && isNothing(parts.process) &&
+      isNothing(parts.start);
+    pairing.add(
+      isOwnLog ? { ...parts, process: partAt(files, line).name } : parts,
+      line,
+    );
   }
   pairing.end();
 
@@ -90,7 +128,7 @@ export function interpret(
     mapping,
     style,
     operations,
-    timeline: timelineOf(pairing, format?.areLinesOrdered ?? false, log),
+    timeline: timelineOf(pairing, file, log),
     hasProcesses: processes.areRecorded,
     hasRealTime: style !== "completions" && format?.hasRealTime !== false,
     fields: decoder.roles,
@@ -100,12 +138,16 @@ export function interpret(
 
 function timelineOf(
   { style, operations, events }: Pairing,
-  areLinesOrdered: boolean,
+  { format, parts }: Records,
   log: Assumptions,
 ): Timeline {
   switch (style) {
-    case "events":
-      return orderEvents(inFileOrder(operations, events), areLinesOrdered, log);
+    case "events": {
+      const file = inFileOrder(operations, events);
+      return parts === undefined
+        ? orderEvents(file, format?.areLinesOrdered ?? false, log)
+        : orderMergedEvents(file, log);
+    }
     case "operations":
       return orderIntervals(operations, log);
     case "completions": {

@@ -4,9 +4,10 @@
  *
  * @module
  */
-import { isDuration, isTimeLike } from "../../formats/field_names.ts";
+import { isTimeLike } from "../../formats/field_names.ts";
 import { HistoryError, show } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
+import { ReadingsError } from "../advice.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { isNothing } from "../values.ts";
 import { fieldOf, type Parts } from "./parts.ts";
@@ -19,7 +20,7 @@ import {
   type RecordedOperation,
   type Timeline,
 } from "./recording.ts";
-import { missingField, unusedFields } from "./suggestions.ts";
+import { endsOf, unusedFields } from "./suggestions.ts";
 import { Times } from "./times.ts";
 
 /**
@@ -100,14 +101,12 @@ function readTimes(
   }
   if (!hasEnds) {
     const [{ request, line }] = operations;
-    const numbers = unusedFields(request, isTimeLike);
-    const durations = numbers.filter(isDuration);
-    throw missingField(
-      "the operations have start times, but none has an end time or a " +
-        "duration in the same unit",
+    const problem = "the operations have start times, but none has an end " +
+      "time or a duration in the same unit";
+    throw new ReadingsError(
+      problem,
       line,
-      durations.length > 0 ? "duration" : "end",
-      durations.length > 0 ? durations : numbers,
+      endsOf(unusedFields(request, isTimeLike)),
     );
   }
   const times = clock.end();

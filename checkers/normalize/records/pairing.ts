@@ -17,8 +17,9 @@ import {
   ReservedList,
 } from "../../util/reserved_list.ts";
 import { counted } from "../../findings/words.ts";
+import { ReadingsError, unknownFunction, WordError } from "../advice.ts";
 import { type Assumptions } from "../assumptions.ts";
-import { ANY_WORD, type Mapping, MappingError } from "../mapping.ts";
+import { ANY_WORD, type Mapping } from "../mapping.ts";
 import { asWord, meaningOfWord } from "../outcome_words.ts";
 import { isNothing, isRecord, isScalar } from "../values.ts";
 import { fieldOf, type Parts, type Signal } from "./parts.ts";
@@ -214,7 +215,8 @@ export class Pairing {
       const lacksValue = parts.type === "ok" && parts.source === undefined &&
         isNothing(parts.value);
       const isRefused = this.#style === "events" || lacksValue ||
-        this.#requiresInvocations || refusal instanceof MappingError;
+        this.#requiresInvocations || refusal instanceof WordError ||
+        refusal instanceof ReadingsError && refusal.readings.length > 0;
       if (isRefused) throw refusal;
       this.#orphan = refusal;
       this.#style = "completions";
@@ -280,9 +282,9 @@ export class Pairing {
         mayComplete(open.request.value, parts.value)
       );
     if (matches.length > 1) {
-      const lines = matches.map((open) => open.line).join(" or ");
+      const lines = matches.map((open) => `line ${open.line}`).join(" or ");
       throw missingField(
-        "the record has no process, and could complete the operation on line " +
+        "the record has no process, and could complete the operation on " +
           lines,
         line,
         "process",
@@ -299,14 +301,10 @@ export class Pairing {
     if (mapped) return mapped;
     if (typeof f === "string" && f !== "") return f;
     if (word) {
-      throw new MappingError(
-        `the function in "${fieldOf(parts, "f")}" is ${word}, which is not a ` +
-          "name",
-        line,
-        [`f.${word}=read`],
-        "If it stands for a read",
-        "(or the name of another function)",
-      );
+      const problem = `the function in "${
+        fieldOf(parts, "f")
+      }" is ${word}, which is not a name`;
+      throw unknownFunction(problem, line, [word]);
     }
     if (!isNothing(f) && f !== "") {
       throw new HistoryError(`the function ${show(f)} is not a name`, line);

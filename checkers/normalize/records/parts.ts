@@ -46,6 +46,8 @@ export interface Parts {
   readonly index?: unknown;
   readonly error?: unknown;
   readonly signals?: readonly Signal[];
+  /** The field with the request, if its content was split into other roles. */
+  readonly wholeRequest?: { readonly field: string; readonly value: unknown };
   /** The field that supplied each role. */
   readonly names?: Readonly<Partial<Record<Role, string>>>;
   /** Fields without a role. */

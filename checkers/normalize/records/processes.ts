@@ -52,6 +52,7 @@ export class Processes {
         lacking.line,
         [`ignore=${fieldOf(having.parts, "process")}`],
         "To treat each operation as a process of its own",
+        "(if a missing process stands for a default such as 0, fill it in with a converter)",
       );
     }
     if (!isRecorded) return undefined;

@@ -5,6 +5,8 @@
  * @module
  */
 import { fold } from "../../formats/field_names.ts";
+import { type HistoryError } from "../../formats/format.ts";
+import { unknownFunction } from "../advice.ts";
 import { MappingError } from "../mapping.ts";
 import { type Context, type Operation, type Rule } from "../operation.ts";
 import { isListOfSteps } from "../records/pairing.ts";
@@ -26,7 +28,7 @@ export const functionNames: Rule = {
     const { operations: declared } = context.schema;
     const names = namesOf(context.schema);
     const aliasesUsed = new Map<string, Operation>();
-    const unknown = new Map<string, Operation[]>();
+    const unknown = new Map<string, Operation>();
     for (const operation of context.operations) {
       const { f, recorded: { request } } = operation;
       const isDeclared = Object.hasOwn(declared, f);
@@ -39,7 +41,7 @@ export const functionNames: Rule = {
         isListOfSteps(argument) && isNothing(request.key);
       const name = isTransaction ? "txn" : names.get(fold(f));
       if (name === undefined) {
-        unknown.getOrInsert(f, []).push(operation);
+        unknown.getOrInsert(f, operation);
         continue;
       }
       if (name !== f) {
@@ -87,45 +89,15 @@ function refuseOpposites(used: ReadonlyMap<string, Operation>): void {
 }
 
 function refuseUnknown(
-  unknown: ReadonlyMap<string, readonly Operation[]>,
+  unknown: ReadonlyMap<string, Operation>,
   { modelName, schema }: Context,
-): MappingError {
-  const listed = [...unknown].slice(0, MAX_LISTED);
-  const known = Object.keys(examplesOf(schema));
-  const entries = listed.map(([f, operations]) =>
-    `f.${f}=${likelyFunction(operations, schema) ?? known[0]}`
-  );
-  const [[, [first]]] = listed;
-  return new MappingError(
-    `${modelName} has no function ${listed.map(([f]) => f).join(" or ")}. ` +
-      `Its functions are ${known.join(", ")}`,
+): HistoryError {
+  const names = [...unknown.keys()].slice(0, MAX_LISTED);
+  const [first] = unknown.values();
+  return unknownFunction(
+    `${modelName} has no function ${names.join(" or ")}`,
     first.recorded.line,
-    entries,
-    "If the file just uses different names for these functions",
-    "(if the functions behave differently, choose another --model or write " +
-      "your own)",
-  );
-}
-
-/**
- * Guesses from their arguments whether the given operations are queries or
- * updates, and returns the model's first function of that kind.
- */
-function likelyFunction(
-  operations: readonly Operation[],
-  { operations: declared }: Schema,
-): string | undefined {
-  const looksLikeQuery = operations.some(({ recorded }) => {
-    const { request, response } = recorded;
-    const argument = request.input ?? request.value;
-    if (request === response) {
-      return isNothing(argument) ||
-        /read|get|fetch|list|load/i.test(recorded.f);
-    }
-    return isNothing(Array.isArray(argument) ? argument.at(-1) : argument);
-  });
-  const kind = looksLikeQuery ? "query" : "update";
-  return Object.keys(declared).find((name) =>
-    declared[name].kind === kind && declared[name].asStep === undefined
+    names,
+    Object.keys(examplesOf(schema)),
   );
 }

@@ -11,6 +11,7 @@ import { fold, nameInPath } from "../../formats/field_names.ts";
 import { type HistoryError, show } from "../../formats/format.ts";
 import { isOpType } from "../../history.ts";
 import { capital, withArticle } from "../../findings/words.ts";
+import { unknownMeaning } from "../advice.ts";
 import { ANY_WORD, asFlags, MappingError } from "../mapping.ts";
 import {
   type Assume,
@@ -481,13 +482,11 @@ function readMessage(
   if (mayBeAbsence) {
     const word = errorClassOf(value) ??
       (typeof value === "string" ? value : ANY_WORD);
-    throw new MappingError(
+    throw unknownMeaning(
       `the error ${show(value)} is not a known outcome`,
       lineOf(operation),
-      [`error.${word}=absent`],
-      "If it means that nothing was found",
-      `(or replace absent with fail or info; ${asFlags("error.*=info")} ` +
-        "covers all messages)",
+      `error.${word}`,
+      ["absent", "fail", "info"],
     );
   }
   operation.outcome = "info";
@@ -592,10 +591,15 @@ function setAbsent(
     setError(operation, ErrorCode.keyDoesNotExist);
     return true;
   }
-  if (schema.kind === "update" && schema.argument === "any") {
+  const isCustom = schema.kind === "opaque" && schema.result === "recorded";
+  if (isCustom || schema.kind === "update" && schema.argument === "any") {
+    const reason = isCustom
+      ? "a custom model sees that only if it is part of the output"
+      : `the model's ${f} does not depend on whether the key exists`;
     log.unchecked(
-      `The ${f} on line ${lineOf(operation)} reports a missing key, but the ` +
-        `model's ${f} does not depend on whether the key exists.`,
+      `The ${f} on line ${
+        lineOf(operation)
+      } reports a missing key, but ${reason}.`,
       `${nameInPath(signal.field)}.${wordOf(signal)}=fail`,
     );
   }

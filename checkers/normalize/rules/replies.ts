@@ -6,11 +6,11 @@
  *
  * @module
  */
-import { type Fields, show } from "../../formats/format.ts";
+import { type Fields, type HistoryError, show } from "../../formats/format.ts";
 import { isInteger } from "../../util/integers.ts";
 import { sameJson } from "../../util/json.ts";
 import { capital, withArticle } from "../../findings/words.ts";
-import { MappingError } from "../mapping.ts";
+import { ReadingsError } from "../advice.ts";
 import {
   addUnused,
   type Assume,
@@ -271,16 +271,13 @@ function resultFieldOf({ recorded, resultFrom }: Operation): string {
   return fieldOf(recorded.response ?? recorded.request, role);
 }
 
-function refuseRecord(operation: Operation, record: Fields): MappingError {
-  const [first] = Object.keys(record);
-  return new MappingError(
+function refuseRecord(operation: Operation, record: Fields): HistoryError {
+  return new ReadingsError(
     `the ${operation.f} returned ${
       show(record)
-    }, and none of these fields is ` +
-      "recognized as the value",
+    }, and none of these fields is recognized as the value`,
     lineOf(operation),
-    [`value=${first}`],
-    `If it is "${first}"`,
+    Object.keys(record).map((name) => [`value=${name}`]),
   );
 }
 

@@ -1,7 +1,6 @@
 /**
  * The rules for histories without a schema. They apply when a history is
- * checked by a user-defined model or by a workload, or is loaded with
- * `readHistory`. Values are passed on unchanged wherever possible.
+ * checked by a workload, or is loaded with `readHistory`. Values are passed on unchanged wherever possible.
  *
  * @module
  */
@@ -14,7 +13,7 @@ import { type Parts } from "../records/parts.ts";
 import { type OperationSchema } from "../schema.ts";
 import { hasPlaceholder, isNothing, isZeroValue } from "../values.ts";
 
-const QUERY_NAME = /^(?:r$|read|get|load|peek|pop|dequeue|poll)/i;
+export const QUERY_NAME = /^(?:r$|read|get|load|peek|pop|dequeue|poll)/i;
 /** Functions whose result `false` means that they had no effect. */
 const UPDATE_NAME =
   /^(?:w|write|put|set|append|cas|compare.*|enqueue|push|insert|acquire|lock|release|unlock|transfer|txn)$/i;
@@ -89,30 +88,23 @@ function withoutResult(step: unknown): unknown {
   return Array.isArray(step) && step[0] === "r" ? ["r", step[1], null] : step;
 }
 
-/**
- * Returns the rule that gives each completion a single value.
- *
- * @param keepsOutputs whether the value of an update's completion is its output
- * rather than a copy of its argument
- */
-export function genericResults(keepsOutputs: boolean): Rule {
-  return {
-    name: "results",
-    apply(context) {
-      for (const operation of context.operations) {
-        chooseResult(operation, keepsOutputs);
-        const isKeyInArgument = context.style === "events" &&
-          (!keepsOutputs ||
-            operation.recorded.request.names?.key?.includes("."));
-        if (isKeyInArgument) operation.key = undefined;
-      }
-      context.isKeyed = context.operations.length > 0 &&
-        context.operations.every(({ key }) => key !== undefined);
-    },
-  };
-}
+/** The rule that gives each completion a single value. */
+export const genericResults: Rule = {
+  name: "results",
+  apply(context) {
+    for (const operation of context.operations) {
+      chooseResult(operation);
+      if (context.style === "events") operation.key = undefined;
+    }
+    if (allHaveKeys(context.operations)) context.isKeyed = true;
+  },
+};
 
-function chooseResult(operation: Operation, keepsOutputs: boolean): void {
+/** Checks whether there are operations, and each has a key. */
+export const allHaveKeys = (operations: readonly Operation[]): boolean =>
+  operations.length > 0 && operations.every(({ key }) => key !== undefined);
+
+function chooseResult(operation: Operation): void {
   const { f, argument, result, resultFrom, outcome, recorded } = operation;
   const expectsResult = isNothing(argument) || hasPlaceholder(argument);
   if (resultFrom !== "value" && UPDATE_NAME.test(f)) {
@@ -120,7 +112,7 @@ function chooseResult(operation: Operation, keepsOutputs: boolean): void {
     if (typeof result === "boolean") operation.result = undefined;
   }
   const isWhole = recorded.request === recorded.response;
-  if (isWhole && !expectsResult && !keepsOutputs) operation.result = undefined;
+  if (isWhole && !expectsResult) operation.result = undefined;
   if (operation.outcome !== "ok" || !Array.isArray(argument)) return;
   if (!hasPlaceholder(argument)) return;
   // A `null` in an argument is a placeholder for a result only in a query or a

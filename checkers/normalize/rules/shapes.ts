@@ -62,7 +62,8 @@ function lacksKey(
   { schema: { kind }, key }: Operation,
   context: Context,
 ): boolean {
-  return context.isKeyed && key === undefined && kind !== "transaction" &&
+  return context.isKeyed === true && key === undefined &&
+    kind !== "transaction" &&
     kind !== "opaque";
 }
 

@@ -7,7 +7,7 @@
 import { fold } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
 import { capital, withArticle } from "../../findings/words.ts";
-import { MappingError } from "../mapping.ts";
+import { unknownFunction, unknownMeaning } from "../advice.ts";
 import {
   addUnused,
   type Assume,
@@ -149,12 +149,11 @@ class StepReader {
       );
     }
     if (completed === undefined && typeof result === "string") {
-      throw new MappingError(
+      throw unknownMeaning(
         `the ${f} returned ${show(result)}, which is not a known outcome`,
         lineOf(operation),
-        [`result.${result}=ok`],
-        "If it means success",
-        "(or replace ok with fail or info)",
+        `result.${result}`,
+        ["ok", "fail", "info"],
       );
     }
     const lacksResults = completed === undefined
@@ -263,14 +262,11 @@ class StepReader {
       name === wanted || steps[name].includes(wanted)
     );
     if (name !== undefined) return name;
-    throw new MappingError(
-      `${modelName} has no step ${show(word)}. Its steps are ${
-        names.join(", ")
-      }`,
+    throw unknownFunction(
+      `${modelName} has no step ${show(word)}`,
       lineOf(this.operation),
-      [`f.${word}=${names.at(-1)}`],
-      `If it is another name for ${names.at(-1)}`,
-      "(or choose another --model)",
+      [`${word}`],
+      names,
     );
   }
 }

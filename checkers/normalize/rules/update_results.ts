@@ -9,6 +9,7 @@ import { show } from "../../formats/format.ts";
 import { isInteger } from "../../util/integers.ts";
 import { sameJson } from "../../util/json.ts";
 import { capital, withArticle } from "../../findings/words.ts";
+import { unknownMeaning } from "../advice.ts";
 import { ANY_WORD, asFlags, MappingError } from "../mapping.ts";
 import {
   type Assume,
@@ -164,13 +165,12 @@ function refuseDecision(operation: Operation): Error {
   if (typeof result !== "string") {
     return refusal(operation, `${problem}. Record true or false as its result`);
   }
-  return new MappingError(
-    problem,
-    lineOf(operation),
-    [`result.${result}=ok`],
-    "If it did",
-    "(or replace ok with mismatch, fail or info)",
-  );
+  return unknownMeaning(problem, lineOf(operation), `result.${result}`, [
+    "ok",
+    "mismatch",
+    "fail",
+    "info",
+  ]);
 }
 
 /**

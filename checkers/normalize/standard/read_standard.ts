@@ -7,8 +7,8 @@ import { RecordColumns } from "../../compact/record_columns.ts";
 import { type Fields } from "../../formats/format.ts";
 import {
   type Chunks,
+  type FileRecords,
   RecordList,
-  type Records,
   type RecordSink,
   streamRecords,
 } from "../../formats/read.ts";
@@ -22,7 +22,7 @@ export interface ReadFile {
   /** The history, if it is a history of registers in the standard form. */
   readonly standard: StandardHistory | undefined;
   /** Returns the records for the general rules. */
-  records(): Required<Records>;
+  records(): FileRecords;
 }
 
 /**

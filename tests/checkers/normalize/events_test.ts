@@ -57,7 +57,10 @@ Deno.test("histories: a missing or malformed field is named", async (t) => {
   for (const event of malformed) {
     await wording.rejects(t, read(event), refusalAt(3));
   }
-  await assert.rejects(read(malformed[0]), refusalAt(3, "status.req=invoke"));
+  await assert.rejects(read(malformed[0]), {
+    ...refusalAt(3),
+    message: /status\.req=/,
+  });
 });
 
 Deno.test("histories: a write's completion without a value inherits that of its invocation", async () => {

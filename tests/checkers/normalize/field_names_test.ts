@@ -57,7 +57,11 @@ const event = { type: "invoke", process: 0, f: "write" };
 
 Deno.test("fields: two equally likely fields that disagree are refused", async (t) => {
   const read = readText(jsonLines([{ ...event, val: 1, element: 2 }]));
-  await wording.rejects(t, read, refusalAt(1, "ignore=element"));
+  const message = await wording.rejects(t, read, {
+    ...refusalAt(1),
+    suggestions: [],
+  });
+  assert.match(message, /ignore=element.*ignore=val/);
 });
 
 Deno.test("fields: a standard name outranks an alias, and an alias a vague name", async () => {

@@ -57,6 +57,17 @@ async function outcome(
   }
 }
 
+/** Returns the error with which a file is refused. */
+async function refusalOf(text: string, model: string): Promise<HistoryError> {
+  try {
+    check(await readText(text), model);
+  } catch (error) {
+    if (error instanceof HistoryError) return error;
+    throw error;
+  }
+  assert.fail("The file was accepted.");
+}
+
 const verdicts: readonly (readonly [string, string, Validity])[] = [
   [
     "a value in val",
@@ -145,7 +156,7 @@ for (const [name, text, valid] of verdicts) {
   });
 }
 
-/** Files that are refused, the suggested entries, and the verdict with them. */
+/** Files that are refused, the entries that resolve the refusal, and the verdict with them. */
 const refusals: readonly (readonly [string, readonly string[], Validity])[] = [
   [stale({ status: "acked" }), ["status.acked=ok"], false],
   [stale({ status: 218 }), ["status.218=ok"], false],
@@ -214,12 +225,87 @@ const refusals: readonly (readonly [string, readonly string[], Validity])[] = [
   ],
 ];
 
-for (const [text, suggestions, valid] of refusals) {
-  Deno.test(`interpretation: a refusal is resolved by ${suggestions}`, async () => {
-    assert.deepEqual(await outcome(text, "register"), suggestions);
-    assert.equal(await outcome(text, "register", { map: suggestions }), valid);
+for (const [text, entries, valid] of refusals) {
+  Deno.test(`interpretation: a refusal is resolved by ${entries}`, async () => {
+    const { message, suggestions } = await refusalOf(text, "register");
+    // The message names each entry, but may leave its right side open.
+    for (const entry of entries) {
+      assert.ok(
+        message.includes(entry.replace(/[^=]*$/, "")),
+        message,
+      );
+    }
+    if (suggestions.length > 0) assert.deepEqual(suggestions, entries);
+    assert.equal(await outcome(text, "register", { map: entries }), valid);
   });
 }
+
+const slogEvents = ["invoke", "return"]
+  .map((msg, time) => ({ time, level: "INFO", msg, client: 0, ...put(1) }));
+
+/** Files, their models, and the suggestions, which must be right or absent. */
+const advice:
+  readonly (readonly [string, string, string, readonly string[]])[] = [
+    [
+      "no field as the function, because any field would fit",
+      operations({ verb: "put", host: "a", value: 1 }),
+      "register",
+      [],
+    ],
+    [
+      "the only field that can be the end",
+      jsonLines(
+        [0, 1].map((id) => ({
+          id,
+          client: 0,
+          ...put(1),
+          start: 10 * id + 5,
+          commit_ts: 10 * id + 8,
+        })),
+      ),
+      "register",
+      ["end=commit_ts"],
+    ],
+    [
+      "nothing for an ID that cannot be the end",
+      jsonLines([{ id: 1, client: 0, ...put(1), start: 5 }]),
+      "register",
+      [],
+    ],
+    [
+      "the only field that can be the type",
+      jsonLines(slogEvents),
+      "register",
+      ["type=msg"],
+    ],
+    [
+      "no function for an unknown name",
+      operations({ op: "fetch", value: ["a"] }),
+      "total-queue",
+      [],
+    ],
+    [
+      "no meaning for an unknown word",
+      stale({ status: "nacked" }),
+      "register",
+      [],
+    ],
+  ];
+
+for (const [name, text, model, expected] of advice) {
+  Deno.test(`interpretation: a refusal suggests ${name}`, async () => {
+    assert.deepEqual((await refusalOf(text, model)).suggestions, expected);
+  });
+}
+
+Deno.test("interpretation: a malformed start time is not taken for a function", async () => {
+  const { line, message } = await refusalOf(
+    operations(put(1), get(1, { start: "n/a" })),
+    "register",
+  );
+  assert.equal(line, 2);
+  assert.match(message, /time "n\/a"/);
+});
 
 Deno.test("interpretation: a duration is not added to a time of unknown unit", async (t) => {
   await wording.rejects(

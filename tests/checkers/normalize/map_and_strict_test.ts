@@ -101,7 +101,13 @@ for (const model of Object.keys(WORKLOADS)) {
           const unaided = await verdictOn(content, model);
           assert.notEqual(unaided.valid, plan.hasViolation, unaided.report);
           if (unaided.valid === "refused") {
-            assert.notDeepEqual(unaided.suggestions, [], unaided.report);
+            assert.match(unaided.report, /--map/);
+          }
+          if (unaided.suggestions.length > 0) {
+            const advised = await verdictOn(content, model, {
+              map: unaided.suggestions,
+            });
+            assert.equal(advised.valid, !plan.hasViolation, unaided.report);
           }
           const { valid, report } = await verdictOn(content, model, {
             map: [entry],

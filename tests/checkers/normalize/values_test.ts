@@ -16,13 +16,12 @@ const wording = await loadWording(import.meta.url);
 function outcomeOf(model: string, ...events: readonly Event[]) {
   try {
     const { valid, notes = [] } = check(history(...events), model);
-    return { valid, text: notes.join("\n"), suggestions: [] };
+    return { valid, text: notes.join("\n") };
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     return {
       valid: "refused",
       text: error.message,
-      suggestions: error.suggestions,
     };
   }
 }
@@ -476,7 +475,7 @@ for (const [about, model, events, valid, expected] of cases) {
     assert.equal(found.valid, valid, found.text);
     if (expected !== undefined) wording.assert(t, found.text);
     if (typeof expected === "object") {
-      assert.deepEqual(found.suggestions, [expected.suggestion]);
+      assert.ok(found.text.includes(expected.suggestion), found.text);
     }
   });
 }

@@ -32,9 +32,9 @@ export async function tryCheck(args: readonly string[]): Promise<void> {
  */
 function checksOnlyFiles(args: readonly string[]): boolean {
   try {
-    return parseCheckOptions(args).names.every((name) =>
-      name === "-" || statSync(name).isFile()
-    );
+    const { names, convert } = parseCheckOptions(args);
+    return convert === undefined &&
+      names.every((name) => name === "-" || statSync(name).isFile());
   } catch (error) {
     // A user's module is an unknown name here, because it has not been loaded.
     const isFileError = error instanceof Error && "code" in error;

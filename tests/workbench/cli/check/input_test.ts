@@ -23,13 +23,13 @@ Deno.test("input: the page lists every role and outcome word", () => {
   }
 });
 
-Deno.test("input: adding the flag that each error suggests leads to a verdict", async () => {
+Deno.test("input: adding the flag that each error asks for leads to a verdict", async () => {
   using desk = deskWithExample();
   const flags: string[] = [];
   for (const entry of ["f=verb", "status.acked=ok"]) {
     const { code, err } = await desk.check("kv.csv", "--model", "kv", ...flags);
     assert.equal(code, 2);
-    assert.ok(err.includes(`--map ${entry}`), err);
+    assert.ok(err.includes(`--map ${entry.split("=")[0]}=`), err);
     flags.push("--map", entry);
   }
   assert.equal((await desk.check("kv.csv", ...flags, "--no-report")).code, 1);

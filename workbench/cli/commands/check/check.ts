@@ -18,6 +18,11 @@ import {
   verdictName,
   worst,
 } from "../../../../checkers/result.ts";
+import { withFileLines } from "../../../../checkers/formats/merge.ts";
+import {
+  type FilePart,
+  readRecords,
+} from "../../../../checkers/formats/read.ts";
 import { list } from "../../../../checkers/util/flags.ts";
 import { ReportQueue } from "../../report_queue.ts";
 import {
@@ -65,9 +70,16 @@ import {
   parseCheckOptions,
 } from "./options.ts";
 import { realTimeNotes } from "./real_time.ts";
-import { namingFile, readSource, type Source } from "./source.ts";
+import { converterStarter } from "./converter.ts";
+import {
+  historiesOf,
+  nameOf,
+  parsing,
+  readSource,
+  type Source,
+} from "./source.ts";
 import { formatOutcomes, type Verdict, verdictOn } from "./verdict.ts";
-import { indent, say } from "../../../cluster/terminal.ts";
+import { indent, print, say } from "../../../cluster/terminal.ts";
 
 export const command: CommandModule = {
   syntax: checkSyntax,
@@ -85,11 +97,24 @@ export async function checkCommand(
   await loadCustomChecker(args);
   const options = parseCheckOptions(args);
   prepareOutput(options);
+  if (options.printConverter) return await printConverter(options);
   if (options.dryRun) return await dryRun(options);
   const pages = new ReportQueue();
   const verdict = await checkWithProgress(options, pages);
   await pages.writeAll();
   return exitCode({ valid: verdict });
+}
+
+/** Prints a starter for `--convert`, and returns the exit code. */
+async function printConverter(
+  { names, format }: CheckOptions,
+): Promise<number> {
+  const { records } = await parsing(
+    names[0],
+    (chunks) => readRecords(chunks, format),
+  );
+  print("stdout", converterStarter(records.at(0) ?? {}));
+  return 0;
 }
 
 /** Checks the histories, and shows progress on a terminal if that is slow. */
@@ -98,19 +123,19 @@ async function checkWithProgress(
   pages: ReportQueue,
 ): Promise<Validity> {
   using _line = startActivityLine(options);
-  const [name, ...more] = options.names;
+  const [paths, ...more] = historiesOf(options);
   return more.length === 0
-    ? await checkOne(name, options, pages)
+    ? await checkOne(paths, options, pages)
     : await checkAll(options, pages);
 }
 
 /** Checks a single history and explains its findings. */
 async function checkOne(
-  name: string,
+  paths: readonly string[],
   options: CheckOptions,
   pages: ReportQueue,
 ): Promise<Validity> {
-  const checked = await check(name, options);
+  const checked = await check(paths, options);
   const stored = storeChecked(checked, options, pages);
   printResult(options, {
     title: titleOf(checked),
@@ -161,7 +186,9 @@ async function checkAll(
   for (const [i, name] of options.names.entries()) {
     status.draw(`${i + 1} of ${options.names.length}: ${name}`);
     try {
-      const checked = await check(name, options).finally(() => status.erase());
+      const checked = await check([name], options).finally(() =>
+        status.erase()
+      );
       const { valid } = checked.verdict;
       counts[verdictName(valid)]++;
       verdicts.push(valid);
@@ -181,9 +208,11 @@ async function checkAll(
       if (!(error instanceof RunError)) throw error;
       counts.unreadable++;
       verdicts.push("unknown");
-      const findings = [error.message];
+      // Omit the general advice, which would be the same for every file.
+      const [problem] = error.message.split("\n\n");
+      const findings = [problem];
       histories.push({ valid: "unknown", history: name, findings });
-      say(`${"unreadable".padEnd(11)} ${error.message}`);
+      say(`${"unreadable".padEnd(11)} ${problem}`);
     }
   }
   const valid = worst(verdicts);
@@ -211,6 +240,8 @@ interface Loaded {
   readonly source: Origin;
   readonly judge: Judge;
   readonly prepared: Prepared;
+  /** The files, if several were merged. */
+  readonly parts: readonly FilePart[] | undefined;
   /** The notes about the choice of the model and its options. */
   readonly notes: readonly string[];
   readonly hasRealTime: boolean;
@@ -240,13 +271,13 @@ interface Checked {
  * inferred
  */
 export async function check(
-  name: string,
+  paths: readonly string[],
   options: CheckOptions,
 ): Promise<Checked> {
-  const loaded = await load(name, options);
+  const loaded = await load(paths, options);
   if ("verdict" in loaded) return loaded;
   await collectGarbageIfLong(loaded.prepared.history);
-  return await checkLoaded(name, loaded);
+  return await checkLoaded(loaded);
 }
 
 /**
@@ -255,11 +286,11 @@ export async function check(
  * read into columns is checked at once.
  */
 async function load(
-  name: string,
+  paths: readonly string[],
   options: CheckOptions,
 ): Promise<Loaded | Checked> {
-  showActivity(`reading ${name}`);
-  const source = await readSource(name, options);
+  showActivity(`reading ${nameOf(paths)}`);
+  const source = await readSource(paths, options);
   const { contents, ...rest } = source;
   const origin = { ...rest, format: contents.format?.name };
   const notes: string[] = [];
@@ -281,19 +312,22 @@ async function load(
   return {
     source: origin,
     judge,
-    prepared: namingFile(name, () => prepare(recording, judge, requested)),
+    prepared: source.explaining(() => prepare(recording, judge, requested)),
+    parts: recording.file.parts,
     notes,
     hasRealTime: recording.hasRealTime,
     hasTimestamps: isTimed(recording),
   };
 }
 
-async function checkLoaded(name: string, loaded: Loaded): Promise<Checked> {
+async function checkLoaded(loaded: Loaded): Promise<Checked> {
   const { source, judge, prepared, hasRealTime, hasTimestamps } = loaded;
   const { run } = source;
-  const judgment = namingFile(name, () => judgePrepared(prepared, judge));
+  const judgment = source.explaining(() => judgePrepared(prepared, judge));
   const { history, options: own, result: checked } = judgment;
-  const notes = [...judgment.notes, ...loaded.notes];
+  const notes = [...judgment.notes, ...loaded.notes].map((note) =>
+    withFileLines(note, loaded.parts)
+  );
   if (checked.valid === true && hasRealTime) {
     notes.unshift(...realTimeNotes(history, judge, own));
   }

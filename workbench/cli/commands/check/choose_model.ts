@@ -4,6 +4,9 @@
  * @module
  */
 import { fold } from "../../../../checkers/formats/field_names.ts";
+import { HistoryError } from "../../../../checkers/formats/format.ts";
+import { normalizeFor } from "../../../../checkers/models/pipeline.ts";
+import { type Recording } from "../../../../checkers/normalize/records/interpret.ts";
 import { NEMESIS } from "../../../../checkers/history.ts";
 import { guessModel, SAMPLE_SIZE } from "../../../../checkers/models/guess.ts";
 import { type Judge } from "../../../../checkers/models/definition.ts";
@@ -11,10 +14,9 @@ import { judges } from "../../../../checkers/models/by_name.ts";
 import { asFlags } from "../../../../checkers/normalize/mapping.ts";
 import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
 import { namesOf } from "../../../../checkers/normalize/rules/function_names.ts";
-import { RunError } from "../../../cluster/nodes/node_host.ts";
 import { isModulePath } from "../../../cluster/user_file.ts";
 import { workloadNamed } from "./options.ts";
-import { namingFile, type Source } from "./source.ts";
+import { type Source } from "./source.ts";
 import { judgeNamed } from "./workload_models.ts";
 
 /**
@@ -37,12 +39,14 @@ export async function chooseModel(
 ): Promise<Judge> {
   const judge = await findModel(source, notes);
   if (judge !== undefined) return judge;
-  throw new RunError(`${source.name}: ${whyNoModel(source)}`);
+  return source.explaining(() => {
+    throw new HistoryError(whyNoModel(source));
+  });
 }
 
 /** Like {@linkcode chooseModel}, but returns undefined instead of throwing. */
 export async function findModel(
-  { name, contents, run, setup }: Source,
+  { contents, run, setup, explaining }: Source,
   notes: string[],
 ): Promise<Judge | undefined> {
   if (run !== undefined) {
@@ -60,9 +64,11 @@ export async function findModel(
   if (found !== undefined || isStrict) return found;
   const guess = guessModel(
     standard?.history.events(SAMPLE_SIZE) ??
-      namingFile(name, () => eventsOf(contents.recording)).history,
+      explaining(() => eventsOf(contents.recording)).history,
   );
-  const guessed = guess === undefined ? undefined : judgeNamed(guess);
+  const guessed = guess === undefined
+    ? onlyFittingModel(contents.recording)
+    : judgeNamed(guess);
   if (guessed === undefined) return undefined;
   notes.push(
     `The operations look like those of ${guessed.name}. If that is wrong, specify ` +
@@ -71,31 +77,56 @@ export async function findModel(
   return guessed;
 }
 
+const functionsOf = ({ operations }: Recording): string[] => [
+  ...new Set(
+    operations.flatMap(({ process, f }) => process === NEMESIS ? [] : [f]),
+  ),
+];
+
+/** Returns the models that have every function of a history. */
+function modelsWithFunctions(recording: Recording): Judge[] {
+  const functions = functionsOf(recording);
+  return judges.filter(({ schema }) => {
+    if (typeof schema === "string") return false;
+    const known = namesOf(schema);
+    return functions.length > 0 && functions.every((f) => known.has(fold(f)));
+  });
+}
+
+/**
+ * Returns the model that has a history's functions, unless another one also has
+ * them and accepts the shapes of their values.
+ */
+function onlyFittingModel(recording: Recording): Judge | undefined {
+  const candidates = modelsWithFunctions(recording);
+  const fitting = candidates.length === 1
+    ? candidates
+    : candidates.filter((judge) => accepts(judge, recording));
+  return fitting.length === 1 ? fitting[0] : undefined;
+}
+
+/** A refusal that a `--map` entry could resolve does not rule out a model. */
+function accepts(judge: Judge, recording: Recording): boolean {
+  try {
+    normalizeFor(recording, judge);
+    return true;
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    return error.fault.includes("--map");
+  }
+}
+
 /** Explains why no model was chosen, and how to choose one. */
 export function whyNoModel({ contents: { recording } }: Source): string {
-  const functions = [
-    ...new Set(
-      recording.operations.flatMap(({ process, f }) =>
-        process === NEMESIS ? [] : [f]
-      ),
-    ),
-  ];
+  const functions = functionsOf(recording);
   if (functions.length === 0) return "the history has no client operations";
   const listed = functions.slice(0, MAX_LISTED).join(", ");
-  const namesByModel = judges.flatMap(({ name, schema }) =>
-    typeof schema === "string" ? [] : [{ name, known: namesOf(schema) }]
-  );
-  const fitting = namesByModel.filter(({ known }) =>
-    functions.every((f) => known.has(fold(f)))
-  );
-  if (fitting.length > 0) {
-    const names = fitting.map(({ name }) => name).join(", ");
-    return `choose a model with --model. The models that support the history's functions (${listed}) are: ${names}`;
+  const names = modelsWithFunctions(recording).map(({ name }) => name);
+  if (names.length > 0) {
+    return "choose a model with --model. The models that support the " +
+      `history's functions (${listed}) are: ${names.join(", ")}`;
   }
-  const unknown = functions.find((f) =>
-    !namesByModel.some(({ known }) => known.has(fold(f)))
-  );
   return `no model has the functions ${listed}. Choose a model with --model ` +
-    "(check --help lists them), and rename each function that the model lacks, as in " +
-    asFlags(`f.${unknown ?? functions[0]}=write`);
+    "(check --help lists them), and rename each function that the model " +
+    `lacks with ${asFlags("f.FUNCTION=NAME")}`;
 }

@@ -10,12 +10,13 @@ import {
   inspectionOf,
 } from "../../../../checkers/models/inspection.ts";
 import { normalizeFor } from "../../../../checkers/models/pipeline.ts";
+import { withFileLines } from "../../../../checkers/formats/merge.ts";
 import { stringifyJson } from "../../../../checkers/util/json.ts";
 import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
 import { print, say } from "../../../cluster/terminal.ts";
 import { findModel, whyNoModel } from "./choose_model.ts";
 import { type CheckOptions } from "./options.ts";
-import { namingFile, readSource } from "./source.ts";
+import { historiesOf, readSource } from "./source.ts";
 
 const STYLES: Record<Inspection["style"], string> = {
   events: "one record per event",
@@ -30,23 +31,24 @@ const STYLES: Record<Inspection["style"], string> = {
  * @throws {RunError} if a file cannot be read
  */
 export async function dryRun(options: CheckOptions): Promise<number> {
-  for (const name of options.names) {
-    const source = await readSource(name, options);
+  for (const paths of historiesOf(options)) {
+    const source = await readSource(paths, options);
     const { recording } = source.contents;
     const notes: string[] = [];
     const judge = options.judge ?? await findModel(source, notes);
     if (judge === undefined) {
       notes.push(`No model was applied: ${whyNoModel(source)}`);
     }
-    const normalized = namingFile(
-      name,
+    const normalized = source.explaining(
       () => judge ? normalizeFor(recording, judge) : eventsOf(recording),
     );
     const inspection = {
       history: source.name,
       model: judge?.name,
       ...inspectionOf(recording, normalized),
-      notes: [...normalized.notes, ...notes],
+      notes: [...normalized.notes, ...notes].map((note) =>
+        withFileLines(note, recording.file.parts)
+      ),
     };
     if (options.json) print("stdout", stringifyJson(inspection));
     else say(describe(inspection));

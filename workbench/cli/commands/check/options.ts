@@ -16,6 +16,7 @@ import {
   UsageError,
 } from "../../../../checkers/util/flags.ts";
 import { formats } from "../../../../checkers/formats/read.ts";
+import { textLines } from "../../../../checkers/formats/text_lines.ts";
 import { Mapping } from "../../../../checkers/normalize/mapping.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { loadCustomWorkload } from "../../custom_workload.ts";
@@ -52,7 +53,7 @@ const mapFlag: Flag<readonly string[]> = {
   write: (entries) => entries.join(" "),
 };
 
-const formatNames = formats.map(({ name }) => name);
+const formatNames = [...formats, textLines].map(({ name }) => name);
 
 /** The flags of `check`, excluding model-specific flags. */
 export const checkFlags = {
@@ -75,6 +76,20 @@ export const checkFlags = {
     default: formatNames[0],
   })),
   "map": mapFlag,
+  "convert": text({
+    value: "FILE",
+    help:
+      "a module whose default export turns each record into standard events or operations",
+    see: "[converting](converting.md)",
+  }),
+  "print-converter": toggle(
+    "print a starter for `--convert` that is filled in with the file's first record",
+    "[converting](converting.md)",
+  ),
+  "merge": toggle(
+    "check the files as one history, assuming that they use a common clock",
+    "[several files](converting.md#one-history-from-several-files)",
+  ),
   "strict": toggle(
     "reject a file that needs any interpretation other than `--map`",
     "[strict mode](input.md#strict-mode)",
@@ -107,6 +122,10 @@ export interface CheckOptions extends ReportOptions {
   readonly format: string | undefined;
   /** The entries of `--map`. */
   readonly map: readonly string[];
+  /** The path of the converter. */
+  readonly convert: string | undefined;
+  readonly printConverter: boolean;
+  readonly merge: boolean;
   readonly strict: boolean;
   readonly dryRun: boolean;
   readonly asMaelstrom: boolean;

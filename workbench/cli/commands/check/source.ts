@@ -9,11 +9,22 @@ import process from "node:process";
 import { messageOf } from "../../../../lib/errors.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
 import {
+  type Chunks,
+  type FilePart,
   type FormatInfo,
   HistoryError,
   readRecords,
   type Records,
 } from "../../../../checkers/formats/read.ts";
+import { convertRecords } from "../../../../checkers/formats/convert.ts";
+import {
+  mergeRecords,
+  withFileLines,
+} from "../../../../checkers/formats/merge.ts";
+import { quoted } from "../../../../checkers/util/flags.ts";
+import { calledAs } from "../../../run/called_as.ts";
+import { loadConverter } from "./converter.ts";
+import { counted } from "../../../../checkers/findings/words.ts";
 import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
 import {
   interpret,
@@ -21,7 +32,6 @@ import {
   type Recording,
 } from "../../../../checkers/normalize/records/interpret.ts";
 import {
-  type ReadFile,
   readStandard,
 } from "../../../../checkers/normalize/standard/read_standard.ts";
 import { type StandardHistory } from "../../../../checkers/normalize/standard/standard_registers.ts";
@@ -61,8 +71,10 @@ export interface Contents {
 /** A history and its origin. */
 export interface Source {
   readonly contents: Contents;
-  /** The path as the user typed it, or `stdin`. */
+  /** The path as the user typed it, `stdin`, or a description of merged files. */
   readonly name: string;
+  /** Runs a stage that interprets the records, and explains its refusal. */
+  readonly explaining: Explainer;
   readonly run?: WorkbenchRun;
   /** The parameters of the run, if Maelstrom or Jepsen recorded it. */
   readonly setup?: JepsenSetup;
@@ -74,33 +86,48 @@ export interface SourceOptions extends Interpretation {
   readonly format: string | undefined;
   /** The model, if it is known before the file is read. */
   readonly judge?: Judge | undefined;
+  /** The path of a converter. */
+  readonly convert?: string | undefined;
+}
+
+/**
+ * A function that runs an action, and turns a `HistoryError` into a `RunError`
+ * that names the file and the general way to resolve the problem.
+ */
+export type Explainer = <T>(action: () => T) => T;
+
+/** Returns the files of each history that the command line lists. */
+export const historiesOf = (
+  { names, merge }: {
+    readonly names: readonly string[];
+    readonly merge: boolean;
+  },
+): (readonly string[])[] => merge ? [names] : names.map((name) => [name]);
+
+/** Returns the name of a history in messages. */
+export function nameOf([first, ...others]: readonly string[]): string {
+  const name = first === STDIN ? "stdin" : first;
+  return others.length === 0
+    ? name
+    : `${name} and ${counted(others.length, "other file")}`;
 }
 
 /** The argument that selects stdin. */
 const STDIN = "-";
 
 /**
- * Reads a history from a file, a run folder or stdin.
+ * Reads a history from stdin, a run folder, or one or more files.
  *
  * @throws {RunError} with the file, line and reason if it cannot be read
  */
 export async function readSource(
-  name: string,
+  paths: readonly string[],
   reading: SourceOptions,
 ): Promise<Source> {
-  if (name === STDIN) {
-    return {
-      name: "stdin",
-      contents: await readFrom("stdin", process.stdin, reading),
-    };
-  }
-  const found = statSync(name, { throwIfNoEntry: false });
-  if (found === undefined) {
-    throw new RunError(`${name}: there is no such file or folder`);
-  }
-  if (!found.isDirectory()) {
-    return { name, contents: await readFile(name, reading) };
-  }
+  const [name] = paths;
+  const isFolder = paths.length === 1 && name !== STDIN &&
+    statSync(name, { throwIfNoEntry: false })?.isDirectory();
+  if (!isFolder) return await readFiles(paths, reading);
   const author = authorOf(name);
   if (author === "workbench") {
     if (!existsSync(`${name}/test.json`)) {
@@ -109,7 +136,7 @@ export async function readSource(
           `history file instead: ${join(name, "history.jsonl")}`,
       );
     }
-    const contents = await readFile(`${name}/history.jsonl`, {
+    const source = await readFiles([`${name}/history.jsonl`], {
       ...reading,
       isVerbatim: true,
     });
@@ -121,13 +148,13 @@ export async function readSource(
       )
       : {};
     const truncation = describeTruncation(
-      namingFile(name, () => eventsOf(contents.recording)).history,
+      source.explaining(() => eventsOf(source.contents.recording)).history,
       result,
     );
     if (truncation !== undefined) throw new RunError(`${name}: ${truncation}`);
     return {
+      ...source,
       name,
-      contents,
       run: { options, result: runIn(result) },
     };
   }
@@ -142,7 +169,7 @@ export async function readSource(
   // Imported on demand, because it depends on much of the viewer.
   const { readJepsenSetup } = await import("../../../store/jepsen_run.ts");
   const setup = readJepsenSetup(name);
-  return { name, contents: await readFile(file, reading), setup };
+  return { ...await readFiles([file], reading), name, setup };
 }
 
 /**
@@ -160,47 +187,116 @@ function runIn(
 const isRun = (result: Partial<TestResult>): result is TestResult =>
   result.stats !== undefined && result.net !== undefined;
 
-async function readFile(
-  path: string,
+async function readFiles(
+  paths: readonly string[],
   options: SourceOptions,
-): Promise<Contents> {
-  return await readFrom(path, fileChunks(path), options);
-}
-
-async function readFrom(
-  name: string,
-  chunks: AsyncIterable<Uint8Array>,
-  { format, judge, map, strict, isVerbatim }: SourceOptions,
-): Promise<Contents> {
-  const interpretation = { map, strict, isVerbatim };
+): Promise<Source> {
+  const { format, judge, map, strict, isVerbatim, convert } = options;
   const mayBeStandard = map.length === 0 && !strict && !isVerbatim &&
+    convert === undefined && paths.length === 1 &&
     (judge === undefined || judge.checkCompact !== undefined);
-  try {
-    const { standard, records } = mayBeStandard
-      ? await readStandard(chunks, format)
-      : withoutColumns(await readRecords(chunks, format));
-    if (standard === undefined) {
-      const recording = interpret(records(), interpretation);
-      return { format: recording.file.format, recording };
-    }
-    let recording: Recording | undefined;
-    return {
+  const file: Parsed = mayBeStandard
+    ? await parsing(paths[0], (chunks) => readStandard(chunks, format))
+    : await readGeneral(paths, options);
+  const explaining = explainerOf(paths, options, file.parts);
+  let recording: Recording | undefined;
+  const recordingOf = (): Recording =>
+    recording ??= explaining(() =>
+      interpret(file.records(), { map, strict, isVerbatim })
+    );
+  const { standard } = file;
+  const contents: Contents = standard === undefined
+    ? { format: recordingOf().file.format, recording: recordingOf() }
+    : {
       format: standard.format,
       standard,
       get recording() {
-        return recording ??= interpret(records(), interpretation);
+        return recordingOf();
       },
     };
+  return { name: nameOf(paths), contents, explaining };
+}
+
+/** The records of a history, or its columns if it is in the standard form. */
+interface Parsed extends Pick<Records, "parts"> {
+  readonly standard?: StandardHistory | undefined;
+  records(): Records;
+}
+
+/** Reads, converts and merges files. */
+async function readGeneral(
+  paths: readonly string[],
+  { format, convert }: SourceOptions,
+): Promise<Parsed> {
+  const converter = convert === undefined
+    ? undefined
+    : await loadConverter(convert);
+  const files = [];
+  for (const name of paths) {
+    const file = await parsing(name, async (chunks) => {
+      const records = await readRecords(chunks, format);
+      return converter ? convertRecords(records, converter, name) : records;
+    });
+    files.push({ name, file });
+  }
+  try {
+    const records = files.length === 1 ? files[0].file : mergeRecords(files);
+    return { records: () => records, parts: records.parts };
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    throw new RunError(error.message);
+  }
+}
+
+/**
+ * Parses a file or stdin.
+ *
+ * @throws {RunError} if the file is missing or malformed
+ */
+export async function parsing<T>(
+  path: string,
+  parse: (chunks: Chunks) => Promise<T>,
+): Promise<T> {
+  if (path !== STDIN && !existsSync(path)) {
+    throw new RunError(`${path}: there is no such file or folder`);
+  }
+  try {
+    return await parse(path === STDIN ? process.stdin : fileChunks(path));
   } catch (error) {
     const isInputError = error instanceof HistoryError ||
       error instanceof Error && "code" in error;
     if (!isInputError) throw error;
-    throw new RunError(`${name}: ${messageOf(error)}`);
+    throw new RunError(`${nameOf([path])}: ${messageOf(error)}`);
   }
 }
 
-function withoutColumns(file: Required<Records>): ReadFile {
-  return { standard: undefined, records: () => file };
+function explainerOf(
+  paths: readonly string[],
+  { format, convert, isVerbatim }: SourceOptions,
+  parts: readonly FilePart[] | undefined,
+): Explainer {
+  const starterArguments = [
+    paths[0],
+    ...format === undefined ? [] : ["--format", format],
+  ];
+  const wayOut = convert !== undefined
+    ? `This describes the records that ${convert} returned.`
+    : "To read the records with your own function, pass --convert FILE.ts. " +
+      "This command prints a starter:\n" +
+      `  ${calledAs("workbench check")} ${
+        quoted(starterArguments)
+      } --print-converter`;
+  return (action) => {
+    try {
+      return action();
+    } catch (error) {
+      if (!(error instanceof HistoryError)) throw error;
+      const problem = parts === undefined
+        ? `${nameOf(paths)}: ${error.message}`
+        : withFileLines(error.message, parts);
+      throw new RunError(isVerbatim ? problem : `${problem}\n\n${wayOut}`);
+    }
+  };
 }
 
 function readJson<T>(path: string, read: (stored: Stored) => T): T {
@@ -208,18 +304,5 @@ function readJson<T>(path: string, read: (stored: Stored) => T): T {
     return read(parseJson(readFileSync(path, "utf8")) as Stored);
   } catch (error) {
     throw new RunError(`${path}: ${messageOf(error)}`);
-  }
-}
-
-/**
- * Runs an action, and prefixes the message of any `HistoryError` that it throws
- * with the file name.
- */
-export function namingFile<T>(name: string, action: () => T): T {
-  try {
-    return action();
-  } catch (error) {
-    if (!(error instanceof HistoryError)) throw error;
-    throw new RunError(`${name}: ${error.message}`);
   }
 }

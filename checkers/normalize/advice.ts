@@ -1,0 +1,171 @@
+/**
+ * Gives advice that is either right or absent. An error suggests `--map` entries
+ * only if no other reading fits the file. Otherwise, it lists the candidates
+ * without choosing among them.
+ *
+ * @module
+ */
+import { HistoryError } from "../formats/format.ts";
+import { type Records } from "../formats/read.ts";
+import { asFlags, type Meaning } from "./mapping.ts";
+
+/** One way to read a file, as `--map` entries that assign roles to fields. */
+export type Reading = readonly string[];
+
+/** The number of records on which a reading is tested. */
+const SAMPLE_SIZE = 2000;
+const MAX_TESTED = 64;
+const MAX_LISTED = 8;
+
+/** An error that one of several readings of the file's fields may resolve. */
+export class ReadingsError extends HistoryError {
+  override readonly suggestions: readonly string[];
+
+  /** @param areTested whether each reading is known to fit the file */
+  constructor(
+    readonly problem: string,
+    line: number | undefined,
+    readonly readings: readonly Reading[],
+    areTested = false,
+  ) {
+    const isOnly = areTested && readings.length === 1;
+    super(problem + describeReadings(readings, isOnly), line);
+    this.suggestions = isOnly ? readings[0] : [];
+  }
+}
+
+function describeReadings(
+  readings: readonly Reading[],
+  isOnly: boolean,
+): string {
+  if (readings.length === 0) return "";
+  const flags = readings.slice(0, MAX_LISTED).map((entries) =>
+    asFlags(...entries)
+  );
+  if (isOnly) return `. Only one reading fits. If it is right, add ${flags[0]}`;
+  if (readings.length > MAX_LISTED) flags.push("...");
+  return `. If one of these readings is right, add its flags: ${
+    flags.join("; ")
+  }`;
+}
+
+/**
+ * Runs a stage of reading. If the stage throws a {@linkcode ReadingsError}, each
+ * reading is tried on the start of the file, and those that fail are removed.
+ *
+ * @param attempt repeats the stage with additional entries
+ */
+export function withTestedAdvice<T>(
+  file: Records,
+  stage: () => T,
+  attempt: (sample: Records, entries: Reading) => void,
+): T {
+  try {
+    return stage();
+  } catch (error) {
+    if (!(error instanceof ReadingsError)) throw error;
+    const { problem, line = 0, readings } = error;
+    const lines = file.lines.slice(0, SAMPLE_SIZE);
+    const isInSample = line <= (lines.at(-1) ?? 0);
+    if (!isInSample || readings.length > MAX_TESTED) throw error;
+    const sample = {
+      ...file,
+      lines,
+      records: file.records.slice(0, SAMPLE_SIZE),
+    };
+    const outcomes = readings.map((entries) =>
+      outcomeOf(() => attempt(sample, entries), problem)
+    );
+    const fitting = readings.filter((_, i) => outcomes[i] !== "fails");
+    // A reading that only leads to the next question is not confirmed.
+    const areTested = !outcomes.includes("incomplete");
+    throw new ReadingsError(problem, error.line, fitting, areTested);
+  }
+}
+
+/** @param problem the problem that the attempt is meant to resolve */
+function outcomeOf(
+  attempt: () => void,
+  problem: string,
+): "fits" | "incomplete" | "fails" {
+  try {
+    attempt();
+    return "fits";
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    const needsOtherEntries = error.fault.includes("--map") &&
+      !error.fault.startsWith(problem);
+    return needsOtherEntries ? "incomplete" : "fails";
+  }
+}
+
+/** An error about a word whose meaning only the user knows. */
+export class WordError extends HistoryError {}
+
+const either = (choices: readonly string[]): string =>
+  new Intl.ListFormat("en", { type: "disjunction" }).format(choices);
+
+const DEFINITIONS: Readonly<Partial<Record<Meaning, string>>> = {
+  invoke: "the operation begins",
+  ok: "it took effect",
+  fail: "it did not happen",
+  info: "it may have happened",
+  absent: "the key was not found",
+  mismatch: "a compare-and-set was refused",
+};
+
+/**
+ * Returns an error that asks for the meaning of a word.
+ *
+ * @param left the left side of the entry, such as `status.acked`
+ */
+export function unknownMeaning(
+  problem: string,
+  line: number,
+  left: string,
+  meanings: readonly Meaning[],
+): HistoryError {
+  const choices = meanings.map((name) => `${name} (${DEFINITIONS[name]})`);
+  return new WordError(
+    `${problem}. Add ${asFlags(`${left}=MEANING`)}, where MEANING is ` +
+      either(choices),
+    line,
+  );
+}
+
+/** Returns an error that asks which field has a role, if any. */
+export function unknownField(
+  problem: string,
+  line: number,
+  role: string,
+  fields: readonly string[],
+): HistoryError {
+  const names = fields.slice(0, MAX_LISTED).map((name) => `"${name}"`);
+  return new HistoryError(
+    `${problem}. If a field holds it, add ${asFlags(`${role}=FIELD`)}. The ` +
+      `fields without a role are: ${names.join(", ")}`,
+    line,
+  );
+}
+
+/**
+ * Returns an error that asks which of a model's functions some names stand for.
+ *
+ * @param known the model's functions, if a model has been chosen
+ */
+export function unknownFunction(
+  problem: string,
+  line: number,
+  names: readonly string[],
+  known: readonly string[] = [],
+): HistoryError {
+  const flags = asFlags(...names.map((name) => `f.${name}=NAME`));
+  const choices = known.length === 0
+    ? "the model's name for it"
+    : either(known);
+  return new WordError(
+    `${problem}. If the model has the same function under another name, add ` +
+      `${flags}, where NAME is ${choices}`,
+    line,
+  );
+}
