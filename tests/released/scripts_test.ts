@@ -13,7 +13,8 @@ import {
 import { TestCluster } from "../../workbench/testing.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/run/run.ts";
-import { quantiles } from "../../workbench/workloads/own.ts";
+import { history, op } from "../support/history.ts";
+import { checkRwRegister, quantiles } from "../../workbench/workloads/own.ts";
 
 const weak = "--consistency-models read-uncommitted";
 const ofBoth = {
@@ -170,4 +171,11 @@ Deno.test("released: quantiles accepts a read-only list and leaves it unsorted",
   const values: readonly number[] = [3, 1, 2];
   assert.equal(quantiles(values)?.["0.5"], 2);
   assert.deepEqual(values, [3, 1, 2]);
+});
+
+Deno.test("released: checkRwRegister takes the test for initial values as its last argument", () => {
+  const read = history(...op(0, "txn", [["r", "x", null]], [["r", "x", 7]]));
+  const options = { consistencyModels: ["serializable"] };
+  assert.equal(checkRwRegister(read, options).valid, false);
+  assert.equal(checkRwRegister(read, options, () => true).valid, true);
 });

@@ -65,6 +65,7 @@ const wider: ReadonlySet<string> = new Set([
   'mod.ts: function check<State, Operation>(history: History | ReadHistory, model: HistoryModel<State, Operation>, options?: Pick<CheckOptions, "limits">): CheckResult',
   'mod.ts: function check<State>(history: History | ReadHistory, model: Model<State>, options?: Pick<CheckOptions, "limits">): CheckResult',
   "own.ts: function checkRwRegister(history: History, options: TxnOptions): CheckResult",
+  "own.ts: function checkRwRegister(history: History, options: TxnOptions, canBeInitial?: CanBeInitial): CheckResult",
   "mod.ts: HistoryModel.shortcut?(intervals: readonly Interval<Operation>[]): Shortcut | undefined",
   "own.ts: HistoryModel.shortcut?(intervals: readonly Interval<Operation>[]): Shortcut | undefined",
   "own.ts: function quantiles(values: readonly number[]): Quantiles | undefined",
