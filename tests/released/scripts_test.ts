@@ -174,7 +174,13 @@ Deno.test("released: quantiles accepts a read-only list and leaves it unsorted",
 });
 
 Deno.test("released: checkRwRegister takes the test for initial values as its last argument", () => {
-  const read = history(...op(0, "txn", [["r", "x", null]], [["r", "x", 7]]));
+  const read = history(
+    ...op(0, "txn", [["r", "x", null], ["w", "y", 1]], [["r", "x", 7], [
+      "w",
+      "y",
+      1,
+    ]]),
+  );
   const options = { consistencyModels: ["serializable"] };
   assert.equal(checkRwRegister(read, options).valid, false);
   assert.equal(checkRwRegister(read, options, () => true).valid, true);
