@@ -175,8 +175,9 @@ Deno.test("released: quantiles accepts a read-only list and leaves it unsorted",
 
 Deno.test("released: checkRwRegister takes the test for initial values as its last argument", () => {
   const read = history(
-    ...op(0, "txn", [["r", "x", null], ["w", "y", 1]], [["r", "x", 7], [
-      "w",
+    ...op(0, "txn", [["w", "y", 1]], [["w", "y", 1]]),
+    ...op(0, "txn", [["r", "x", null], ["r", "y", null]], [["r", "x", 7], [
+      "r",
       "y",
       1,
     ]]),
