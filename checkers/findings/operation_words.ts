@@ -263,12 +263,23 @@ const verbs: ReadonlyMap<string, Verb> = new Map(Object.entries<Verb>({
 function verbOf(f: string): Verb {
   const request = (input: unknown): Sentence =>
     isNothing(input) ? say`${f}` : say`${f} ${displayValue(input)}`;
-  return verbs.get(f) ?? {
+  const generic: Verb = {
     attempt: (input) => say`run ${request(input)}`,
     success: (input, output) =>
       isNothing(output) || sameJson(output, input ?? null)
         ? say`ran ${request(input)}`
         : say`got ${displayValue(output)} from ${request(input)}`,
+  };
+  const verb = verbs.get(f);
+  if (verb === undefined) return generic;
+  // An update that returned false did not do what its verb says.
+  return {
+    ...verb,
+    success: (input, output, ...rest) =>
+      (output === false && !isNothing(input) && input !== false
+        ? generic
+        : verb)
+        .success(input, output, ...rest),
   };
 }
 

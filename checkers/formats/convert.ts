@@ -73,9 +73,10 @@ export function convertRecords<File extends Records>(
       `the converter returned nothing for the file's ${total}`,
     );
   }
-  const notes = dropped === 0
-    ? file.notes
-    : [...file.notes, `The converter dropped ${dropped} of ${total}.`];
+  const notes = dropped === 0 ? file.notes : [
+    ...file.notes,
+    `The converter returned nothing for ${dropped} of ${total}.`,
+  ];
   return { ...file, records, lines, notes };
 }
 

@@ -262,7 +262,8 @@ function textFormatOf(head: string): TextFormat {
       quoted(head)
     } is not recognized. ` +
       `The formats are ${formatNames()}. Remove any text before the first record, ` +
-      "or parse the lines yourself with --format lines and --convert FILE.ts",
+      "or parse the lines yourself with --format lines and --convert FILE.ts. " +
+      "--format lines --print-converter prints a starter",
   );
 }
 

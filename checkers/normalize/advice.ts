@@ -76,7 +76,9 @@ export function withTestedAdvice<T>(
     const outcomes = readings.map((entries) =>
       outcomeOf(() => attempt(sample, entries), problem)
     );
-    const fitting = readings.filter((_, i) => outcomes[i] !== "fails");
+    const fitting = ["fits", "incomplete"].flatMap((outcome) =>
+      readings.filter((_, i) => outcomes[i] === outcome)
+    );
     // A reading that only leads to the next question is not confirmed.
     const areTested = !outcomes.includes("incomplete");
     throw new ReadingsError(problem, error.line, fitting, areTested);
@@ -165,7 +167,7 @@ export function unknownFunction(
     : either(known);
   return new WordError(
     `${problem}. If the model has the same function under another name, add ` +
-      `${flags}, where NAME is ${choices}`,
+      `${flags}, where NAME is ${choices}. Otherwise, choose another model or write your own`,
     line,
   );
 }

@@ -255,8 +255,8 @@ const normalizeBugs: readonly CheckerBug[] = [
     name: "check-unknown-word-times-out",
     bug: "an unknown outcome word is treated as a timeout",
     file: "checkers/normalize/rules/outcomes.ts",
-    from: 'return fallback ?? "unknown"',
-    to: 'return fallback ?? "info"',
+    from: 'return meaningOfWord(value) ?? "unknown"',
+    to: 'return meaningOfWord(value) ?? "info"',
     test: `${TESTS}/normalize/interpretation_test.ts`,
   },
   {

@@ -197,7 +197,8 @@ export class Decoder {
       const { role, claim } = this.#nameOf(path);
       const isContainer = isRecord(value) &&
         this.#mapping.rolesInside(path).some((inner) =>
-          role === undefined || TIME_ROLES.has(inner)
+          role === undefined || inner === role && SIGNAL_ROLES.has(role) ||
+          TIME_ROLES.has(inner)
         );
       if (isContainer) fields.push(...this.#fieldsOf(value, `${path}.`));
       else fields.push(byShape({ path, value, claim, role }));
@@ -465,14 +466,12 @@ function byShape(field: Field): Field {
   const isRequestId = role === "input" && field.claim === Claim.VagueAlias &&
     /^req/i.test(field.path) && typeof value !== "object";
   if (isRequestId) return { ...field, role: undefined };
-  const isRequest = role === "start" && field.claim !== Claim.Mapped &&
-    isRecord(value);
-  return isRequest ? { ...field, role: "input" } : field;
+  return field;
 }
 
 /**
- * Decides whether a field such as `call` holds a start time or a name. If the
- * record has an end and lacks only a start, the field is a malformed start time.
+ * Decides whether a field such as `call` holds a start time, a name or a request.
+ * If the record has an end and lacks only a start, the field is a malformed time.
  */
 function resolveStart(fields: readonly Field[]): void {
   const has = (...roles: readonly unknown[]) =>
@@ -480,11 +479,14 @@ function resolveStart(fields: readonly Field[]): void {
   const starts = fields.filter(({ role }) => role === "start");
   const lacksOnlyStart = starts.length === 1 && !has("time") &&
     has("end", "end-or-output", "duration") && has("f", "type-or-f");
+  const hasNestedEnd = fields.some(({ role, value }) =>
+    role === "end" && isRecord(value)
+  );
   for (const field of starts) {
     const { claim, value } = field;
-    const isName = claim !== Claim.Mapped && value !== null &&
-      !isTimeLike(value);
-    if (isName && !lacksOnlyStart) field.role = "type-or-f";
+    if (claim === Claim.Mapped || value === null || isTimeLike(value)) continue;
+    if (isRecord(value)) field.role = hasNestedEnd ? "start" : "input";
+    else if (!lacksOnlyStart) field.role = "type-or-f";
   }
 }
 

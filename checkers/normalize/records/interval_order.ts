@@ -77,6 +77,15 @@ export function orderIntervals(
   };
 }
 
+/**
+ * Returns the role from which an operation's start is derived. With only an end
+ * and a duration, the start is computed from the end.
+ */
+function originOf({ start, time, duration }: Parts): "start" | "time" | "end" {
+  if (!isNothing(start)) return "start";
+  return isNothing(time) && !isNothing(duration) ? "end" : "time";
+}
+
 /** Returns the times in ns, indexed by event ID. A missing end time is NaN. */
 function readTimes(
   operations: readonly RecordedOperation[],
@@ -85,7 +94,7 @@ function readTimes(
   const clock = new Times(log);
   let hasEnds = false;
   for (const { process, request, line } of operations) {
-    const role = isNothing(request.start) ? "time" : "start";
+    const role = originOf(request);
     const isEvent = request.type === "invoke" && process !== NEMESIS;
     if (isNothing(request[role]) || isEvent) {
       throw new HistoryError(
@@ -111,9 +120,13 @@ function readTimes(
   }
   const times = clock.end();
   for (const [position, { request, line }] of operations.entries()) {
-    if (request.end === undefined && request.duration !== undefined) {
+    const duration = () =>
+      clock.durationOf(request.duration, fieldOf(request, "duration"), line);
+    if (originOf(request) === "end") {
+      times[invocationOf(position)] -= duration();
+    } else if (request.end === undefined && request.duration !== undefined) {
       times[completionOf(position)] = times[invocationOf(position)] +
-        clock.durationOf(request.duration, fieldOf(request, "duration"), line);
+        duration();
     }
     if (!(times[completionOf(position)] < times[invocationOf(position)])) {
       continue;

@@ -335,7 +335,7 @@ function isWholeOperation(
   { type, start, end, duration, time }: Parts,
 ): boolean {
   if (type === "invoke") return false;
-  return !isNothing(start) ||
+  return !isNothing(start) || !isNothing(end) && !isNothing(duration) ||
     !isNothing(time) && (end !== undefined || duration !== undefined);
 }
 

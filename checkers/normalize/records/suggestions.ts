@@ -86,10 +86,15 @@ function intervalsOf(parts: Parts): Reading[] {
   if (parts.end !== undefined) return times.map((name) => [`start=${name}`]);
   const starts = times.filter((name) => !isDuration(name));
   if (parts.time !== undefined) starts.unshift(fieldOf(parts, "time"));
-  return starts.flatMap((start) =>
-    endsOf(times.filter((name) => name !== start))
-      .map((entries) => [`start=${start}`, ...entries])
-  );
+  // A log line with a duration may be written at either end of its operation.
+  return starts.flatMap((time) => [
+    ...endsOf(times.filter((name) => name !== time)).map((
+      entries,
+    ) => [`start=${time}`, ...entries]),
+    ...times.filter(isDuration).map((
+      name,
+    ) => [`end=${time}`, `duration=${name}`]),
+  ]);
 }
 
 /** Returns the readings in which one of the fields is the end or the duration. */

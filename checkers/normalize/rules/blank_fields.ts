@@ -33,43 +33,71 @@ interface Displaced {
 export const blankFields: Rule = {
   name: "blank-fields",
   apply(context) {
-    const { operations, mapping } = context;
+    const { operations } = context;
     for (const role of [...DATA_ROLES, ...LABEL_ROLES]) {
-      const blank = blankField(operations, role);
-      if (blank === undefined || mapping.roleOf(blank) !== undefined) continue;
-      const all = operations.flatMap((operation) =>
-        displacedIn(operation, role, context)
-      );
-      const isLabel = LABEL_ROLES.some((label) => label === role);
-      const displaced = all.find(({ value }) =>
-        isLabel ? !sameJson(value, all[0].value) : !isZeroValue(value)
-      );
-      if (displaced === undefined) continue;
-      const { operation, field, value } = displaced;
-      throw refusal(
-        operation,
-        `"${blank}" is empty or zero in every operation, but "${field}" is ` +
-          `${show(value)} here, and either could be the ${role} of the ` +
-          `${operation.f}. If "${blank}" is never set, add ` +
-          `${asFlags(`ignore=${blank}`)}. Otherwise, add ` +
-          asFlags(`${role}=${blank}`),
-      );
+      refuseDisplacement(operations, role, "operation", context);
+    }
+    // Updates may use an output field that the recorder leaves unset in reads.
+    const queries = operations.filter(({ schema }) => schema.kind === "query");
+    for (const [f, group] of Map.groupBy(queries, ({ f }) => f)) {
+      refuseDisplacement(group, "output", f, context);
     }
   },
 };
 
-/** Returns the field that gives a role a zero value in every operation. */
+/**
+ * @param noun the name of one of the operations in the message
+ * @throws {HistoryError} if a blank field keeps another field from having a role
+ */
+function refuseDisplacement(
+  operations: readonly Operation[],
+  role: CheckedRole,
+  noun: string,
+  context: Context,
+): void {
+  const blank = blankField(operations, role);
+  if (blank === undefined || context.mapping.roleOf(blank) !== undefined) {
+    return;
+  }
+  const all = operations
+    .filter(({ recorded: { request, response = request } }) =>
+      fieldOf(response, role) === blank
+    )
+    .flatMap((operation) => displacedIn(operation, role, context));
+  const isLabel = LABEL_ROLES.some((label) => label === role);
+  const displaced = all.find(({ value }) =>
+    isLabel ? !sameJson(value, all[0].value) : !isZeroValue(value)
+  );
+  if (displaced === undefined) return;
+  const { operation, field, value } = displaced;
+  throw refusal(
+    operation,
+    `"${blank}" is empty or zero in every ${noun}, but "${field}" is ` +
+      `${show(value)} here, and either could be the ${role} of the ` +
+      `${operation.f}. If "${blank}" is never set, add ` +
+      `${asFlags(`ignore=${blank}`)}. Otherwise, add ` +
+      asFlags(`${role}=${blank}`),
+  );
+}
+
+/**
+ * Returns a field that has a role in some operations, and a zero value in each
+ * of them. Other operations may take the role from another field.
+ */
 function blankField(
   operations: readonly Operation[],
   role: CheckedRole,
 ): string | undefined {
-  let field: string | undefined;
+  const blank = new Set<string>();
+  const filled = new Set<string>();
   for (const { recorded: { request, response = request } } of operations) {
-    const hasData = !isZeroValue(request[role]) || !isZeroValue(response[role]);
-    if (hasData || response[role] === undefined) return undefined;
-    if (response[role] !== null) field = fieldOf(response, role);
+    // Standard events have no other fields that could be displaced.
+    if (response.source === undefined && request.source === undefined) continue;
+    if (!isZeroValue(request[role])) filled.add(fieldOf(request, role));
+    if (isNothing(response[role])) continue;
+    (isZeroValue(response[role]) ? blank : filled).add(fieldOf(response, role));
   }
-  return field;
+  return [...blank].find((field) => !filled.has(field));
 }
 
 function displacedIn(

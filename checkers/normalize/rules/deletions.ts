@@ -30,14 +30,21 @@ export const deletions: Rule = {
     if (!operations.some(({ schema }) => schema.kind === "deletion")) return;
     // A value that writes return as well may only be an acknowledgment.
     const ofWrites = new Set(
-      operations.filter(({ schema, resultFrom }) =>
-        schema.kind === "update" && resultFrom !== "value"
+      operations.filter(({ schema, argument, result, resultFrom }) =>
+        schema.kind === "update" &&
+        (resultFrom !== "value" || !sameJson(result, argument))
       ).map(({ result }) => result),
     );
+    // If every update returns `true`, that is how the client reports success.
+    const isAlwaysTrue = ofWrites.has(true) &&
+      operations.every(({ schema, outcome, result }) =>
+        schema.kind !== "deletion" || outcome !== "ok" || result === true
+      );
     for (const operation of operations) {
       if (operation.schema.kind !== "deletion") continue;
-      if (operation.outcome !== "ok") operation.result = undefined;
-      else readDeletion(operation, ofWrites, context, assume);
+      if (operation.outcome !== "ok" || isAlwaysTrue) {
+        operation.result = undefined;
+      } else readDeletion(operation, ofWrites, context, assume);
     }
   },
 };
@@ -75,9 +82,11 @@ function readDeletion(
     (report ? "removing a value." : "finding nothing.");
   assume(text, operation);
   if (!isCount || resultFrom === "value" || ofWrites.has(report)) {
+    // A result of false may also report a failure, but `found: false` cannot.
+    const mayBeFailure = report === false && !isSilent;
     log.doubt(
       `${text} However, ${report} may say nothing about the key.`,
-      `${f}.${word}=${report === false ? "info" : "ok"}`,
+      `${f}.${word}=${mayBeFailure ? "info" : "ok"}`,
     );
   }
   if (report) operation.result = report;

@@ -1,11 +1,13 @@
 /**
  * Finds out where a flag such as `applied` is in use. A recorder that writes
  * every field of a struct writes `false` for the flags that it never set, so
- * one record cannot show whether `false` reports a failure.
+ * one record cannot show whether `false` reports a failure. Another recorder may omit every `false` instead.
  *
  * @module
  */
-import { type Operation } from "../operation.ts";
+import { nameInPath } from "../../formats/field_names.ts";
+import { unknownMeaning } from "../advice.ts";
+import { type Context, lineOf, type Operation } from "../operation.ts";
 
 /** The use of one flag in a history. */
 export interface FlagUse {
@@ -52,4 +54,39 @@ function survey(operations: readonly Operation[], field: string): FlagUse {
     padsAll: varying.size === 0 && alwaysFalse.size > 1,
     isEverTrue,
   };
+}
+
+/**
+ * Gives the value `null` to a flag that an operation lacks, if other
+ * operations of its function set the flag and it has no other outcome.
+ *
+ * @throws {HistoryError} unless a `--map` entry gives that `null` a meaning
+ */
+export function addOmittedFlags(
+  { operations, mapping, isChecked }: Context,
+): void {
+  if (!isChecked) return;
+  const flagOf = new Map<string, string>();
+  for (const { f, signals } of operations) {
+    for (const { field, role, value } of signals) {
+      if (role === "success" && value === true) flagOf.set(f, field);
+    }
+  }
+  if (flagOf.size === 0) return;
+  for (const operation of operations) {
+    const { f, signals, recorded: { response, irregularEnd } } = operation;
+    const field = flagOf.get(f);
+    const hasOutcome = signals.length > 0 || irregularEnd !== undefined ||
+      response === undefined || (response.type ?? "return") !== "return";
+    if (field === undefined || hasOutcome) continue;
+    if (mapping.meaningOf("null", f, field) === undefined) {
+      throw unknownMeaning(
+        `the ${f} has no field "${field}", which is true in another ${f}`,
+        lineOf(operation),
+        `${nameInPath(field)}.null`,
+        ["ok", "fail", "info", "absent", "mismatch"],
+      );
+    }
+    operation.signals = [{ field, role: "success", value: null }];
+  }
 }

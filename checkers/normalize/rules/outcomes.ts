@@ -36,7 +36,7 @@ import { fieldOf, type Signal } from "../records/parts.ts";
 import { unknownWord } from "../records/suggestions.ts";
 import { isCompareAndSet } from "../schema.ts";
 import { isNothing, isZeroValue } from "../values.ts";
-import { type FlagUse, flagUses } from "./false_flags.ts";
+import { addOmittedFlags, type FlagUse, flagUses } from "./false_flags.ts";
 
 /**
  * The interpretation of one signal (a field that indicates the outcome). It is
@@ -99,6 +99,7 @@ interface Evidence extends Signal {
 export const outcomes: Rule = {
   name: "outcomes",
   apply(context, assume) {
+    addOmittedFlags(context);
     const flags = flagUses(context.operations);
     for (const operation of context.operations) {
       const { response, irregularEnd } = operation.recorded;
@@ -223,7 +224,14 @@ function decide(
       if (isSingleWord(signal.value) && !find("fail")) {
         throw refuseWord(operation, signal);
       }
-      readMessage(operation, signal, isStatedOk, assume);
+      refuseAmbiguousMessage(operation, signal, isStatedOk);
+      readMessage(
+        operation,
+        signal,
+        signal.reading === "message" ? find("unsuccessful") : undefined,
+        context,
+        assume,
+      );
       break;
     case "unsuccessful":
       readUnsuccessful(
@@ -452,16 +460,11 @@ function refuseWord(
   return unknownWord(field, value, lineOf(operation), { scope });
 }
 
-/**
- * Interprets a free-text error message. The operation is marked as
- * indeterminate unless the message is ambiguous, in which case the history is
- * rejected.
- */
-function readMessage(
+/** Rejects the history if a free-text error message could hide an observation. */
+function refuseAmbiguousMessage(
   operation: Operation,
   signal: Signal,
   isStatedOk: boolean,
-  assume: Assume,
 ): void {
   const { field, value } = signal;
   if (isStatedOk) {
@@ -489,11 +492,39 @@ function readMessage(
       ["absent", "fail", "info"],
     );
   }
-  operation.outcome = "info";
+}
+
+/**
+ * Interprets a free-text error message. The operation is indeterminate, unless a
+ * flag also denies its success. In that case, the stricter reading is a definite
+ * failure, and the other reading raises a doubt.
+ *
+ * @param denial a flag such as `success: false`
+ */
+function readMessage(
+  operation: Operation,
+  { field, value }: Signal,
+  denial: Signal | undefined,
+  { log, isChecked }: Context,
+  assume: Assume,
+): void {
   operation.error ??= value;
-  assume(
-    `An operation with an error message in "${field}" is indeterminate.`,
-    operation,
+  if (denial === undefined || !isChecked || operation.schema.kind === "query") {
+    operation.outcome = "info";
+    const text =
+      `An operation with an error message in "${field}" is indeterminate.`;
+    return assume(text, operation);
+  }
+  operation.outcome = "fail";
+  const text =
+    `An operation with "${denial.field}" set to false and an error ` +
+    "message is read as a definite failure.";
+  assume(text, operation);
+  const flag = `${nameInPath(denial.field)}.false`;
+  log.doubt(
+    `${text} It may instead have taken effect.`,
+    `${flag}=info`,
+    `${flag}=fail`,
   );
 }
 

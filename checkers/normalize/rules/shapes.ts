@@ -18,6 +18,7 @@ import {
   type Rule,
 } from "../operation.ts";
 import { refuseForeignResults } from "./foreign_results.ts";
+import { ReadingsError } from "../advice.ts";
 import { missingField } from "../records/suggestions.ts";
 import { type Opaque, type Query, type Update } from "../schema.ts";
 import { isNothing, isRecord, isScalar } from "../values.ts";
@@ -181,8 +182,13 @@ function checkArgument(
   if (
     schema.argument === "from-to" && isScalar(argument) && others.length > 0
   ) {
-    const problem = `the ${f} of ${show(argument)} has no new value`;
-    throw missingField(problem, lineOf(operation), "to", others);
+    const problem = `the ${f} of ${
+      show(argument)
+    } has only one of its two values`;
+    const readings = others.flatMap((
+      name,
+    ) => [[`from=${name}`], [`to=${name}`]]);
+    throw new ReadingsError(problem, lineOf(operation), readings);
   }
   throw refusal(
     operation,

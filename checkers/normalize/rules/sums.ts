@@ -45,6 +45,7 @@ export const sums: Rule = {
         log.doubt(
           `${text} However, the result may be just an acknowledgment of the ${name}.`,
           entry,
+          areAmbiguous ? undefined : `f.${name}=addAndGet`,
         );
       }
     }

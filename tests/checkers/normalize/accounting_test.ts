@@ -46,7 +46,39 @@ const [SET, UNSET] = [{ applied: true }, { applied: false }];
 
 type Case = readonly [string, string, Verdict["valid"], string[]?];
 
+const rejected = { success: false, error: "write rejected: read-only replica" };
+/** A flag that the recorder omits when it is false. */
+const omitted = operations(put(1, { applied: true }), put(2), get(1));
+
 const cases: readonly Case[] = [
+  [
+    "a rejected write that is read",
+    operations(put(1), put(2, rejected), get(2)),
+    "unknown",
+  ],
+  [
+    "the same, confirmed as a failure",
+    operations(put(1), put(2, rejected), get(2)),
+    false,
+    ["success.false=fail"],
+  ],
+  [
+    "a rejected write that is not read",
+    operations(put(1), put(2, rejected), get(1)),
+    true,
+  ],
+  ["a flag that is omitted when it is false", omitted, "refused"],
+  ["the same, as a failure", omitted, true, ["applied.null=fail"]],
+  ["the same, as a success", omitted, false, ["applied.null=ok"]],
+  [
+    "a status inside an object",
+    operations(
+      put(1, { status: { code: "ok" } }),
+      get(2, { status: { code: "ok" } }),
+    ),
+    false,
+    ["status=status.code"],
+  ],
   [
     "a stale read with an unset flag",
     operations(put(1, ok(SET)), put(2, ok(SET)), get(1, ok(UNSET))),

@@ -279,6 +279,12 @@ const advice:
       ["type=msg"],
     ],
     [
+      "nothing if a field can be either value of a cas",
+      operations({ op: "cas", prev: 1, value: 2 }),
+      "cas-register",
+      [],
+    ],
+    [
       "no function for an unknown name",
       operations({ op: "fetch", value: ["a"] }),
       "total-queue",
@@ -297,6 +303,30 @@ for (const [name, text, model, expected] of advice) {
     assert.deepEqual((await refusalOf(text, model)).suggestions, expected);
   });
 }
+
+Deno.test("interpretation: a log line may be written at the end of its operation", async () => {
+  // The read overlaps the second write only if each time is an end.
+  const text = jsonLines([
+    { client: 0, ...put(1), ts: 10, took: 1 },
+    { client: 0, ...put(2), ts: 20, took: 1 },
+    { client: 1, ...get(1), ts: 30, took: 15 },
+  ]);
+  const { message, suggestions } = await refusalOf(text, "register");
+  assert.match(message, /start=ts.*end=ts/);
+  assert.deepEqual(suggestions, []);
+  const verdictWith = (entry: string) =>
+    outcome(text, "register", { map: [entry, "duration=took"] });
+  assert.equal(await verdictWith("end=ts"), true);
+  assert.equal(await verdictWith("start=ts"), false);
+});
+
+Deno.test("interpretation: times that are objects are named as the problem", async () => {
+  const text = operations(put(1, { start: { secs: 1 }, end: { secs: 2 } }));
+  assert.match(
+    (await refusalOf(text, "register")).message,
+    /time \{"secs":1\}/,
+  );
+});
 
 Deno.test("interpretation: a malformed start time is not taken for a function", async () => {
   const { line, message } = await refusalOf(

@@ -154,3 +154,10 @@ Deno.test("custom models: a status that the model cannot see makes the verdict u
     "unknown",
   );
 });
+
+Deno.test("custom models: a finding shows that an update returned false", async () => {
+  const add = { f: "add", input: "a", output: false, start: 1, end: 2 };
+  const model = { name: "never", init: 0, step: () => undefined };
+  const { explanation } = check(await readText(fileOf([add])), model);
+  assert.match(`${explanation}`, /false/);
+});

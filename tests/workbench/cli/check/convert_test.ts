@@ -34,7 +34,7 @@ Deno.test("convert: a record becomes zero, one or several records", async () => 
     null,
     2,
   ]);
-  assertMentions(history.notes.join(), "dropped 1 of 3");
+  assertMentions(history.notes.join(), "1 of 3");
   assert.equal(check(history, "register").valid, false);
 });
 

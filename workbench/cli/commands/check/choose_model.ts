@@ -128,5 +128,6 @@ export function whyNoModel({ contents: { recording } }: Source): string {
   }
   return `no model has the functions ${listed}. Choose a model with --model ` +
     "(check --help lists them), and rename each function that the model " +
-    `lacks with ${asFlags("f.FUNCTION=NAME")}`;
+    `lacks with ${asFlags("f.FUNCTION=NAME")}. If no model fits, write your ` +
+    "own; see docs/extending.md";
 }
