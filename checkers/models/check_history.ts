@@ -38,7 +38,7 @@ export interface CheckOptions {
    * The limits at which the search for a linearization gives up. They apply
    * only to a custom model.
    *
-   * @default 20 million configurations or 900 MB, which takes about a minute
+   * @default 20 million configurations or 900 MB, which takes a minute or more
    */
   readonly limits?: Limits;
   /**

@@ -4,10 +4,14 @@
  * @module
  */
 import { UsageError } from "../../../checkers/util/flags.ts";
+import { RunError } from "../../cluster/nodes/node_host.ts";
 import { usage, wantsHelp } from "../../run/arguments.ts";
 import { runCommand } from "../command.ts";
 import { command } from "../commands/check/check.ts";
-import { parseCheckOptions } from "../commands/check/options.ts";
+import {
+  loadCustomModel,
+  parseCheckOptions,
+} from "../commands/check/options.ts";
 import { statSync } from "node:fs";
 
 /**
@@ -15,7 +19,7 @@ import { statSync } from "node:fs";
  * must run from source instead.
  */
 export async function tryCheck(args: readonly string[]): Promise<void> {
-  if (wantsHelp(args) || !checksOnlyFiles(args)) return;
+  if (wantsHelp(args) || !await checksOnlyFiles(args)) return;
   const needsNoCleanup = true;
   await runCommand(
     "workbench check",
@@ -26,19 +30,31 @@ export async function tryCheck(args: readonly string[]): Promise<void> {
 }
 
 /**
- * Returns whether the arguments are correct and name only history files and
- * built-in checks. A user's module imports the sources, whose classes differ
- * from their copies in the bundle, and a run folder may refer to such a module.
+ * Whether the bundle may import a user's model or converter. Node.js can load
+ * them only with the hooks of the complete program.
  */
-function checksOnlyFiles(args: readonly string[]): boolean {
+const IMPORTS_TYPESCRIPT: boolean =
+  globalThis.navigator?.userAgent.startsWith("Deno") ?? false;
+
+/**
+ * Returns whether the arguments are correct and name only history files. A
+ * custom workload imports the sources, whose classes differ from their copies in
+ * the bundle, and a run folder may refer to such a workload. A model or a
+ * converter exchanges only data with the checker.
+ */
+async function checksOnlyFiles(args: readonly string[]): Promise<boolean> {
   try {
+    if (IMPORTS_TYPESCRIPT) await loadCustomModel(args);
     const { names, convert } = parseCheckOptions(args);
-    return convert === undefined &&
+    return (convert === undefined || IMPORTS_TYPESCRIPT) &&
       names.every((name) => name === "-" || statSync(name).isFile());
   } catch (error) {
-    // A user's module is an unknown name here, because it has not been loaded.
+    // A custom workload is an unknown name here, because it has not been loaded.
+    // The complete program reports every other error.
     const isFileError = error instanceof Error && "code" in error;
-    if (error instanceof UsageError || isFileError) return false;
+    const isUserError = error instanceof UsageError ||
+      error instanceof RunError;
+    if (isUserError || isFileError) return false;
     throw error;
   }
 }

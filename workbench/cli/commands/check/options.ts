@@ -164,6 +164,15 @@ export async function loadCustomChecker(
   args: readonly string[],
 ): Promise<void> {
   await loadCustomWorkload(args);
+  await loadCustomModel(args);
+}
+
+/**
+ * Loads a custom model if `--model` names a file.
+ *
+ * @throws {RunError} if the file cannot be loaded
+ */
+export async function loadCustomModel(args: readonly string[]): Promise<void> {
   const model = flagTextIn(args, "model");
   if (model !== undefined && isModulePath(model)) {
     const { loadChoice } = await import("../../../cluster/user_module.ts");
