@@ -152,3 +152,19 @@ Deno.test("deletes: a key that starts with a value is null only after a delete",
   assert.equal(check(undefined, miss, remove), true);
   assert.equal(check(undefined, [["r", "x", 0]], miss, remove), false);
 });
+
+Deno.test("deletes: a zero value that may mean a missing key is not called stale", () => {
+  const check = (initial: unknown, ...txns: Step[][]) =>
+    checkRwRegisterFromInitial(sequential(...txns), {
+      consistencyModels: [],
+      initial,
+    }).valid;
+  const write: Step[] = [["w", "x", 1]];
+  const remove: Step[] = [["w", "x", null]];
+  for (const zero of [0, "", false]) {
+    const read: Step[] = [["r", "x", zero]];
+    assert.equal(check(undefined, read, write, remove, read), "unknown");
+    assert.equal(check(undefined, read, write, read, remove), false);
+    assert.equal(check(zero, read, write, remove, read), false);
+  }
+});
