@@ -126,11 +126,10 @@ export function judgePrepared(
     const { recording } = ambiguity;
     const doubts = ambiguity.doubts.filter(({ isUnchecked }) => !isUnchecked);
     const unchecked = ambiguity.doubts.filter(({ isUnchecked }) => isUnchecked);
-    if (
-      result.valid === false && doubts.length > 0 &&
-      !isInvalidEitherWay(recording, doubts, judge, checkerOptions)
-    ) {
-      result = inDoubt(result, doubts);
+    const isInvalid = (lenient: readonly Doubt[]): boolean =>
+      isInvalidEitherWay(recording, lenient, judge, checkerOptions);
+    if (result.valid === false && doubts.length > 0 && !isInvalid(doubts)) {
+      result = inDoubt(result, decisive(doubts, isInvalid));
     } else if (result.valid === true && unchecked.length > 0) {
       result = combine(result, uncheckedResult(unchecked));
     }
@@ -160,9 +159,28 @@ export function normalizeFor(recording: Recording, judge: Judge): Normalized {
   ], functions);
 }
 
+/** The largest number of ambiguities that are worth one more check each. */
+const MAX_DOUBTS_TO_NARROW = 6;
+
 /**
- * Checks whether the history is still invalid when every ambiguity in the file
- * is given its lenient interpretation.
+ * Returns the ambiguities on which the verdict depends, so that the advice does
+ * not weaken the check more than necessary. Returns all of them if there is no
+ * single smallest set.
+ */
+function decisive(
+  doubts: readonly Doubt[],
+  isInvalid: (lenient: readonly Doubt[]) => boolean,
+): readonly Doubt[] {
+  if (doubts.length === 1 || doubts.length > MAX_DOUBTS_TO_NARROW) {
+    return doubts;
+  }
+  const needed = doubts.filter((_, i) => isInvalid(doubts.toSpliced(i, 1)));
+  return needed.length === 0 || isInvalid(needed) ? doubts : needed;
+}
+
+/**
+ * Checks whether the history is still invalid when the given ambiguities have
+ * their lenient interpretation.
  */
 function isInvalidEitherWay(
   recording: Recording,
