@@ -133,6 +133,13 @@ Deno.test("merge: the logs of several clients are one history in order of time",
   assert.equal(valid.code, 0, valid.err);
   assertMentions(valid.out, "common clock");
   assert.equal((await merge("reader", "second", "first")).code, 1);
+  const apart = await folder.check(
+    "--no-report",
+    "--model=register",
+    "reader.jsonl",
+    "first.jsonl",
+  );
+  assertMentions(apart.out, "add --merge");
   const refused = await merge("first", "untimed");
   assert.equal(refused.code, 2);
   assertMentions(refused.err, "line 1 of untimed.jsonl");

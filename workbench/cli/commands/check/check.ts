@@ -215,6 +215,12 @@ async function checkAll(
       say(`${"unreadable".padEnd(11)} ${problem}`);
     }
   }
+  if (counts.invalid + counts.unknown > 0) {
+    say(
+      "\nEach file was checked as a separate history. If the files are parts " +
+        "of one history, such as one log per client, add --merge.",
+    );
+  }
   const valid = worst(verdicts);
   const findings = histories.filter((history) => history.valid !== true)
     .map((history) => `${history.history}: ${history.findings[0]}`);
