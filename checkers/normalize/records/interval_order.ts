@@ -112,11 +112,10 @@ function readTimes(
     const [{ request, line }] = operations;
     const problem = "the operations have start times, but none has an end " +
       "time or a duration in the same unit";
-    throw new ReadingsError(
-      problem,
-      line,
-      endsOf(unusedFields(request, isTimeLike)),
-    );
+    const fields = unusedFields(request, isTimeLike);
+    // A name such as `ret` can stand for the result or the time of the return.
+    if (isTimeLike(request.output)) fields.push(fieldOf(request, "output"));
+    throw new ReadingsError(problem, line, endsOf(fields));
   }
   const times = clock.end();
   for (const [position, { request, line }] of operations.entries()) {

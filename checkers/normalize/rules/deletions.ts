@@ -87,20 +87,25 @@ function readDeletion(
     log.doubt(
       `${text} However, ${report} may say nothing about the key.`,
       `${f}.${word}=${mayBeFailure ? "info" : "ok"}`,
+      report ? undefined : `${f}.${word}=absent`,
     );
   }
   if (report) operation.result = report;
   else setFoundNothing(operation);
 }
 
-/** Returns whether the outcome fields say that the key existed, if they do. */
+/**
+ * Returns whether the outcome fields say that the key existed, if they do. A
+ * flag that is true takes precedence, because one that is false may be unset.
+ */
 function reportInSignals(operation: Operation): boolean | undefined {
+  let report: boolean | undefined;
   for (const signal of operation.signals) {
     const { role, value } = signal;
-    if (role === "found" || isRemovalFlag(signal, operation)) {
-      return value === true;
+    if (role === "found" || isRemovalFlag(signal)) report ||= value === true;
+    else if (typeof value === "string" && EXISTED.test(fold(value))) {
+      return true;
     }
-    if (typeof value === "string" && EXISTED.test(fold(value))) return true;
   }
-  return undefined;
+  return report;
 }

@@ -381,12 +381,8 @@ function mappedMeaning(
 }
 
 /** Checks for a flag such as `deleted`, which is the result of a deletion. */
-export function isRemovalFlag(
-  { field, role }: Signal,
-  { schema }: Operation,
-): boolean {
-  return schema.kind === "deletion" && role === "success" &&
-    /^(is)?deleted$/.test(fold(nameInPath(field)));
+export function isRemovalFlag({ field, role }: Signal): boolean {
+  return role === "success" && /^(is)?deleted$/.test(fold(nameInPath(field)));
 }
 
 /** Interprets one signal, or returns undefined if it says nothing. */
@@ -397,7 +393,9 @@ function evidenceOf(
 ): Evidence | undefined {
   const { field, role, value } = signal;
   let mapped = mappedMeaning(signal, operation, context);
-  if (mapped === undefined && isRemovalFlag(signal, operation)) {
+  const { kind } = operation.schema;
+  const isResult = kind === "deletion" || kind === "query" && value === false;
+  if (mapped === undefined && isResult && isRemovalFlag(signal)) {
     return undefined;
   }
   const standard = mapped ?? read(signal);

@@ -266,7 +266,7 @@ class StepReader {
       `${modelName} has no step ${show(word)}`,
       lineOf(this.operation),
       [`${word}`],
-      names,
+      deletion === undefined ? names : [...names, "delete"],
     );
   }
 }

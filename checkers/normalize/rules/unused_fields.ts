@@ -21,7 +21,12 @@ import {
   type Operation,
   type Rule,
 } from "../operation.ts";
-import { isFailure, meaningOfWord, topicOf } from "../outcome_words.ts";
+import {
+  isFailure,
+  meaningOfWord,
+  observationIn,
+  topicOf,
+} from "../outcome_words.ts";
 import { isNothing, isScalar, isZeroValue } from "../values.ts";
 
 type Resemblance =
@@ -54,7 +59,7 @@ const MAX_LISTED = 20;
 
 /**
  * The rule that rejects a history if an unused field contains a word, such as
- * `timeout`, that contradicts the assumed outcome. It runs early, because later
+ * `timeout`, that contradicts or refines the assumed outcome. It runs early, because later
  * rules expect every successful operation to have a result.
  */
 export const unusedOutcomes: Rule = {
@@ -77,14 +82,25 @@ function outcomeRole(
 ): "status" | "error" | undefined {
   const { outcome, recorded, signals } = operation;
   if (typeof value !== "string") return undefined;
-  if (outcome === "fail") {
-    const isStandard = recorded.response?.type === "fail" ||
-      signals.some((signal) => signal.value === "fail");
-    return !isStandard && topicOf(value) === "timeout" ? "error" : undefined;
-  }
-  if (outcome !== "ok" || isStated(operation)) return undefined;
   const meaning = meaningOfWord(value);
-  return meaning !== undefined && isFailure(meaning) ? "status" : undefined;
+  if (outcome === "ok") {
+    const isContrary = meaning !== undefined && isFailure(meaning);
+    return isContrary && !isStated(operation) ? "status" : undefined;
+  }
+  const isStandard = recorded.response === undefined ||
+    recorded.response.type === outcome ||
+    signals.some((signal) => signal.value === outcome);
+  if (isStandard) return undefined;
+  if (outcome === "fail" && topicOf(value) === "timeout") return "error";
+  // The field may give the reason that a status such as `error` leaves open.
+  const hasReason = signals.some((signal) =>
+    signal.role === "error" && !isZeroValue(signal.value) ||
+    meaningOfWord(signal.value) === "info" ||
+    observationIn(signal.value) !== undefined
+  );
+  const saysMore = observationIn(value) !== undefined ||
+    outcome === "info" && meaning === "fail";
+  return saysMore && !hasReason ? "error" : undefined;
 }
 
 export const unusedFields: Rule = {
@@ -105,11 +121,39 @@ export const unusedFields: Rule = {
         if (role !== undefined) throw refuse(name, value, role, operation);
       }
     }
+    const deletion = context.operations
+      .find(({ deletes, outcome }) => deletes && outcome === "ok");
+    for (const name in deletion?.unused) refuseDeletionResult(name, context);
     if (fields.size > 0) {
       context.log.observe(describeUnused([...fields.keys()]));
     }
   },
 };
+
+/**
+ * Rejects the history if a field, whatever its name, looks like the result of
+ * deletions that have no other result. Every successful deletion has a flag or
+ * a count of 0 or 1 in such a field, and no other operation sets it.
+ */
+function refuseDeletionResult(name: string, { operations }: Context): void {
+  let first: Operation | undefined;
+  for (const operation of operations) {
+    const { deletes, outcome, schema, result, unused } = operation;
+    const value = unused?.[name];
+    if (!deletes) {
+      if (isZeroValue(value)) continue;
+      return;
+    }
+    if (outcome !== "ok") continue;
+    const lacksResult = schema.kind === "deletion" && result === undefined;
+    const isReport = typeof value === "boolean" || value === 0 || value === 1;
+    if (!lacksResult || !isReport) return;
+    if (value) first ??= operation;
+  }
+  if (first === undefined) return;
+  const deletion = { ...first, f: first.recorded.f };
+  throw refuse(name, first.unused?.[name], "output", deletion);
+}
 
 /** Returns the note that lists the unused fields. */
 export function describeUnused(names: readonly string[]): string {

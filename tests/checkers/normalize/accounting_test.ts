@@ -50,7 +50,43 @@ const rejected = { success: false, error: "write rejected: read-only replica" };
 /** A flag that the recorder omits when it is false. */
 const omitted = operations(put(1, { applied: true }), put(2), get(1));
 
+/** A read whose status leaves the reason to a field without a role. */
+const missed = (status: string) =>
+  operations(put(1), { op: "get", status, why: "not_found" });
+const removedTwice = operations(put(1), del({ n: 1 }), del({ n: 1 }));
+/** A struct that has flags for both reads and deletes. */
+const struct = (found: boolean, deleted: boolean) => ({ found, deleted });
+
 const cases: readonly Case[] = [
+  ["an error whose reason is in an unused field", missed("error"), "refused"],
+  ["the same, for a failure", missed("failed"), "refused"],
+  ["the same, with the field mapped", missed("error"), false, ["error=why"]],
+  ["the same, after a timeout", missed("timeout"), true],
+  ["the results of deletes in an unused field", removedTwice, "refused"],
+  ["the same, with the field mapped", removedTwice, false, ["output=n"]],
+  [
+    "a count that other operations have as well",
+    operations(put(1, { n: 1 }), del({ n: 1 }), del({ n: 1 })),
+    true,
+  ],
+  [
+    "a delete that sets one of two flags",
+    operations(
+      put(1, struct(false, false)),
+      del(struct(false, true)),
+      get(null, struct(false, false)),
+    ),
+    true,
+  ],
+  [
+    "a stale read beside the unset flag of deletes",
+    operations(
+      put(1, struct(false, false)),
+      get(2, struct(true, false)),
+      del(struct(false, true)),
+    ),
+    false,
+  ],
   [
     "a rejected write that is read",
     operations(put(1), put(2, rejected), get(2)),
@@ -289,4 +325,19 @@ Deno.test("an operation that the checker does not receive is counted", async () 
     countOutcomes(history, recordedCount),
     { checked: 2, failed: 0, indeterminate: 0, ignored: 1 },
   );
+});
+
+Deno.test("advice names only the ambiguities that decide the verdict", async () => {
+  const text = operations(
+    put(1),
+    del({ result: true }),
+    put(2),
+    del({ result: false }),
+  );
+  const { valid, report } = await verdictOn(text, "kv");
+  assert.equal(valid, "unknown");
+  assert.match(report, /With --map delete\.false=absent it is invalid/);
+  assert.doesNotMatch(report, /delete\.true=/);
+  const map = ["delete.false=absent"];
+  assert.equal((await verdictOn(text, "kv", { map })).valid, false);
 });
