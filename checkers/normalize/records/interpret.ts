@@ -9,7 +9,7 @@ import { HistoryError } from "../../formats/format.ts";
 import { partAt } from "../../formats/merge.ts";
 import { withTestedAdvice } from "../advice.ts";
 import { Assumptions } from "../assumptions.ts";
-import { Mapping } from "../mapping.ts";
+import { asFlags, Mapping } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { Decoder } from "./decoder.ts";
 import { inFileOrder, orderEvents, orderMergedEvents } from "./event_order.ts";
@@ -120,6 +120,7 @@ function interpretRecords(
     );
   }
   pairing.end();
+  refuseResultAsEnd(decoder.roles);
 
   const { style, operations, processes } = pairing;
   return {
@@ -134,6 +135,23 @@ function interpretRecords(
     fields: decoder.roles,
     log,
   };
+}
+
+/**
+ * Rejects a file with durations in which a field such as `response` is a result
+ * in some records and would be taken for the end time in others.
+ */
+function refuseResultAsEnd(fields: Recording["fields"]): void {
+  if (!fields.values().some((roles) => roles.has("duration"))) return;
+  for (const [name, roles] of fields) {
+    if (!roles.has("end") || !roles.has("output")) continue;
+    throw new HistoryError(
+      `the field "${name}" looks like a result in some records and like an ` +
+        `end time in others. If it is the result, add ${
+          asFlags(`output=${name}`)
+        }`,
+    );
+  }
 }
 
 function timelineOf(

@@ -573,7 +573,11 @@ function readUnsuccessful(
   const refused = isCompareAndSet(operation.schema) ? "mismatch" : "fail";
   const flag = `${nameInPath(field)}.false`;
   log.doubt(
-    `${text} It may instead have timed out.`,
+    `${text} It may instead have timed out${
+      operation.unused === undefined
+        ? ""
+        : ` (if a field gives the reason, use ${asFlags("error=FIELD")})`
+    }.`,
     `${flag}=info`,
     `${flag}=${findsNothing ? "absent" : refused}`,
   );

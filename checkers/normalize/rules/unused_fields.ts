@@ -121,45 +121,62 @@ export const unusedFields: Rule = {
         if (role !== undefined) throw refuse(name, value, role, operation);
       }
     }
-    const deletion = context.operations
-      .find(({ deletes, outcome }) => deletes && outcome === "ok");
-    for (const name in deletion?.unused) refuseDeletionResult(name, context);
-    if (fields.size > 0) {
-      context.log.observe(describeUnused([...fields.keys()]));
-    }
+    refuseHiddenResults(context.operations);
+    const names = [...fields.keys()];
+    if (names.length > 0) context.log.observe(describeUnused(names));
   },
 };
 
 /**
- * Rejects the history if a field, whatever its name, looks like the result of
- * deletions that have no other result. Every successful deletion has a flag or
- * a count of 0 or 1 in such a field, and no other operation sets it.
+ * Rejects the history if a field, whatever its name, looks like the result of a
+ * function whose result matters but was not found. Every successful operation of
+ * that function has a flag or a count of 0 or 1 in such a field, and no other
+ * function sets it.
  */
-function refuseDeletionResult(name: string, { operations }: Context): void {
-  let first: Operation | undefined;
-  for (const operation of operations) {
-    const { deletes, outcome, schema, result, unused } = operation;
-    const value = unused?.[name];
-    if (!deletes) {
-      if (isZeroValue(value)) continue;
-      return;
+function refuseHiddenResults(operations: readonly Operation[]): void {
+  const silent = Map.groupBy(
+    operations.filter(lacksResult),
+    ({ recorded }) => recorded.f,
+  );
+  for (const [f, group] of silent) {
+    for (const name in group[0].unused) {
+      const valueOf = ({ unused }: Operation): unknown => unused?.[name];
+      const isReport = (operation: Operation): boolean =>
+        REPORTS.includes(valueOf(operation));
+      const isSetElsewhere = (operation: Operation): boolean =>
+        operation.recorded.f !== f && !isZeroValue(valueOf(operation));
+      if (!group.every(isReport) || !group.some(valueOf)) continue;
+      if (operations.some(isSetElsewhere)) continue;
+      // A decision that is always positive agrees with the assumed success.
+      const telling = group.find((operation) =>
+        operation.deletes || !valueOf(operation)
+      );
+      if (telling === undefined) continue;
+      throw refuse(name, valueOf(telling), "output", { ...telling, f });
     }
-    if (outcome !== "ok") continue;
-    const lacksResult = schema.kind === "deletion" && result === undefined;
-    const isReport = typeof value === "boolean" || value === 0 || value === 1;
-    if (!lacksResult || !isReport) return;
-    if (value) first ??= operation;
   }
-  if (first === undefined) return;
-  const deletion = { ...first, f: first.recorded.f };
-  throw refuse(name, first.unused?.[name], "output", deletion);
+}
+
+/** The values with which a result can say yes or no. */
+const REPORTS: readonly unknown[] = [true, false, 0, 1];
+
+/** Checks for a deletion or a decision that is merely assumed to have succeeded. */
+function lacksResult(operation: Operation): boolean {
+  const { schema, outcome, result, resultFrom, signals } = operation;
+  if (outcome !== "ok") return false;
+  if (schema.kind === "deletion") return result === undefined;
+  return schema.kind === "update" && schema.result === "decision" &&
+    (resultFrom === "value" || isNothing(result)) &&
+    !signals.some(({ role }) => role === "success");
 }
 
 /** Returns the note that lists the unused fields. */
 export function describeUnused(names: readonly string[]): string {
   const listed = names.slice(0, MAX_LISTED).map((name) => `"${name}"`);
   if (names.length > MAX_LISTED) listed.push("...");
-  return `These fields were not used: ${listed.join(", ")}.`;
+  return `These fields were not used: ${listed.join(", ")}. If one of them ` +
+    "holds a key, an argument, a result or an error, the verdict may be wrong " +
+    "until you give it that role with --map or --convert.";
 }
 
 interface Field {

@@ -85,7 +85,9 @@ function readResult(
     setRefused(operation);
     const text = `${
       capital(withArticle(f))
-    } that returned ${result} was refused.`;
+    } that returned ${result} was refused${
+      isLock ? ", which the model allows at any time" : ""
+    }.`;
     if (result === 0 && resultFrom === "payload") {
       log.doubt(
         `${text} However, 0 may just be the default value of an unset field.`,

@@ -53,6 +53,18 @@ const omitted = operations(put(1, { applied: true }), put(2), get(1));
 /** A read whose status leaves the reason to a field without a role. */
 const missed = (status: string) =>
   operations(put(1), { op: "get", status, why: "not_found" });
+/** A read that finds nothing, where `response` could also name an end time. */
+const timed = jsonLines([
+  {
+    client: 0,
+    op: "put",
+    value: 1,
+    response: true,
+    start_ms: 1,
+    latency_ms: 1,
+  },
+  { client: 1, op: "get", response: null, start_ms: 5, latency_ms: 1 },
+]);
 const removedTwice = operations(put(1), del({ n: 1 }), del({ n: 1 }));
 /** A struct that has flags for both reads and deletes. */
 const struct = (found: boolean, deleted: boolean) => ({ found, deleted });
@@ -62,6 +74,8 @@ const cases: readonly Case[] = [
   ["the same, for a failure", missed("failed"), "refused"],
   ["the same, with the field mapped", missed("error"), false, ["error=why"]],
   ["the same, after a timeout", missed("timeout"), true],
+  ["a result that is null beside a duration", timed, "refused"],
+  ["the same, with the field mapped", timed, false, ["output=response"]],
   ["the results of deletes in an unused field", removedTwice, "refused"],
   ["the same, with the field mapped", removedTwice, false, ["output=n"]],
   [
@@ -340,4 +354,20 @@ Deno.test("advice names only the ambiguities that decide the verdict", async () 
   assert.doesNotMatch(report, /delete\.true=/);
   const map = ["delete.false=absent"];
   assert.equal((await verdictOn(text, "kv", { map })).valid, false);
+});
+
+Deno.test("the decision of a compare-and-set is found under any name", async () => {
+  const check = async (decisions: boolean[], map: string[] = []) => {
+    const swaps = decisions.map((lwt, i) => ({
+      op: "cas",
+      from: 1,
+      to: 2 + i,
+      lwt,
+    }));
+    const text = operations(put(1), ...swaps, get(2));
+    return (await verdictOn(text, "cas-register", { map })).valid;
+  };
+  assert.equal(await check([true]), true);
+  assert.equal(await check([true, false]), "refused");
+  assert.equal(await check([true, false], ["output=lwt"]), true);
 });

@@ -61,6 +61,8 @@ const FUNCTION = [
 ] as const;
 const KEY = ["key", "omit it if there is only one object"] as const;
 const OUTCOMES = '"ok", "fail" (it did not happen) or "info" (it may have)';
+const REASONS =
+  '"mismatch" if a cas was refused; "absent" if a key was missing';
 
 const OPERATION: Shape = [
   PROCESS,
@@ -68,7 +70,7 @@ const OPERATION: Shape = [
   KEY,
   ["input", "the argument; [expected, new] for a cas"],
   ["output", "the result; null if a read found nothing"],
-  ["status", OUTCOMES],
+  ["status", `${OUTCOMES}; ${REASONS}`],
   ["start", "a number or an ISO 8601 date"],
   ["end", "null if the operation never completed"],
 ];
@@ -79,6 +81,7 @@ const EVENT: Shape = [
   FUNCTION,
   KEY,
   ["value", "the argument of an invocation, or the result of a completion"],
+  ["error", `optional, the reason for a failure: ${REASONS}`],
   ["time", "optional, unless files are merged"],
 ];
 
