@@ -51,6 +51,9 @@ const SIZE = { width: 1440, height: 900 };
 /** The timeout for page operations, in ms. */
 const TIMEOUT = 120_000;
 
+/** The URLs that a browser resolves without a file or the network. */
+const IN_MEMORY = /^(data|blob):/;
+
 /** A browser tab that is reused for one URL after another. */
 export class Tab {
   #complaints: string[] = [];
@@ -67,7 +70,7 @@ export class Tab {
     page.on("pageerror", (error) => this.#complaints.push(`thrown: ${error}`));
     page.on("request", (request) => {
       const url = request.url();
-      if (!this.#isOwn(url) && !url.startsWith("data:")) {
+      if (!this.#isOwn(url) && !IN_MEMORY.test(url)) {
         this.#complaints.push(`asked for ${url}`);
       }
     });
@@ -125,8 +128,7 @@ function owns(path: string | URL): (url: string) => boolean {
   if (!(path instanceof URL)) {
     return (url) => url.split("#")[0] === `file://${path}`;
   }
-  const own = `${path.origin}/`;
-  return (url) => url.startsWith(own) || url.startsWith(`blob:${own}`);
+  return (url) => url.startsWith(`${path.origin}/`);
 }
 
 /** Opens a page in a new tab, which closes when the page is disposed. */
