@@ -4,7 +4,13 @@
  *
  * @module
  */
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import {
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useRef,
+  useState,
+} from "preact/hooks";
 import { type Exercise, type Stage } from "../../../exercises/exercise.ts";
 import { nextStage } from "../../../exercises/exercises.ts";
 import { type Catalog } from "../../run/catalog.ts";
@@ -57,7 +63,9 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const checkedCode = source?.files[file];
   const isOutdated = checkedCode !== undefined && checkedCode !== code;
   const isSolved = status === "passed" && !isOutdated;
-  useEffect(() => {
+  // An ordinary effect runs after the result is painted, so a prompt reload
+  // would lose the pass.
+  useLayoutEffect(() => {
     if (status === "passed") work.markPassed(stage);
   }, [status]);
 
