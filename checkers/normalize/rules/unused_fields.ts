@@ -59,8 +59,8 @@ const MAX_LISTED = 20;
 
 /**
  * The rule that rejects a history if an unused field contains a word, such as
- * `timeout`, that contradicts or refines the assumed outcome. It runs early, because later
- * rules expect every successful operation to have a result.
+ * `timeout`, that contradicts or refines the assumed outcome. It runs early,
+ * because later rules expect every successful operation to have a result.
  */
 export const unusedOutcomes: Rule = {
   name: "unused-fields",
