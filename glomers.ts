@@ -17,5 +17,7 @@ const { runWorkbench } = await load<typeof import("./workbench/cli/main.ts")>(
   "./workbench/cli/main.ts",
 );
 await runWorkbench(() =>
-  load<typeof import("./lab/server/lab.ts")>("./lab/server/lab.ts")
+  load<typeof import("./workbench/lab/server/lab.ts")>(
+    "./workbench/lab/server/lab.ts",
+  )
 );

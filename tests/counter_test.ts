@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import counter from "../counter.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/run/run.ts";
-import { TestCluster } from "../workbench/testing.ts";
+import { simulate } from "../workbench/store/run.ts";
+import { TestCluster } from "../workbench/cluster/testing.ts";
 import { tries } from "./support/tries.ts";
 import { assertMentions } from "./support/mentions.ts";
 

@@ -19,20 +19,20 @@ const levels = {
     "checkers/models/",
     "checkers/mod.ts",
   ],
-  "viewer": ["viewer/"],
+  "viewer": ["workbench/viewer/"],
   "workbench": [
     "workbench/cluster/",
-    "workbench/workloads/",
-    "workbench/cache/",
+    "workbench/cluster/workloads/",
+    "workbench/bundles/",
     "workbench/store/",
-    "workbench/run/",
+    "workbench/cluster/run/",
     "workbench/search/",
-    "workbench/fuzz/",
+    "workbench/search/fuzz/",
     "workbench/",
     "workbench/cli/",
   ],
-  "the lab": ["lab/"],
-  "tools for maintainers": ["tools/"],
+  "the lab": ["workbench/lab/"],
+  "tools for maintainers": ["dev/tools/"],
   "all commands": ["glomers.ts"],
 };
 const parts = Object.values(levels).flat();
@@ -83,8 +83,8 @@ function cycle(imports: Imports): string[] {
 
 const ours = [
   "",
-  "package/",
-  "bench/",
+  "dev/package/",
+  "dev/bench/",
   ...parts.filter((part) => part.endsWith("/")),
 ];
 const imports: Imports = new Map(
@@ -95,7 +95,7 @@ Deno.test("modules: no module imports from a higher layer", () => {
   const lower = [...imports].filter(([path]) =>
     !/^(package|bench)\//.test(path)
   );
-  assert.ok(imports.get("workbench/run/run.ts")?.includes("lib/errors.ts"));
+  assert.ok(imports.get("workbench/store/run.ts")?.includes("lib/errors.ts"));
   assert.deepEqual(upwards(new Map(lower)), []);
 });
 

@@ -26,26 +26,26 @@ import {
   command as testCommand,
   parseTestOptions,
 } from "../workbench/cli/commands/test.ts";
-import { parseLadderOptions } from "../tools/ladder.ts";
-import { parseLimitsOptions } from "../tools/limits.ts";
-import { parseMutantsOptions } from "../tools/mutants.ts";
-import { parseScenariosOptions } from "../tools/scenarios.ts";
+import { parseLadderOptions } from "../dev/tools/ladder.ts";
+import { parseLimitsOptions } from "../dev/tools/limits.ts";
+import { parseMutantsOptions } from "../dev/tools/mutants.ts";
+import { parseScenariosOptions } from "../dev/tools/scenarios.ts";
 import { parseFuzzOptions } from "../workbench/cli/commands/fuzz/options.ts";
-import { parseSoakOptions } from "../tools/soak.ts";
-import { acceptedNames, Arguments } from "../workbench/run/arguments.ts";
+import { parseSoakOptions } from "../dev/tools/soak.ts";
+import { acceptedNames, Arguments } from "../workbench/flags/arguments.ts";
 import { allSyntaxes } from "./support/command_syntaxes.ts";
-import { workloadFlags } from "../workbench/run/run_flags.ts";
+import { workloadFlags } from "../workbench/cluster/run/run_flags.ts";
 import { parse as parseChallenges } from "../workbench/cli/commands/challenges/options.ts";
 import { table } from "../workbench/cli/commands/challenges/table.ts";
 import { createServices } from "../workbench/cluster/network/services.ts";
 import { Random } from "../workbench/cluster/clock/random.ts";
 import { codeOf } from "./support/page_code.ts";
 import { check, readHistory } from "../checkers/mod.ts";
-import { challenges } from "../workbench/workloads/challenges.ts";
+import { challenges } from "../workbench/cluster/workloads/challenges.ts";
 import { InProcessSeeds } from "./support/seeds.ts";
 import { shortHash } from "../workbench/search/verdict.ts";
-import { replay, runTest, simulate } from "../workbench/run/run.ts";
-import { mutants } from "../tools/mutants/list.ts";
+import { replay, runTest, simulate } from "../workbench/store/run.ts";
+import { mutants } from "../dev/tools/mutants/list.ts";
 
 const root = new URL("../", import.meta.url);
 const read = (page: string) => Deno.readTextFileSync(new URL(page, root));
@@ -551,7 +551,7 @@ function checkCommand(page: string, line: readonly string[]): void {
   if (command === "scenarios") return void parseScenariosOptions(args);
   if (command === "ladder") return void parseLadderOptions(args);
   if (command === "bench") {
-    return args.forEach((area) => read(`bench/${area}.ts`));
+    return args.forEach((area) => read(`dev/bench/${area}.ts`));
   }
   if (command === "coverage") return args.forEach(read);
   if (command === "compile" || Object.hasOwn(tasks, command)) {

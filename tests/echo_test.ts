@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import echo from "../echo.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/run/run.ts";
-import { TestCluster } from "../workbench/testing.ts";
+import { simulate } from "../workbench/store/run.ts";
+import { TestCluster } from "../workbench/cluster/testing.ts";
 import { loadWording } from "./support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

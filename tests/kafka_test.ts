@@ -3,8 +3,8 @@ import kafka from "../kafka.ts";
 import { type Body } from "../lib/maelstrom.ts";
 import { stringifyJson } from "../checkers/util/json.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/run/run.ts";
-import { TestCluster } from "../workbench/testing.ts";
+import { simulate } from "../workbench/store/run.ts";
+import { TestCluster } from "../workbench/cluster/testing.ts";
 import { tries } from "./support/tries.ts";
 
 function run(seed: number, flags: string) {

@@ -15,9 +15,12 @@ import { lessons } from "../lessons/lessons.ts";
 import { type Program } from "../lib/maelstrom.ts";
 import { parseSimulateOptions } from "../workbench/cli/commands/simulate/options.ts";
 import { formatFaultScript } from "../workbench/cluster/nemeses/fault_script.ts";
-import { parseRun } from "../workbench/run/run_flags.ts";
-import { kindsOf, type TestResult } from "../workbench/store/test_result.ts";
-import { simulate } from "../workbench/run/run.ts";
+import { parseRun } from "../workbench/cluster/run/run_flags.ts";
+import {
+  kindsOf,
+  type TestResult,
+} from "../workbench/cluster/run/test_result.ts";
+import { simulate } from "../workbench/store/run.ts";
 import { type SimulatedRun } from "../workbench/cluster/run_options.ts";
 import { tries } from "./support/tries.ts";
 

@@ -18,10 +18,10 @@ Deno.test("this fails", () => { throw new Error("it was run") })
 const copied = [
   "deno.json",
   "deno.lock",
-  "tools/lint_programs.ts",
-  "tools/lint_style.ts",
-  "viewer/deno.json",
-  "lab/deno.json",
+  "dev/tools/lint_programs.ts",
+  "dev/tools/lint_style.ts",
+  "workbench/viewer/deno.json",
+  "workbench/lab/deno.json",
 ];
 const folders = [
   "lib",

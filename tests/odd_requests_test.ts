@@ -26,7 +26,7 @@ import {
 import txn from "../txn.ts";
 import uniqueIds from "../unique_ids.ts";
 import { copyJson, stringifyJson } from "../checkers/util/json.ts";
-import { TestCluster } from "../workbench/testing.ts";
+import { TestCluster } from "../workbench/cluster/testing.ts";
 import { tries } from "./support/tries.ts";
 
 // --------------------------------------------------------------- unusual JSON

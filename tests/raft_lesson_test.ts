@@ -7,9 +7,9 @@ import { readFileSync } from "node:fs";
 import { pairs } from "../checkers/history.ts";
 import { claimArguments, seedOf } from "../lessons/lesson.ts";
 import { raft } from "../lessons/raft/lesson.ts";
-import { type LogChange } from "../viewer/run/log_records.ts";
-import { simulate } from "../workbench/run/run.ts";
-import { parseRun } from "../workbench/run/run_flags.ts";
+import { type LogChange } from "../workbench/cluster/revealed_logs/log_records.ts";
+import { simulate } from "../workbench/store/run.ts";
+import { parseRun } from "../workbench/cluster/run/run_flags.ts";
 
 const root = new URL("../", import.meta.url);
 

@@ -5,12 +5,12 @@ import { faultCycles } from "../workbench/cluster/nemeses/by_name.ts";
 import { type Victim } from "../workbench/cluster/nemeses/nemesis.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { Random } from "../workbench/cluster/clock/random.ts";
-import { simulate } from "../workbench/run/run.ts";
+import { simulate } from "../workbench/store/run.ts";
 import {
   type Answer,
   TestCluster,
   type TestClusterOptions,
-} from "../workbench/testing.ts";
+} from "../workbench/cluster/testing.ts";
 import { tries } from "./support/tries.ts";
 
 /** Parses reads and writes such as `r x` and `w x 1`. */

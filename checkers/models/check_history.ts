@@ -4,7 +4,7 @@
  * @module
  */
 import { messageOf } from "../../lib/errors.ts";
-import { camel, type Flag } from "../util/flags.ts";
+import { camel, type Flag } from "../../workbench/flags/flags.ts";
 import { refuseDeepRecords } from "../formats/nesting.ts";
 import { formats } from "../formats/read.ts";
 import { type History } from "../history.ts";

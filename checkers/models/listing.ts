@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { camel } from "../util/flags.ts";
+import { camel } from "../../workbench/flags/flags.ts";
 import { functionsOf } from "./definition.ts";
 import { judges } from "./by_name.ts";
 

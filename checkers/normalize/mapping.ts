@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { quoted } from "../util/flags.ts";
+import { quoted } from "../../workbench/flags/flags.ts";
 import { fold, nameInPath, type Role, ROLES } from "../formats/field_names.ts";
 import { HistoryError } from "../formats/format.ts";
 

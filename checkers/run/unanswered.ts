@@ -1,7 +1,7 @@
 /**
  * Builds findings about requests that failed or were never answered. These
  * findings use only the history of client operations. The code in
- * `viewer/causes/protocol/` adds evidence from the journal, which records the
+ * `workbench/analysis/causes/protocol/` adds evidence from the journal, which records the
  * messages of the run.
  *
  * @module

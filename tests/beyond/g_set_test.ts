@@ -10,10 +10,10 @@ import {
   workloads,
 } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/run/run.ts";
-import { TestCluster } from "../../workbench/testing.ts";
+import { simulate } from "../../workbench/store/run.ts";
+import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { tries } from "../support/tries.ts";
-import { kindsOf } from "../../workbench/store/test_result.ts";
+import { kindsOf } from "../../workbench/cluster/run/test_result.ts";
 
 function run(seed: number, flags: string, program: Program = gSet) {
   const args = `-w g-set --bin - --seed ${seed} ${flags}`.split(" ");

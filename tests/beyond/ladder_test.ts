@@ -4,10 +4,10 @@
  */
 import assert from "node:assert/strict";
 import listAppend from "../../beyond/list_append.ts";
-import { parseRun } from "../../workbench/run/run_flags.ts";
-import { simulate } from "../../workbench/run/run.ts";
-import { answered, claims, runOf } from "../../tools/ladder.ts";
-import { kindsOf } from "../../workbench/store/test_result.ts";
+import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
+import { simulate } from "../../workbench/store/run.ts";
+import { answered, claims, runOf } from "../../dev/tools/ladder.ts";
+import { kindsOf } from "../../workbench/cluster/run/test_result.ts";
 import { triedOf } from "../support/tries.ts";
 
 const page = Deno.readTextFileSync(

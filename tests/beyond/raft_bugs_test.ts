@@ -7,12 +7,12 @@ import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import linKv from "../../beyond/lin_kv.ts";
-import { TestCluster } from "../../workbench/testing.ts";
-import { type Bug } from "../../tools/mutants/bug.ts";
-import { mutate } from "../../tools/mutants/planting.ts";
-import { subtleRaftBugs } from "../../tools/mutants/subtle_raft.ts";
+import { TestCluster } from "../../workbench/cluster/testing.ts";
+import { type Bug } from "../../dev/tools/mutants/bug.ts";
+import { mutate } from "../../dev/tools/mutants/planting.ts";
+import { subtleRaftBugs } from "../../dev/tools/mutants/subtle_raft.ts";
 import { play } from "../support/golden.ts";
-import { kindsOf } from "../../workbench/store/test_result.ts";
+import { kindsOf } from "../../workbench/cluster/run/test_result.ts";
 import { runOf } from "../support/raft_runs.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));

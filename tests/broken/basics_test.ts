@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { type Program } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/run/run.ts";
+import { simulate } from "../../workbench/store/run.ts";
 import { tries } from "../support/tries.ts";
 import { brokenNodes } from "./basic_nodes.ts";
 

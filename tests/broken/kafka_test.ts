@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import kafka from "../../kafka.ts";
 import { type Program } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/run/run.ts";
+import { simulate } from "../../workbench/store/run.ts";
 import {
   assertVerified,
   describeFindings,

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { type Program } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/run/run.ts";
+import { simulate } from "../../workbench/store/run.ts";
 import { proxy } from "../support/lin_kv_proxy.ts";
 import { brokenNodes, singleNodeStore } from "./lin_kv_nodes.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { type CheckResult } from "../../checkers/mod.ts";
-import { type Messages } from "../../viewer/run/document.ts";
+import { type Messages } from "../../workbench/analysis/run/document.ts";
 import { type CheckedHistory, type CompletedRun } from "./cases.ts";
 import { isRecord, type Json, type Sections } from "./frozen.ts";
 

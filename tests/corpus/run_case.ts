@@ -5,17 +5,17 @@
  */
 import { type History } from "../../checkers/mod.ts";
 import { type Program } from "../../lib/maelstrom.ts";
-import { type RunDocument } from "../../viewer/run/document.ts";
+import { type RunDocument } from "../../workbench/analysis/run/document.ts";
 import { summarizeRun } from "../../workbench/cli/run_summary.ts";
 import {
   type Journal,
   type JournalEvent,
 } from "../../workbench/cluster/network/journal.ts";
 import { type RunOptions } from "../../workbench/cluster/run_options.ts";
-import { simulate } from "../../workbench/run/run.ts";
-import { parseRun } from "../../workbench/run/run_flags.ts";
+import { simulate } from "../../workbench/store/run.ts";
+import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
 import { LiveDocument } from "../../workbench/store/live_document.ts";
-import { type TestResult } from "../../workbench/store/test_result.ts";
+import { type TestResult } from "../../workbench/cluster/run/test_result.ts";
 
 export interface RunCase {
   readonly kind: "run";

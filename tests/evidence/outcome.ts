@@ -6,7 +6,7 @@
  */
 import { type Finding } from "../../checkers/findings/finding.ts";
 import { isConsistent } from "../../checkers/findings/from_prose.ts";
-import { slowestStory } from "../../viewer/causes/slowest.ts";
+import { slowestStory } from "../../workbench/analysis/causes/slowest.ts";
 import type { CheckedHistory, CompletedRun } from "../corpus/cases.ts";
 import { type Problem, verifyFindings } from "./verify.ts";
 

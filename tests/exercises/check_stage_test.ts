@@ -5,13 +5,13 @@ import { type Program } from "../../lib/maelstrom.ts";
 import {
   SHRINK_BUDGET,
   TRACED_SHRINK_BUDGET,
-} from "../../workbench/exercises/bounded_shrink.ts";
+} from "../../workbench/search/exercises/bounded_shrink.ts";
 import {
   type CheckOptions,
   checkStage,
   MAX_TRACED_SEEDS,
-} from "../../workbench/exercises/check_stage.ts";
-import { type StageResult } from "../../workbench/exercises/stage_result.ts";
+} from "../../workbench/search/exercises/check_stage.ts";
+import { type StageResult } from "../../workbench/search/exercises/stage_result.ts";
 import { inOrder, type Seeds } from "../../workbench/search/seeds.ts";
 import {
   abortedVerdict,

@@ -9,14 +9,14 @@ import {
 import { lessons } from "../../lessons/lessons.ts";
 import { workloads } from "../../lib/maelstrom.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
-import { stageRun } from "../../workbench/exercises/check_stage.ts";
-import { parseRun } from "../../workbench/run/run_flags.ts";
+import { stageRun } from "../../workbench/search/exercises/check_stage.ts";
+import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
 import {
   challenges,
   runArguments,
   select,
   targetsOf,
-} from "../../workbench/workloads/challenges.ts";
+} from "../../workbench/cluster/workloads/challenges.ts";
 import { stageNamed } from "./runner.ts";
 
 const PROGRAM = "node.ts";

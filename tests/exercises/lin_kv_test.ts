@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { linKv } from "../../exercises/lin_kv.ts";
 import { type Stage } from "../../exercises/exercise.ts";
-import { stageRun } from "../../workbench/exercises/check_stage.ts";
+import { stageRun } from "../../workbench/search/exercises/check_stage.ts";
 import { InProcessSeeds } from "../support/seeds.ts";
 import { tries } from "../support/tries.ts";
 

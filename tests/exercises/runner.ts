@@ -6,7 +6,7 @@
 import { type Stage } from "../../exercises/exercise.ts";
 import { findStage } from "../../exercises/exercises.ts";
 import { type Program } from "../../lib/maelstrom.ts";
-import { simulate } from "../../workbench/run/run.ts";
+import { simulate } from "../../workbench/store/run.ts";
 import { figuresOfRun } from "../../workbench/search/run_figures.ts";
 import { inOrder, type Seeds } from "../../workbench/search/seeds.ts";
 import {

@@ -10,8 +10,8 @@ import {
   checkStage,
   MAX_TRACED_SEEDS,
   stageRun,
-} from "../../workbench/exercises/check_stage.ts";
-import { type StageResult } from "../../workbench/exercises/stage_result.ts";
+} from "../../workbench/search/exercises/check_stage.ts";
+import { type StageResult } from "../../workbench/search/exercises/stage_result.ts";
 import { type Verdict } from "../../workbench/search/verdict.ts";
 import { tries, TRIES_ALL } from "../support/tries.ts";
 import { correctAnswers, wrongAnswers } from "./answers/answers.ts";

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { type Stage } from "../../exercises/exercise.ts";
 import { allStages } from "../../exercises/exercises.ts";
 import { type Program } from "../../lib/maelstrom.ts";
-import { stageRun } from "../../workbench/exercises/check_stage.ts";
-import { withWorstCase } from "../../workbench/exercises/worst_case.ts";
-import { simulate, type Simulation } from "../../workbench/run/run.ts";
-import { kindsOf } from "../../workbench/store/test_result.ts";
+import { stageRun } from "../../workbench/search/exercises/check_stage.ts";
+import { withWorstCase } from "../../workbench/search/exercises/worst_case.ts";
+import { simulate, type Simulation } from "../../workbench/store/run.ts";
+import { kindsOf } from "../../workbench/cluster/run/test_result.ts";
 import { correctAnswers, wrongAnswers } from "./answers/answers.ts";
 import { programAt, stageNamed } from "./runner.ts";
 

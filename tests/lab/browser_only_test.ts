@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bundle } from "../../workbench/store/bundle.ts";
+import { bundle } from "../../workbench/bundles/bundle.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -37,8 +37,8 @@ const stripComments = (text: string): string =>
 
 for (
   const [entry, path] of [
-    ["app", "lab/page/app.tsx"],
-    ["worker", "lab/worker/worker.ts"],
+    ["app", "workbench/lab/page/app.tsx"],
+    ["worker", "workbench/lab/worker/worker.ts"],
   ] as const
 ) {
   Deno.test(`lab: ${path} and its imports use no Deno or Node.js APIs`, () => {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import echo from "../../echo.ts";
 import { mayBeInexact, parse, stringify } from "../../lib/json.ts";
 import { ErrorCode, json, parseMessage } from "../../lib/maelstrom.ts";
-import { TestCluster } from "../../workbench/testing.ts";
+import { TestCluster } from "../../workbench/cluster/testing.ts";
 
 const accepted = [
   "0.1",

@@ -18,8 +18,8 @@ import {
   string,
 } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/run/run.ts";
-import { TestCluster } from "../../workbench/testing.ts";
+import { simulate } from "../../workbench/store/run.ts";
+import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { assertMentions } from "../support/mentions.ts";
 import { loadWording } from "../support/wording.ts";
 

@@ -87,7 +87,7 @@ const trialText = () =>
 /** Returns the code blocks of one language in the package's README. */
 const examples = (language: string): string[] =>
   [
-    ...Deno.readTextFileSync(new URL("package/README.md", root))
+    ...Deno.readTextFileSync(new URL("dev/package/README.md", root))
       .matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "gms")),
   ]
     .map(([, code]) => code);
@@ -216,12 +216,18 @@ testPackage(
 
 Deno.test("package: it includes the polyfills that Node.js 20 needs", () => {
   const brought = Deno.readTextFileSync(
-    new URL("viewer/older_engines.ts", root),
+    new URL("workbench/bundles/older_engines.ts", root),
   );
   const kebab = (name: string) =>
     name.replace(".", "/").replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
   const used = new Set<string>();
-  const parts = ["lib/", "checkers/", "viewer/", "workbench/", "lab/"];
+  const parts = [
+    "lib/",
+    "checkers/",
+    "workbench/viewer/",
+    "workbench/",
+    "workbench/lab/",
+  ];
   for (const name of parts.flatMap(modulesBelow)) {
     const code = Deno.readTextFileSync(name).replaceAll(/^ *\*.*$/gm, "");
     const methods = [

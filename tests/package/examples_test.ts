@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { readVersion } from "../../package/version.ts";
+import { readVersion } from "../../dev/package/version.ts";
 import { codeOf } from "../support/page_code.ts";
 import { TRIES_ALL } from "../support/tries.ts";
 

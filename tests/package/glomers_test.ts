@@ -5,8 +5,8 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { buildGlomers } from "../../package/build_glomers.ts";
-import { readVersion } from "../../package/version.ts";
+import { buildGlomers } from "../../dev/package/build_glomers.ts";
+import { readVersion } from "../../dev/package/version.ts";
 import { CAN_TRACE } from "../../workbench/cli/commands/simulate/choose_host.ts";
 import { pythonNode } from "../nodes/python_node.ts";
 import { HAS_NPM } from "../support/npm.ts";

@@ -1,7 +1,7 @@
 /** `package.json` is the only file that states the version of the project. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import { readVersion } from "../../package/version.ts";
+import { readVersion } from "../../dev/package/version.ts";
 import { modulesBelow } from "../support/modules.ts";
 
 const root = new URL("../../", import.meta.url);
@@ -21,9 +21,9 @@ Deno.test("version: settings, build scripts and docs do not repeat it", () => {
     "deno.json",
     "README.md",
     "CONTRIBUTING.md",
-    "package/README.md",
+    "dev/package/README.md",
     ...pages,
-    ...modulesBelow("package/"),
+    ...modulesBelow("dev/package/"),
     ...modulesBelow("tests/package/"),
   ];
   // The version of a dependency, as in name@1.2.3, may be the same by chance.
@@ -37,7 +37,7 @@ Deno.test("version: settings, build scripts and docs do not repeat it", () => {
 Deno.test("version: run.sh and the npm package install the same Deno", () => {
   const ofScript = /^version=(\S+)$/m.exec(read("run.sh"))?.[1];
   const ofPackage = /^const VERSION = "(\S+)";$/m
-    .exec(read("package/run_in_deno.ts"))?.[1];
+    .exec(read("dev/package/run_in_deno.ts"))?.[1];
   assert.ok(ofScript);
   assert.equal(ofPackage, ofScript);
 });

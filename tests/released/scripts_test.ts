@@ -10,11 +10,14 @@ import {
   type Program,
   string,
 } from "../../lib/maelstrom.ts";
-import { TestCluster } from "../../workbench/testing.ts";
+import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/run/run.ts";
+import { simulate } from "../../workbench/store/run.ts";
 import { history, op } from "../support/history.ts";
-import { checkRwRegister, quantiles } from "../../workbench/workloads/own.ts";
+import {
+  checkRwRegister,
+  quantiles,
+} from "../../workbench/cluster/workloads/own.ts";
 
 const weak = "--consistency-models read-uncommitted";
 const ofBoth = {

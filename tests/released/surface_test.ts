@@ -7,7 +7,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { planIn, runOf } from "../../lab/run/plan.ts";
+import { planIn, runOf } from "../../workbench/lab/run/plan.ts";
 import { workbenchCommands } from "../../workbench/cli/command_table.ts";
 import { surfaceOf } from "../support/surface.ts";
 

@@ -5,9 +5,9 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { UsageError } from "../../checkers/util/flags.ts";
+import { UsageError } from "../../workbench/flags/flags.ts";
 import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
-import { divert } from "../../workbench/cluster/terminal.ts";
+import { divert } from "../../workbench/terminal/print.ts";
 import { printed } from "./seeds.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));

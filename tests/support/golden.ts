@@ -35,7 +35,7 @@
 import { type Program } from "../../lib/maelstrom.ts";
 import { type Packet } from "../../workbench/cluster/network/journal.ts";
 import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
-import { TestCluster } from "../../workbench/testing.ts";
+import { TestCluster } from "../../workbench/cluster/testing.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 

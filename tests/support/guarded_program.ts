@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { parseRun } from "../../workbench/run/run_flags.ts";
+import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
 import { SeedPool } from "../../workbench/search/seed_pool.ts";
 import { type Verdict } from "../../workbench/search/verdict.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { buildPackage } from "../../package/build.ts";
+import { buildPackage } from "../../dev/package/build.ts";
 
 /** Whether the machine has Node.js and npm. */
 export const HAS_NPM: boolean = ["node", "npm"].every((name) =>

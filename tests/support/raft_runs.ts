@@ -4,8 +4,8 @@
  * @module
  */
 import type linKv from "../../beyond/lin_kv.ts";
-import { parseRun } from "../../workbench/run/run_flags.ts";
-import { simulate, type Simulation } from "../../workbench/run/run.ts";
+import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
+import { simulate, type Simulation } from "../../workbench/store/run.ts";
 
 export const runOf = (
   program: typeof linKv,

@@ -7,7 +7,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { quoted } from "../../checkers/util/flags.ts";
+import { quoted } from "../../workbench/flags/flags.ts";
 import { parseSimulateOptions } from "../../workbench/cli/commands/simulate/options.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { onPath } from "./on_path.ts";

@@ -5,10 +5,10 @@ import {
   kafkaHistory,
   registerHistory,
   withStaleRead,
-} from "../../bench/peers/inputs/histories.ts";
-import { ratio } from "../../bench/peers/ratios.ts";
-import { updatePage } from "../../bench/results_page.ts";
-import { noTarget, type Row } from "../../bench/row.ts";
+} from "../../dev/bench/peers/inputs/histories.ts";
+import { ratio } from "../../dev/bench/peers/ratios.ts";
+import { updatePage } from "../../dev/bench/results_page.ts";
+import { noTarget, type Row } from "../../dev/bench/row.ts";
 import { check } from "../../checkers/mod.ts";
 
 const verdictOf = ({ model, events }: Input) =>

@@ -1,6 +1,6 @@
 /** Tests of how the limits tool chooses the cells that get many seeds. */
 import assert from "node:assert/strict";
-import { countPassingCells } from "../../tools/limits.ts";
+import { countPassingCells } from "../../dev/tools/limits.ts";
 
 /** Returns the number of passing cells and the indexes that got many seeds. */
 async function row(clean: readonly boolean[], provable: readonly boolean[]) {

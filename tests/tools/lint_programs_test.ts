@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import plugin from "../../tools/lint_programs.ts";
+import plugin from "../../dev/tools/lint_programs.ts";
 
 const absolutePath = (path: string) =>
   fileURLToPath(new URL(`../../${path}`, import.meta.url));

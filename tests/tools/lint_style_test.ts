@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import plugin from "../../tools/lint_style.ts";
+import plugin from "../../dev/tools/lint_style.ts";
 
 const RULE = "style/no-literal-spread";
 

@@ -4,12 +4,12 @@ import {
   entriesOf,
   hunt,
   updatePage,
-} from "../../tools/mutants.ts";
-import { type Bug } from "../../tools/mutants/bug.ts";
-import { checkerBugs } from "../../tools/mutants/checkers.ts";
-import { allMutants, mutants } from "../../tools/mutants/list.ts";
-import { mutate, ProjectCopy } from "../../tools/mutants/planting.ts";
-import { huntWithTests } from "../../tools/mutants/run_tests.ts";
+} from "../../dev/tools/mutants.ts";
+import { type Bug } from "../../dev/tools/mutants/bug.ts";
+import { checkerBugs } from "../../dev/tools/mutants/checkers.ts";
+import { allMutants, mutants } from "../../dev/tools/mutants/list.ts";
+import { mutate, ProjectCopy } from "../../dev/tools/mutants/planting.ts";
+import { huntWithTests } from "../../dev/tools/mutants/run_tests.ts";
 import { assertMentions } from "../support/mentions.ts";
 import { loadWording } from "../support/wording.ts";
 

@@ -3,15 +3,15 @@ import { fileURLToPath } from "node:url";
 import { ErrorCode } from "../../lib/maelstrom.ts";
 import { type Op } from "../../checkers/history.ts";
 import { figuresOfRun } from "../../workbench/search/run_figures.ts";
-import { scenarios } from "../../tools/scenarios.ts";
+import { scenarios } from "../../dev/tools/scenarios.ts";
 import {
   fullGrid,
   type Grid,
   runOf,
   settingsOf,
-} from "../../tools/scenarios/grid.ts";
-import { solutions } from "../../tools/scenarios/solutions.ts";
-import { type Subject } from "../../tools/subjects.ts";
+} from "../../dev/tools/scenarios/grid.ts";
+import { solutions } from "../../dev/tools/scenarios/solutions.ts";
+import { type Subject } from "../../dev/tools/subjects.ts";
 import { InProcessSeeds } from "../support/seeds.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));

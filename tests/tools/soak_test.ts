@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseSimulateOptions } from "../../workbench/cli/commands/simulate/options.ts";
-import { soak } from "../../tools/soak.ts";
-import { type Subject } from "../../tools/subjects.ts";
+import { soak } from "../../dev/tools/soak.ts";
+import { type Subject } from "../../dev/tools/subjects.ts";
 import { InProcessSeeds, printed } from "../support/seeds.ts";
 import { assertMentions } from "../support/mentions.ts";
 

@@ -1,5 +1,5 @@
 /** A fixture in which one of three nodes never receives a value. */
-import { type RunDocument } from "../../viewer/run/document.ts";
+import { type RunDocument } from "../../workbench/analysis/run/document.ts";
 import { faultOf, operationOf, runOf } from "./diagram/runs.ts";
 
 const value = { type: "value", message: 7 };

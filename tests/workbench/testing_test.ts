@@ -8,7 +8,7 @@ import {
   type Node,
   workloads,
 } from "../../lib/maelstrom.ts";
-import { TestCluster } from "../../workbench/testing.ts";
+import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { assertMentions } from "../support/mentions.ts";
 import { loadWording } from "../support/wording.ts";
 

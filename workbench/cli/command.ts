@@ -5,15 +5,15 @@
  * @module
  */
 import { RunError } from "../cluster/nodes/node_host.ts";
-import { calledAs } from "../run/called_as.ts";
-import { formatUsageError, wantsHelp } from "../run/arguments.ts";
-import { UsageError } from "../../checkers/util/flags.ts";
+import { calledAs } from "../flags/called_as.ts";
+import { formatUsageError, wantsHelp } from "../flags/arguments.ts";
+import { UsageError } from "../flags/flags.ts";
 import {
   listenForInterruption,
   uninterrupted,
 } from "./terminal/interruption.ts";
-import { guardOutput } from "./terminal/standard_streams.ts";
-import { warn } from "../cluster/terminal.ts";
+import { guardOutput } from "../terminal/standard_streams.ts";
+import { warn } from "../terminal/print.ts";
 
 /**
  * Runs a command and ends the process. After a usage error, it prints one

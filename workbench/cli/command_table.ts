@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type CommandLoader } from "./command_module.ts";
+import { type CommandLoader } from "../flags/command_module.ts";
 
 /** A row of the list of commands. */
 export interface CommandEntry {

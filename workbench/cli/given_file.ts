@@ -7,7 +7,7 @@ import { statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { requireDeno } from "../cluster/nodes/deno_on_path.ts";
 import { howToBuild, namesDeno } from "../cluster/nodes/executable.ts";
-import { UsageError } from "../../checkers/util/flags.ts";
+import { UsageError } from "../flags/flags.ts";
 
 /** Checks whether a path is an accessible file. */
 export function isFile(path: string): boolean {

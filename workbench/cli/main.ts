@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { didYouMean } from "../../checkers/util/closest.ts";
-import { UsageError } from "../../checkers/util/flags.ts";
-import { acceptedNames, UnknownFlagError, usage } from "../run/arguments.ts";
+import { didYouMean } from "../flags/closest.ts";
+import { UsageError } from "../flags/flags.ts";
+import { acceptedNames, UnknownFlagError, usage } from "../flags/arguments.ts";
 import { runCommand } from "./command.ts";
-import { type CommandLoader } from "./command_module.ts";
+import { type CommandLoader } from "../flags/command_module.ts";
 import { exerciseCommands, workbenchCommands } from "./command_table.ts";
 import { overview } from "./overview.ts";
 import { isStageCommand } from "./project/find_project.ts";

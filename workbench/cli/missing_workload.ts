@@ -5,11 +5,11 @@
  */
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { quoted } from "../../checkers/util/flags.ts";
-import { calledAs } from "../run/called_as.ts";
-import { workloadIn } from "../run/run_flags.ts";
+import { quoted } from "../flags/flags.ts";
+import { calledAs } from "../flags/called_as.ts";
+import { workloadIn } from "../cluster/run/run_flags.ts";
 import { type Verdict } from "../search/verdict.ts";
-import { workloadSpecs } from "../workloads/mod.ts";
+import { workloadSpecs } from "../cluster/workloads/mod.ts";
 import { isFile } from "./given_file.ts";
 
 /**

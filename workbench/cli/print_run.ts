@@ -5,9 +5,9 @@
  */
 import { basename, dirname, relative } from "node:path";
 import { verdictName } from "../../checkers/result.ts";
-import { warn } from "../cluster/terminal.ts";
-import { calledAs } from "../run/called_as.ts";
-import { type TestResult } from "../store/test_result.ts";
+import { warn } from "../terminal/print.ts";
+import { calledAs } from "../flags/called_as.ts";
+import { type TestResult } from "../cluster/run/test_result.ts";
 import { ReportQueue } from "./report_queue.ts";
 import { summarizeRun } from "./run_summary.ts";
 import { printResult, type ReportOptions } from "./terminal/output.ts";

@@ -7,9 +7,9 @@
 import { relative } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
 import { REPORT } from "../store/run_folder.ts";
-import { warn } from "../cluster/terminal.ts";
+import { warn } from "../terminal/print.ts";
 import { withoutSignalHandlers } from "./terminal/interruption.ts";
-import { StatusLine } from "./terminal/status_line.ts";
+import { StatusLine } from "../terminal/status_line.ts";
 
 /** A report that has yet to be written. */
 interface PendingReport {

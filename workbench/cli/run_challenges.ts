@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { usage } from "../run/arguments.ts";
+import { usage } from "../flags/arguments.ts";
 import { runCommand } from "./command.ts";
 import { command } from "./commands/challenges/challenges.ts";
 import { overview } from "./overview.ts";

@@ -3,9 +3,13 @@
  *
  * @module
  */
-import { type Flags, text, toggle } from "../../checkers/util/flags.ts";
-import { formatFlagRows } from "../run/arguments.ts";
-import { workloadFlags, workloadIn, workloadOf } from "../run/run_flags.ts";
+import { type Flags, text, toggle } from "../flags/flags.ts";
+import { formatFlagRows } from "../flags/arguments.ts";
+import {
+  workloadFlags,
+  workloadIn,
+  workloadOf,
+} from "../cluster/run/run_flags.ts";
 import { loadCustomWorkload } from "./custom_workload.ts";
 
 /**

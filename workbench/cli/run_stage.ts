@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { usage } from "../run/arguments.ts";
+import { usage } from "../flags/arguments.ts";
 import { runCommand } from "./command.ts";
 import { preferRunSh } from "./project/invocation.ts";
 

@@ -4,7 +4,11 @@
  * @module
  */
 import { findingToJson } from "../../checkers/findings/text.ts";
-import { kindsOf, notesOf, type TestResult } from "../store/test_result.ts";
+import {
+  kindsOf,
+  notesOf,
+  type TestResult,
+} from "../cluster/run/test_result.ts";
 import { type Summary } from "./terminal/output.ts";
 
 /** Summarizes a run whose report, if it has one, is at `reportPath`. */

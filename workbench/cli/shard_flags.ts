@@ -5,8 +5,8 @@
  * @module
  */
 import process from "node:process";
-import { optional, text, UsageError } from "../../checkers/util/flags.ts";
-import { type Arguments } from "../run/arguments.ts";
+import { optional, text, UsageError } from "../flags/flags.ts";
+import { type Arguments } from "../flags/arguments.ts";
 import { detectShard, schedulers } from "../search/shards/auto_shard.ts";
 import { type Shard } from "../search/shards/tally.ts";
 

@@ -9,8 +9,8 @@ import {
   formatFindings,
   type FormatOptions,
 } from "../../checkers/findings/text.ts";
-import { indent } from "../cluster/terminal.ts";
-import { commandFor } from "../run/run_flags.ts";
+import { indent } from "../terminal/print.ts";
+import { commandFor } from "../cluster/run/run_flags.ts";
 import { REPLAY_DIFFERS, unknownAtLimit } from "./confirm_failure.ts";
 import { type SeedRunner } from "./seeds.ts";
 import { type SeedJob, shortHash, type Verdict } from "./verdict.ts";

@@ -5,7 +5,7 @@
  */
 import { ErrorCode } from "../../lib/maelstrom.ts";
 import { type Op, pairs } from "../../checkers/history.ts";
-import { type Simulation } from "../run/simulation.ts";
+import { type Simulation } from "../cluster/run/simulation.ts";
 
 /** The performance figures of a run. Times are in ms. */
 export interface RunFigures {

@@ -31,11 +31,11 @@ import {
   replay,
   simulate,
   type Simulation,
-} from "../run/run.ts";
-import { type SimulatedProgram } from "../run/simulation.ts";
+} from "../store/run.ts";
+import { type SimulatedProgram } from "../cluster/run/simulation.ts";
 import * as machineGuard from "./machine_guard.ts";
 import { LiveDocument } from "../store/live_document.ts";
-import { type TestResult } from "../store/test_result.ts";
+import { type TestResult } from "../cluster/run/test_result.ts";
 import { trace } from "../store/trace.ts";
 import {
   abortedVerdict,

@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { numberedNodeIds } from "../run/run_flags.ts";
+import { numberedNodeIds } from "../cluster/run/run_flags.ts";
 import { type SimulatedRun } from "../cluster/run_options.ts";
 import { type Seeds } from "./seeds.ts";
 import { type Verdict } from "./verdict.ts";

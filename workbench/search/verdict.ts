@@ -8,7 +8,11 @@ import { textDraft } from "../../checkers/findings/build.ts";
 import { type Finding } from "../../checkers/findings/finding.ts";
 import { reported } from "../../checkers/findings/stories.ts";
 import { type MaelstromVerdict, type Validity } from "../../checkers/result.ts";
-import { kindsOf, succeededIn, type TestResult } from "../store/test_result.ts";
+import {
+  kindsOf,
+  succeededIn,
+  type TestResult,
+} from "../cluster/run/test_result.ts";
 import { type AdversaryReport } from "../cluster/adversary/adversary.ts";
 import { type FaultPlan } from "../cluster/adversary/fault_plan.ts";
 import { type ScriptReport } from "../cluster/nemeses/run_fault_script.ts";
@@ -16,8 +20,8 @@ import { type SimulatedRun } from "../cluster/run_options.ts";
 import {
   type Exploration,
   type ExplorationReport,
-} from "../run/schedule/explorer.ts";
-import { type Simulation } from "../run/simulation.ts";
+} from "../cluster/run/schedule/explorer.ts";
+import { type Simulation } from "../cluster/run/simulation.ts";
 import { type RunFigures } from "./run_figures.ts";
 
 /** A request to run one seed. */

@@ -6,7 +6,7 @@
  * @module
  */
 import { LogLines } from "../cluster/nodes/log_lines.ts";
-import { print } from "../cluster/terminal.ts";
+import { print } from "../terminal/print.ts";
 
 /** The number of trailing characters that are kept to explain a crash. */
 const TAIL = 2000;

@@ -9,13 +9,13 @@ import {
   type FigureId,
   type Forgiven,
   type Standard,
-} from "../../viewer/run/document.ts";
+} from "../analysis/run/document.ts";
 import {
   challengesOf,
   type Settings,
   targetsOf,
-} from "../workloads/challenges.ts";
-import { best } from "../workloads/published.ts";
+} from "../cluster/workloads/challenges.ts";
+import { best } from "../cluster/workloads/published.ts";
 
 /** The measurements of a run. Times are in ms. */
 export interface Measured {

@@ -21,8 +21,8 @@ import {
 } from "node:fs";
 import { basename, dirname } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
-import { compose } from "../../viewer/run/compose.ts";
-import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
+import { compose } from "../analysis/run/compose.ts";
+import { type RunDocument, type Setting } from "../analysis/run/document.ts";
 import { latenciesOf } from "../../checkers/run/latencies.ts";
 import { type Validity } from "../../checkers/result.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";

@@ -6,21 +6,21 @@
  * @module
  */
 import { counted } from "../../checkers/findings/words.ts";
-import { diagnose } from "../../viewer/causes/diagnose.ts";
+import { diagnose } from "../analysis/causes/diagnose.ts";
 import {
   compose,
   composeUndiagnosed,
   type RunResults,
-} from "../../viewer/run/compose.ts";
-import { type RunDocument, type Setting } from "../../viewer/run/document.ts";
+} from "../analysis/run/compose.ts";
+import { type RunDocument, type Setting } from "../analysis/run/document.ts";
 import {
   type NetworkEvent,
   Recording,
   TOO_MANY_MESSAGES,
-} from "../../viewer/run/recording.ts";
-import { type LogRecord } from "../../viewer/run/log_records.ts";
-import { describeEarlyRetries } from "../../viewer/causes/early_retries.ts";
-import { slowestStory } from "../../viewer/causes/slowest.ts";
+} from "../analysis/run/recording.ts";
+import { type LogRecord } from "../cluster/revealed_logs/log_records.ts";
+import { describeEarlyRetries } from "../analysis/causes/early_retries.ts";
+import { slowestStory } from "../analysis/causes/slowest.ts";
 import { plain as plainText } from "../../checkers/findings/sentence.ts";
 import { type Reported, reported } from "../../checkers/findings/stories.ts";
 import { combine } from "../../checkers/result.ts";
@@ -28,7 +28,7 @@ import { type JournalEvent } from "../cluster/network/journal.ts";
 import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
 import { type History, type Op } from "../../checkers/history.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
-import { type TestResult } from "./test_result.ts";
+import { type TestResult } from "../cluster/run/test_result.ts";
 import { figuresOf, forgivenIn, type Measured } from "./figures.ts";
 
 /**

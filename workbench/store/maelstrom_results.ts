@@ -10,7 +10,7 @@ import { parseEdn } from "../../checkers/formats/edn.ts";
 import { readFile, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { truncate } from "../../checkers/util/truncate.ts";
-import { type Summary } from "../workloads/challenges.ts";
+import { type Summary } from "../cluster/workloads/challenges.ts";
 import { quantiles } from "../../checkers/result.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";

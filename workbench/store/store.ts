@@ -27,13 +27,13 @@ import { toEdn } from "./edn.ts";
 import { type History } from "../../checkers/history.ts";
 import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
 import { stringifyJson } from "../../checkers/util/json.ts";
-import { type LogRecord } from "../../viewer/run/log_records.ts";
+import { type LogRecord } from "../cluster/revealed_logs/log_records.ts";
 import { FORMAT, REVEALED_LOGS } from "./stored_formats.ts";
 import { historyLines } from "./history_lines.ts";
 import { lockRun } from "./run_folder.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
-import { type TestResult } from "./test_result.ts";
-import { warn } from "../cluster/terminal.ts";
+import { type TestResult } from "../cluster/run/test_result.ts";
+import { warn } from "../terminal/print.ts";
 
 /** The size of the write buffer, in characters. */
 const BUFFER = 1 << 16;

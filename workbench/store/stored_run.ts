@@ -7,13 +7,13 @@ import { findingsOf } from "../../checkers/findings/from_prose.ts";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename } from "node:path";
 import { messageOf } from "../../lib/errors.ts";
-import { compose } from "../../viewer/run/compose.ts";
-import { type Fate, type RunDocument } from "../../viewer/run/document.ts";
+import { compose } from "../analysis/run/compose.ts";
+import { type Fate, type RunDocument } from "../analysis/run/document.ts";
 import {
   type NetworkEvent,
   Recording,
   TOO_MANY_MESSAGES,
-} from "../../viewer/run/recording.ts";
+} from "../analysis/run/recording.ts";
 import { RunError } from "../cluster/nodes/node_host.ts";
 import { abridge } from "../../checkers/findings/abridge.ts";
 import { type Anomaly, type Evidence } from "../../checkers/result.ts";
@@ -29,9 +29,9 @@ import {
 import {
   type LogRecord,
   parseLogRecord,
-} from "../../viewer/run/log_records.ts";
+} from "../cluster/revealed_logs/log_records.ts";
 import { type RunOptions } from "../cluster/run_options.ts";
-import { type TestResult } from "./test_result.ts";
+import { type TestResult } from "../cluster/run/test_result.ts";
 import { type Author, authorOf, dateOf, filesOf } from "./run_folder.ts";
 import { readJepsenRun } from "./jepsen_run.ts";
 import { figuresOf, forgivenIn } from "./figures.ts";

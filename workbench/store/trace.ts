@@ -6,7 +6,7 @@
 import { faultPeriods } from "../../checkers/run/faults.ts";
 import { type History } from "../../checkers/history.ts";
 import { truncate } from "../../checkers/util/truncate.ts";
-import { fateLabel } from "../../viewer/run/document.ts";
+import { fateLabel } from "../analysis/run/document.ts";
 import {
   involvesClient,
   type Journal,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { MAX_LENGTH } from "../../../checkers/formats/format.ts";
 import { HistoryError, readHistory } from "../../../checkers/mod.ts";
 import { parseJson, stringifyJson } from "../../../checkers/util/json.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
 import { jsonLines, readText, refusalAt } from "../../support/histories.ts";
 import { loadWording } from "../../support/wording.ts";

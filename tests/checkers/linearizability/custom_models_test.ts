@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { type Input } from "../../../bench/peers/inputs/histories.ts";
+import { type Input } from "../../../dev/bench/peers/inputs/histories.ts";
 import {
   revisionHistory,
   withStaleRange,
-} from "../../../bench/peers/inputs/revisions.ts";
-import revisions from "../../../bench/peers/revision_model.ts";
+} from "../../../dev/bench/peers/inputs/revisions.ts";
+import revisions from "../../../dev/bench/peers/revision_model.ts";
 import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
 import { describeState } from "../../../checkers/linearizability/part.ts";
 import { linearize } from "../../../checkers/linearizability/search/linearize.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { comparisons } from "../../support/oracles/linearizations.ts";
 
 /**
- * The number of histories per model. bench/checkers/linearizability_oracle.ts
+ * The number of histories per model. dev/bench/checkers/linearizability_oracle.ts
  * checks more.
  */
 const HISTORIES = 400;

@@ -5,9 +5,9 @@ import { anomalyTypes } from "../../../checkers/result.ts";
 import { plain } from "../../../checkers/findings/sentence.ts";
 import uniqueIds from "../../../unique_ids.ts";
 import { ErrorCode, type Program, RpcError } from "../../../lib/maelstrom.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
-import { simulate } from "../../../workbench/run/run.ts";
-import { notesOf } from "../../../workbench/store/test_result.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
+import { simulate } from "../../../workbench/store/run.ts";
+import { notesOf } from "../../../workbench/cluster/run/test_result.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

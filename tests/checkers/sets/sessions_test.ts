@@ -14,7 +14,7 @@ import {
   checkSetSessions,
 } from "../../../checkers/sets/sessions.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import { type Event, history, op } from "../../support/history.ts";
 import { loadWording } from "../../support/wording.ts";
 

@@ -7,7 +7,7 @@ import {
 } from "../../../checkers/txn/register/convergence.ts";
 import { type History, type Op } from "../../../checkers/history.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import { findingTypes } from "../../support/findings.ts";
 import { loadWording } from "../../support/wording.ts";
 

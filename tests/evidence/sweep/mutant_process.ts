@@ -11,9 +11,9 @@
 import {
   searchSpaceOfTarget,
   type TargetName,
-} from "../../../tools/fuzz_targets.ts";
-import { Fuzzer, isFailure } from "../../../workbench/fuzz/fuzzer.ts";
-import { withScript } from "../../../workbench/fuzz/minimize.ts";
+} from "../../../dev/tools/fuzz_targets.ts";
+import { Fuzzer, isFailure } from "../../../workbench/search/fuzz/fuzzer.ts";
+import { withScript } from "../../../workbench/search/fuzz/minimize.ts";
 import { completeRun, type RunCase } from "../../corpus/run_case.ts";
 import { sequentialRunner } from "../../support/fuzzing.ts";
 import { addTally, emptyTally, verifyRun } from "./tally.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { entriesOf } from "../../../tools/mutants.ts";
-import { type Bug } from "../../../tools/mutants/bug.ts";
-import { ProjectCopy, root } from "../../../tools/mutants/planting.ts";
+import { entriesOf } from "../../../dev/tools/mutants.ts";
+import { type Bug } from "../../../dev/tools/mutants/bug.ts";
+import { ProjectCopy, root } from "../../../dev/tools/mutants/planting.ts";
 import { type Tally } from "./tally.ts";
 
 /** The number of runs within which the fuzzer must find a failure to verify. */

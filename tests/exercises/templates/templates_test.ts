@@ -5,7 +5,7 @@ import { basename, extname, join } from "node:path";
 import { type Stage } from "../../../exercises/exercise.ts";
 import { exercises, findStage } from "../../../exercises/exercises.ts";
 import { languages } from "../../../workbench/cli/project/languages.ts";
-import { stageRun } from "../../../workbench/exercises/check_stage.ts";
+import { stageRun } from "../../../workbench/search/exercises/check_stage.ts";
 import { type Verdict } from "../../../workbench/search/verdict.ts";
 import { InProcessSeeds } from "../../support/seeds.ts";
 import { RUNTIMES, skipReason } from "../../support/traced.ts";

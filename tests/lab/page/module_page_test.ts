@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { type Page } from "playwright-core";
-import { type Answer, type Job } from "../../../lab/run/protocol.ts";
+import { type Answer, type Job } from "../../../workbench/lab/run/protocol.ts";
 import { journalLine } from "../../../workbench/cluster/network/journal.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import { wasmNode } from "../../nodes/wasm_node.ts";
 import {
   injected,

@@ -1,8 +1,8 @@
 /** Browser tests of the console output and source lines that a worker records. */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
-import { type Job, type LogLine } from "../../../lab/run/protocol.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
+import { type Job, type LogLine } from "../../../workbench/lab/run/protocol.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import { perform, testRun } from "../../support/browser/lab.ts";
 
 const flags = "-w echo --node-count 2 --time-limit 1 --seed origins";

@@ -1,6 +1,9 @@
 /** Browser test of the list of stored runs. */
 import assert from "node:assert/strict";
-import { createLabHandler, type Handler } from "../../../lab/server/server.ts";
+import {
+  createLabHandler,
+  type Handler,
+} from "../../../workbench/lab/server/server.ts";
 import { findLowContrastText } from "../../support/browser/contrast.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
 import {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { findLowContrastText } from "../../support/browser/contrast.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
 import { Site } from "../../support/browser/site.ts";
-import { type LiveCaption } from "../../../lab/run/live_caption.ts";
+import { type LiveCaption } from "../../../workbench/lab/run/live_caption.ts";
 import { lessons } from "../../../lessons/lessons.ts";
 import { seeFinding } from "../../support/browser/lab.ts";
 

@@ -5,8 +5,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { addressOf, planOf } from "../../../lab/run/plan.ts";
-import { createLabHandler } from "../../../lab/server/server.ts";
+import { addressOf, planOf } from "../../../workbench/lab/run/plan.ts";
+import { createLabHandler } from "../../../workbench/lab/server/server.ts";
 import { show, testPage } from "../../support/browser/pages.ts";
 import { seeVerdict } from "../../support/browser/lab.ts";
 

@@ -5,8 +5,8 @@ import {
   type Failure,
   type Outcome,
   type ProgramSource,
-} from "../../../lab/run/protocol.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
+} from "../../../workbench/lab/run/protocol.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import { perform, testRun } from "../../support/browser/lab.ts";
 
 /** The test steps, which share one page. Each job gets its own worker. */

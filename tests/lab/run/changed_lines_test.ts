@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { changedLines } from "../../../lab/run/changed_lines.ts";
+import { changedLines } from "../../../workbench/lab/run/changed_lines.ts";
 
 // cspell:ignore axcdeyzg xabc
 

@@ -3,11 +3,19 @@ import assert from "node:assert/strict";
 import {
   Hunter,
   type SeedRunnerPool,
-} from "../../../lab/run/failure_search.ts";
-import { planFor, planOf, runOf, withStep } from "../../../lab/run/plan.ts";
-import { type ProgramSource } from "../../../lab/run/protocol.ts";
-import { kindsOf } from "../../../lab/run/search.ts";
-import { describeShrinkStep, formatSize } from "../../../lab/run/shrinking.ts";
+} from "../../../workbench/lab/run/failure_search.ts";
+import {
+  planFor,
+  planOf,
+  runOf,
+  withStep,
+} from "../../../workbench/lab/run/plan.ts";
+import { type ProgramSource } from "../../../workbench/lab/run/protocol.ts";
+import { kindsOf } from "../../../workbench/lab/run/search.ts";
+import {
+  describeShrinkStep,
+  formatSize,
+} from "../../../workbench/lab/run/shrinking.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import { inOrder } from "../../../workbench/search/seeds.ts";
 import { UNKNOWN_IS_NOT_SHRUNK } from "../../../workbench/search/shrinker.ts";

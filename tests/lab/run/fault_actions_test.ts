@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { menuOf } from "../../../lab/run/fault_actions.ts";
+import { menuOf } from "../../../workbench/lab/run/fault_actions.ts";
 import { lostValueRun } from "../../viewer/lost_value_run.ts";
 import { loadWording } from "../../support/wording.ts";
 

@@ -1,7 +1,7 @@
 /** Tests of the headline above a check's result. */
 import assert from "node:assert/strict";
-import { headlineOf } from "../../../lab/run/check/headline.ts";
-import { type StageResult } from "../../../workbench/exercises/stage_result.ts";
+import { headlineOf } from "../../../workbench/lab/run/check/headline.ts";
+import { type StageResult } from "../../../workbench/search/exercises/stage_result.ts";
 
 Deno.test("headline: pending runs do not read as failures", () => {
   const result: StageResult = {

@@ -4,20 +4,23 @@ import { lessons } from "../../../lessons/lessons.ts";
 import {
   firstMentionedTime,
   splitAtRunList,
-} from "../../../lab/run/lesson_text.ts";
+} from "../../../workbench/lab/run/lesson_text.ts";
 import {
   formatCodeBlocks,
   lessonHtml,
   linkTimes,
-} from "../../../lab/site/lesson_html.ts";
-import { withStep } from "../../../lab/run/plan.ts";
+} from "../../../workbench/lab/site/lesson_html.ts";
+import { withStep } from "../../../workbench/lab/run/plan.ts";
 import {
   findStep,
   injectedFaults,
   planOfClaim,
-} from "../../../lab/run/routes.ts";
-import { catalog } from "../../../lab/site/lab_page.ts";
-import { glossaryIn, withGlossary } from "../../../lab/site/glossary.ts";
+} from "../../../workbench/lab/run/routes.ts";
+import { catalog } from "../../../workbench/lab/site/lab_page.ts";
+import {
+  glossaryIn,
+  withGlossary,
+} from "../../../workbench/lab/site/glossary.ts";
 
 Deno.test("lesson: times outside code link to the most recently mentioned run", () => {
   assert.equal(

@@ -1,7 +1,7 @@
 /** Tests of the live cluster on the start screen. */
 import assert from "node:assert/strict";
-import { LiveCluster } from "../../../lab/run/live_cluster.ts";
-import { liveCaption } from "../../../lab/run/live_caption.ts";
+import { LiveCluster } from "../../../workbench/lab/run/live_cluster.ts";
+import { liveCaption } from "../../../workbench/lab/run/live_caption.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

@@ -10,9 +10,9 @@ import {
   runOf,
   withFlags,
   withStep,
-} from "../../../lab/run/plan.ts";
-import { commandFor } from "../../../workbench/run/run_flags.ts";
-import { UsageError } from "../../../checkers/util/flags.ts";
+} from "../../../workbench/lab/run/plan.ts";
+import { commandFor } from "../../../workbench/cluster/run/run_flags.ts";
+import { UsageError } from "../../../workbench/flags/flags.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

@@ -1,17 +1,17 @@
 /** Tests of the start time of playback and the timing of manual faults. */
 import assert from "node:assert/strict";
-import { justAfter, opensAt } from "../../../lab/run/playback.ts";
+import { justAfter, opensAt } from "../../../workbench/lab/run/playback.ts";
 import {
   findStep,
   momentOfLesson,
   planOfClaim,
-} from "../../../lab/run/routes.ts";
-import { catalog } from "../../../lab/site/lab_page.ts";
-import { type Fault } from "../../../viewer/run/document.ts";
+} from "../../../workbench/lab/run/routes.ts";
+import { catalog } from "../../../workbench/lab/site/lab_page.ts";
+import { type Fault } from "../../../workbench/analysis/run/document.ts";
 import { operationOf, runOf } from "../../viewer/diagram/runs.ts";
 import { simulated } from "../../viewer/simulated.ts";
 import noAnswer from "../../../lessons/echo/1_no_answer.ts";
-import { Recorded } from "../../../viewer/ring/recorded.ts";
+import { Recorded } from "../../../workbench/viewer/ring/recorded.ts";
 
 Deno.test("playback: a run opens just before an operation starts", () => {
   const at = opensAt(runOf({

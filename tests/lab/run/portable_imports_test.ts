@@ -1,6 +1,6 @@
 /** Tests of the imports in a downloaded program. */
 import assert from "node:assert/strict";
-import { withPortableImports } from "../../../lab/run/portable_imports.ts";
+import { withPortableImports } from "../../../workbench/lab/run/portable_imports.ts";
 
 Deno.test("portable imports: every name of the library becomes glomers", () => {
   const specifiers = [

@@ -3,15 +3,15 @@
  */
 import assert from "node:assert/strict";
 import { basename, resolve } from "pathe";
-import { runnablePaths } from "../../../lab/run/catalog.ts";
-import { catalog } from "../../../lab/site/lab_page.ts";
-import { planOf } from "../../../lab/run/plan.ts";
+import { runnablePaths } from "../../../workbench/lab/run/catalog.ts";
+import { catalog } from "../../../workbench/lab/site/lab_page.ts";
+import { planOf } from "../../../workbench/lab/run/plan.ts";
 import {
   withChallenge,
   withFaults,
   withProgram,
-} from "../../../lab/run/program_defaults.ts";
-import { challenges } from "../../../workbench/workloads/challenges.ts";
+} from "../../../workbench/lab/run/program_defaults.ts";
+import { challenges } from "../../../workbench/cluster/workloads/challenges.ts";
 
 const { programs } = catalog();
 const { run } = planOf(

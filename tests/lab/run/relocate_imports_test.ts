@@ -3,8 +3,8 @@
  */
 import assert from "node:assert/strict";
 import { dirname, join } from "pathe";
-import { relocateImports } from "../../../lab/run/relocate_imports.ts";
-import { catalog } from "../../../lab/site/lab_page.ts";
+import { relocateImports } from "../../../workbench/lab/run/relocate_imports.ts";
+import { catalog } from "../../../workbench/lab/site/lab_page.ts";
 
 /** Returns a module's relative imports as paths from the project root. */
 const importsOf = (text: string, path: string) =>

@@ -8,8 +8,8 @@ import {
   placeIn,
   placeOfExercise,
   planForEditing,
-} from "../../../lab/run/routes.ts";
-import { programOf } from "../../../lab/run/plan.ts";
+} from "../../../workbench/lab/run/routes.ts";
+import { programOf } from "../../../workbench/lab/run/plan.ts";
 import { exercises } from "../../../exercises/exercises.ts";
 import { lessons } from "../../../lessons/lessons.ts";
 import { loadWording } from "../../support/wording.ts";

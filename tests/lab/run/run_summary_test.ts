@@ -1,12 +1,12 @@
 /** Tests of the one-line summaries of a run. */
-import { verdictOf } from "../../../viewer/report/summary.ts";
+import { verdictOf } from "../../../workbench/viewer/report/summary.ts";
 import assert from "node:assert/strict";
 import {
   describeFaultSettings,
   headlineOf,
   missingFaultsNote,
-} from "../../../lab/run/run_summary.ts";
-import { planOf } from "../../../lab/run/plan.ts";
+} from "../../../workbench/lab/run/run_summary.ts";
+import { planOf } from "../../../workbench/lab/run/plan.ts";
 import { findingOf, runOf } from "../../viewer/diagram/runs.ts";
 import { lostValueRun } from "../../viewer/lost_value_run.ts";
 import { loadWording } from "../../support/wording.ts";

@@ -1,12 +1,12 @@
 /** Tests of sweeping a setting over a range of values. */
 import assert from "node:assert/strict";
-import { planOf } from "../../../lab/run/plan.ts";
+import { planOf } from "../../../workbench/lab/run/plan.ts";
 import {
   sweep,
   sweepSettings,
   sweepSettingsFor,
   valuesIn,
-} from "../../../lab/run/sweep.ts";
+} from "../../../workbench/lab/run/sweep.ts";
 import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
 import {
   abortedVerdict,

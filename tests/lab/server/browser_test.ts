@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { openInBrowser } from "../../../lab/server/browser.ts";
+import { openInBrowser } from "../../../workbench/lab/server/browser.ts";
 
 const ADDRESS = "about:blank";
 

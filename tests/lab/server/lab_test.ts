@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "../../../checkers/util/lines.ts";
-import { makePages } from "../../../lab/server/lab.ts";
+import { makePages } from "../../../workbench/lab/server/lab.ts";
 import { withStore, workbenchRunFiles } from "../../support/stores.ts";
 import { loadWording } from "../../support/wording.ts";
 

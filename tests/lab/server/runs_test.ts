@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { Runs } from "../../../lab/server/runs.ts";
+import { Runs } from "../../../workbench/lab/server/runs.ts";
 import { lockRun } from "../../../workbench/store/run_folder.ts";
-import { type ListedRun } from "../../../viewer/run/listing.ts";
-import { filterRuns, kindOf } from "../../../lab/run/runs_filter.ts";
+import { type ListedRun } from "../../../workbench/analysis/run/listing.ts";
+import { filterRuns, kindOf } from "../../../workbench/lab/run/runs_filter.ts";
 import {
   maelstromRunFiles,
   MAELSTROMS,

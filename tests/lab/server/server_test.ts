@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { createLabHandler, type Handler } from "../../../lab/server/server.ts";
+import {
+  createLabHandler,
+  type Handler,
+} from "../../../workbench/lab/server/server.ts";
 import { lockRun } from "../../../workbench/store/run_folder.ts";
 import {
   maelstromRunFiles,

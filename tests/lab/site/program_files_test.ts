@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { programsIn, ReadFiles } from "../../../lab/site/program_files.ts";
+import {
+  programsIn,
+  ReadFiles,
+} from "../../../workbench/lab/site/program_files.ts";
 import { withStore } from "../../support/stores.ts";
 
 Deno.test("program files: skips packages, hidden folders and data folders", () =>

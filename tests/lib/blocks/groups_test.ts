@@ -6,7 +6,7 @@ import {
   Node,
   type Program,
 } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/testing.ts";
+import { TestCluster } from "../../../workbench/cluster/testing.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "../../support/fast_check.ts";
 import { HeapTrees } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/testing.ts";
+import { TestCluster } from "../../../workbench/cluster/testing.ts";
 
 /**
  * Starts a cluster and returns each node's `HeapTrees`, ordered by node index.

@@ -11,7 +11,7 @@ import {
 import {
   TestCluster,
   type TestClusterOptions,
-} from "../../../workbench/testing.ts";
+} from "../../../workbench/cluster/testing.ts";
 
 type Server = Pick<Raft<unknown, unknown>, "isLeader" | "log">;
 

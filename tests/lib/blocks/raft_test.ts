@@ -5,7 +5,7 @@ import {
   type Answer,
   TestCluster,
   type TestClusterOptions,
-} from "../../../workbench/testing.ts";
+} from "../../../workbench/cluster/testing.ts";
 
 type Store = Pick<Raft<unknown, unknown>, "isLeader" | "log" | "members">;
 

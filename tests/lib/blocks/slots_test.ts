@@ -6,7 +6,7 @@ import {
   SlotLog,
   string,
 } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/testing.ts";
+import { TestCluster } from "../../../workbench/cluster/testing.ts";
 import { assertMentions } from "../../support/mentions.ts";
 
 const LATENCY = 10;

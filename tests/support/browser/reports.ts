@@ -4,10 +4,10 @@
  * @module
  */
 import { type Program } from "../../../lib/maelstrom.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import { writeReport } from "../../../workbench/store/write_report.ts";
-import { type TestResult } from "../../../workbench/store/test_result.ts";
-import { replay } from "../../../workbench/run/run.ts";
+import { type TestResult } from "../../../workbench/cluster/run/test_result.ts";
+import { replay } from "../../../workbench/store/run.ts";
 
 /** A run that is stored in a temporary folder. */
 export interface StoredTestRun extends Disposable {

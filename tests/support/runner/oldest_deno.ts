@@ -11,9 +11,9 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { lessons } from "../../../lessons/lessons.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { runTest } from "../../../workbench/run/run.ts";
-import { kindsOf } from "../../../workbench/store/test_result.ts";
-import { beyond } from "../../../workbench/workloads/challenges.ts";
+import { runTest } from "../../../workbench/store/run.ts";
+import { kindsOf } from "../../../workbench/cluster/run/test_result.ts";
+import { beyond } from "../../../workbench/cluster/workloads/challenges.ts";
 import { modulesBelow } from "../modules.ts";
 
 /** A run of one node program. */

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { type Finding } from "../../../checkers/findings/finding.ts";
 import { formatFindings } from "../../../checkers/findings/text.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
-import { type RunDocument } from "../../../viewer/run/document.ts";
+import { type RunDocument } from "../../../workbench/analysis/run/document.ts";
 import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
 import { type JournalEvent } from "../../../workbench/cluster/network/journal.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import { LiveDocument } from "../../../workbench/store/live_document.ts";
 import {
   formatProblem,

@@ -9,8 +9,8 @@ import { type Program } from "../../../lib/maelstrom.ts";
 import {
   describeEarlyRetries,
   findEarlyRetries,
-} from "../../../viewer/causes/early_retries.ts";
-import { type Messages } from "../../../viewer/run/document.ts";
+} from "../../../workbench/analysis/causes/early_retries.ts";
+import { type Messages } from "../../../workbench/analysis/run/document.ts";
 import { loadWording } from "../../support/wording.ts";
 import { diagnosed } from "./diagnosed.ts";
 

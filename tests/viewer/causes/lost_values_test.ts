@@ -14,9 +14,9 @@ import untilHeard from "../../../lessons/broadcast/2_until_heard.ts";
 import {
   findingAbout,
   lostValues,
-} from "../../../viewer/causes/value_findings.ts";
-import { slowestStory } from "../../../viewer/causes/slowest.ts";
-import { type RunDocument } from "../../../viewer/run/document.ts";
+} from "../../../workbench/analysis/causes/value_findings.ts";
+import { slowestStory } from "../../../workbench/analysis/causes/slowest.ts";
+import { type RunDocument } from "../../../workbench/analysis/run/document.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { loadWording } from "../../support/wording.ts";
 import { runOf } from "../diagram/runs.ts";

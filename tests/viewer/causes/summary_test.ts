@@ -7,9 +7,12 @@ import {
   headlineWithoutFindings,
   verdictLabel,
   verdictOf,
-} from "../../../viewer/report/summary.ts";
-import { explainAbbreviation } from "../../../viewer/ring/token_text.ts";
-import { type Figure, type RunDocument } from "../../../viewer/run/document.ts";
+} from "../../../workbench/viewer/report/summary.ts";
+import { explainAbbreviation } from "../../../workbench/viewer/ring/token_text.ts";
+import {
+  type Figure,
+  type RunDocument,
+} from "../../../workbench/analysis/run/document.ts";
 import { loadWording } from "../../support/wording.ts";
 import { faultOf, operationOf, runOf } from "../diagram/runs.ts";
 import { lostValueRun } from "../lost_value_run.ts";

@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
-import { describeOneWayPartition, sidesOf } from "../../../viewer/run/sides.ts";
+import {
+  describeOneWayPartition,
+  sidesOf,
+} from "../../../workbench/analysis/run/sides.ts";
 import {
   bandsOf,
   incarnationsOf,
   rowsOf,
   sideOf,
-} from "../../../viewer/diagram/bands.ts";
+} from "../../../workbench/viewer/diagram/bands.ts";
 import { faultOf, runOf } from "./runs.ts";
 import { loadWording } from "../../support/wording.ts";
 

@@ -1,13 +1,16 @@
 import assert from "node:assert/strict";
-import { fates, type Messages } from "../../../viewer/run/document.ts";
+import {
+  fates,
+  type Messages,
+} from "../../../workbench/analysis/run/document.ts";
 import {
   causeOf,
   effectsOf,
   future,
   past,
-} from "../../../viewer/diagram/messages/causality.ts";
-import { type Events } from "../../../viewer/diagram/messages/traffic.ts";
-import { spreadOf } from "../../../viewer/diagram/messages/spread.ts";
+} from "../../../workbench/viewer/diagram/messages/causality.ts";
+import { type Events } from "../../../workbench/viewer/diagram/messages/traffic.ts";
+import { spreadOf } from "../../../workbench/viewer/diagram/messages/spread.ts";
 
 /**
  * Builds events on three lanes from `[from, to, sent, arrival or NaN, body]`

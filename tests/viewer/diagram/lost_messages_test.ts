@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { lostMessages } from "../../../viewer/diagram/messages/lost_messages.ts";
+import { lostMessages } from "../../../workbench/viewer/diagram/messages/lost_messages.ts";
 import { faultOf, runOf } from "./runs.ts";
 
 Deno.test("lost messages: a fault counts only the messages that it blocked while it was active", () => {

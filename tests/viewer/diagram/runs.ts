@@ -7,7 +7,7 @@ import {
   type Messages,
   type Operation,
   type RunDocument,
-} from "../../../viewer/run/document.ts";
+} from "../../../workbench/analysis/run/document.ts";
 
 export interface MessageRow {
   readonly from: string;

@@ -4,13 +4,16 @@ import {
   gutterOf,
   maxScroll,
   projection,
-} from "../../../viewer/diagram/frame.ts";
-import { Labels, truncateToWidth } from "../../../viewer/diagram/labels.ts";
-import { MAX_LANES } from "../../../viewer/diagram/lanes.ts";
-import { lineOf } from "../../../viewer/diagram/messages/lines.ts";
-import { hitTest, sceneOf } from "../../../viewer/diagram/scene.ts";
-import { pinch } from "../../../viewer/diagram/view.ts";
-import { nameOf } from "../../../viewer/diagram/selection_text.ts";
+} from "../../../workbench/viewer/diagram/frame.ts";
+import {
+  Labels,
+  truncateToWidth,
+} from "../../../workbench/viewer/diagram/labels.ts";
+import { MAX_LANES } from "../../../workbench/viewer/diagram/lanes.ts";
+import { lineOf } from "../../../workbench/viewer/diagram/messages/lines.ts";
+import { hitTest, sceneOf } from "../../../workbench/viewer/diagram/scene.ts";
+import { pinch } from "../../../workbench/viewer/diagram/view.ts";
+import { nameOf } from "../../../workbench/viewer/diagram/selection_text.ts";
 import { faultOf, messagesOf, operationOf, runOf } from "./runs.ts";
 import { loadWording } from "../../support/wording.ts";
 

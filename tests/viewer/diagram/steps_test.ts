@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { exchangeOf } from "../../../viewer/diagram/messages/exchange.ts";
-import { sceneOf } from "../../../viewer/diagram/scene.ts";
+import { exchangeOf } from "../../../workbench/viewer/diagram/messages/exchange.ts";
+import { sceneOf } from "../../../workbench/viewer/diagram/scene.ts";
 import {
   alongChain,
   alongLane,
-} from "../../../viewer/diagram/messages/steps.ts";
-import { Traffic } from "../../../viewer/diagram/messages/traffic.ts";
+} from "../../../workbench/viewer/diagram/messages/steps.ts";
+import { Traffic } from "../../../workbench/viewer/diagram/messages/traffic.ts";
 import { faultOf, operationOf, runOf } from "./runs.ts";
 
 const scene = sceneOf(runOf({

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   formatFragment,
   parseFragment,
-} from "../../../viewer/diagram/url_fragment.ts";
+} from "../../../workbench/viewer/diagram/url_fragment.ts";
 import { faultOf, findingOf, operationOf, runOf } from "./runs.ts";
 
 const run = runOf({

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { lowerBound } from "../../../viewer/diagram/operations/spans.ts";
+import { lowerBound } from "../../../workbench/viewer/diagram/operations/spans.ts";
 import {
   around,
   pan,
   seconds,
   whole,
   zoom,
-} from "../../../viewer/diagram/view.ts";
-import { timeTicks } from "../../../viewer/ui/ticks.ts";
+} from "../../../workbench/viewer/diagram/view.ts";
+import { timeTicks } from "../../../workbench/viewer/ui/ticks.ts";
 
 Deno.test("view: zooming keeps its anchor in place, and the view stays within the run", () => {
   const view = { start: 100, end: 200 };

@@ -7,8 +7,8 @@ import { type Node } from "../../../lib/maelstrom.ts";
 import {
   arrange,
   densityOf,
-} from "../../../viewer/pictures/counter/arrangement.ts";
-import { CounterRun } from "../../../viewer/pictures/counter/counter_now.ts";
+} from "../../../workbench/viewer/pictures/counter/arrangement.ts";
+import { CounterRun } from "../../../workbench/viewer/pictures/counter/counter_now.ts";
 import { simulated } from "../simulated.ts";
 
 const THREE_NODES =

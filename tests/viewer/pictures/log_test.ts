@@ -6,17 +6,23 @@ import ownLogs from "../../../lessons/kafka/1_each_its_own.ts";
 import oneLeader from "../../../lessons/kafka/2_one_node_for_all.ts";
 import sharedLog from "../../../lessons/kafka/4_one_log_of_all.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
-import { type Frame, frameOf } from "../../../viewer/pictures/log/frame.ts";
-import { findClashes } from "../../../viewer/pictures/log/kafka_callout.ts";
-import { type LogsNow } from "../../../viewer/pictures/log/logs_now.ts";
-import { logSourceOf } from "../../../viewer/pictures/log/source.ts";
-import { States } from "../../../viewer/ring/state.ts";
-import { composeUndiagnosed } from "../../../viewer/run/compose.ts";
-import { type Fault, type RunDocument } from "../../../viewer/run/document.ts";
+import {
+  type Frame,
+  frameOf,
+} from "../../../workbench/viewer/pictures/log/frame.ts";
+import { findClashes } from "../../../workbench/viewer/pictures/log/kafka_callout.ts";
+import { type LogsNow } from "../../../workbench/viewer/pictures/log/logs_now.ts";
+import { logSourceOf } from "../../../workbench/viewer/pictures/log/source.ts";
+import { States } from "../../../workbench/viewer/ring/state.ts";
+import { composeUndiagnosed } from "../../../workbench/analysis/run/compose.ts";
+import {
+  type Fault,
+  type RunDocument,
+} from "../../../workbench/analysis/run/document.ts";
 import {
   type LogChange,
   type LogRecord,
-} from "../../../viewer/run/log_records.ts";
+} from "../../../workbench/cluster/revealed_logs/log_records.ts";
 import { simulated } from "../simulated.ts";
 
 /** Returns a run of five nodes that consists only of logs and faults. */

@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
 import solution from "../../../txn.ts";
-import { anomalyOf, progressAt } from "../../../viewer/pictures/txn/anomaly.ts";
-import { Replicas } from "../../../viewer/pictures/txn/replicas.ts";
+import {
+  anomalyOf,
+  progressAt,
+} from "../../../workbench/viewer/pictures/txn/anomaly.ts";
+import { Replicas } from "../../../workbench/viewer/pictures/txn/replicas.ts";
 import {
   type Operation,
   type RunDocument,
-} from "../../../viewer/run/document.ts";
+} from "../../../workbench/analysis/run/document.ts";
 import { operationOf, runOf } from "../diagram/runs.ts";
 import { simulated } from "../simulated.ts";
 

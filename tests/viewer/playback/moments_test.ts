@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { momentsOf, step } from "../../../viewer/playback/moments.ts";
+import { momentsOf, step } from "../../../workbench/viewer/playback/moments.ts";
 import { faultOf, operationOf, runOf } from "../diagram/runs.ts";
 
 const message = { from: "n0", to: "n1" };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Pace } from "../../../viewer/playback/pace.ts";
+import { Pace } from "../../../workbench/viewer/playback/pace.ts";
 import { lostValueRun } from "../lost_value_run.ts";
 
 Deno.test("pace: a message takes about a second, idle time plays at half speed, and collapsed time is skipped", () => {

@@ -3,7 +3,7 @@ import {
   scaleOf,
   type Shape,
   shapeOf,
-} from "../../../viewer/playback/shape.ts";
+} from "../../../workbench/viewer/playback/shape.ts";
 import { operationOf, runOf } from "../diagram/runs.ts";
 import { lostValueRun } from "../lost_value_run.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   missedWrites,
   unreadMessages,
-} from "../../../viewer/playback/unseen.ts";
+} from "../../../workbench/viewer/playback/unseen.ts";
 import { operationOf, runOf } from "../diagram/runs.ts";
 
 /** Builds a run of sequential transactions that each take 10 ms. */

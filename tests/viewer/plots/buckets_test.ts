@@ -4,7 +4,7 @@ import {
   bucketsOf,
   middlesOf,
   ratesOf,
-} from "../../../viewer/plots/buckets.ts";
+} from "../../../workbench/viewer/plots/buckets.ts";
 
 Deno.test("buckets: widths are round numbers, and the count is close to the requested count", () => {
   for (const duration of [1, 7, 59.9, 1000, 12_345, 60_000, 3.6e6]) {

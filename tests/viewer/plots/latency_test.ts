@@ -3,8 +3,8 @@ import {
   groupsOf,
   quantilesOverTime,
   ratesOfGroup,
-} from "../../../viewer/plots/latency.ts";
-import { type Operation } from "../../../viewer/run/document.ts";
+} from "../../../workbench/viewer/plots/latency.ts";
+import { type Operation } from "../../../workbench/analysis/run/document.ts";
 
 const operation = (
   f: string,

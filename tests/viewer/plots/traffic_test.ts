@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { loadsOf, streamsOf } from "../../../viewer/plots/traffic.ts";
-import { compose } from "../../../viewer/run/compose.ts";
-import { Recording } from "../../../viewer/run/recording.ts";
+import { loadsOf, streamsOf } from "../../../workbench/viewer/plots/traffic.ts";
+import { compose } from "../../../workbench/analysis/run/compose.ts";
+import { Recording } from "../../../workbench/analysis/run/recording.ts";
 
 /**
  * Records one message per ms from `[from, to, type, number of deliveries]`

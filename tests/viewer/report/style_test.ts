@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 const read = (path: string) =>
   readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 const css = ["style.css", "stage.css"]
-  .map((name) => read(`viewer/report/${name}`)).join("");
+  .map((name) => read(`workbench/viewer/report/${name}`)).join("");
 
 /** The style sheet's colors in the light and dark themes. */
 const colors = new Map(
@@ -69,7 +69,7 @@ Deno.test("style: font sizes come only from variables", () => {
 });
 
 Deno.test("style: the lab's global classes do not collide with the report's classes", () => {
-  const classes = read("lab/page/lab.css").matchAll(
+  const classes = read("workbench/lab/page/lab.css").matchAll(
     /^\.([\w-]+)(?: \{|,)/gm,
   )
     .map(([, name]) => name);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { createBadgeLookup } from "../../../viewer/ring/badges.ts";
-import { type Operation } from "../../../viewer/run/document.ts";
+import { createBadgeLookup } from "../../../workbench/viewer/ring/badges.ts";
+import { type Operation } from "../../../workbench/analysis/run/document.ts";
 import { operationOf, runOf } from "../diagram/runs.ts";
 
 /** Returns n0's badge after one operation. */

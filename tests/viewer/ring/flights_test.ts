@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
-import { Flights, medianLatency } from "../../../viewer/ring/flights.ts";
-import { type Messages } from "../../../viewer/run/document.ts";
+import {
+  Flights,
+  medianLatency,
+} from "../../../workbench/viewer/ring/flights.ts";
+import { type Messages } from "../../../workbench/analysis/run/document.ts";
 import { type MessageRow, messagesOf } from "../diagram/runs.ts";
 
 const between = { from: "n0", to: "n1" };

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
-import { layoutOf, pointOf, targetAt } from "../../../viewer/ring/layout.ts";
-import { type Moment } from "../../../viewer/ring/moment.ts";
+import {
+  layoutOf,
+  pointOf,
+  targetAt,
+} from "../../../workbench/viewer/ring/layout.ts";
+import { type Moment } from "../../../workbench/viewer/ring/moment.ts";
 
 const momentOf = (count: number): Moment => ({
   nodes: Array.from({ length: count }, (_, i) => ({ name: `n${i}`, is: "up" })),

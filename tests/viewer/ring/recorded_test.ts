@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Recorded } from "../../../viewer/ring/recorded.ts";
+import { Recorded } from "../../../workbench/viewer/ring/recorded.ts";
 import { faultOf, operationOf, runOf } from "../diagram/runs.ts";
 import { lostValueRun } from "../lost_value_run.ts";
 

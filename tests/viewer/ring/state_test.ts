@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { linkKey, States } from "../../../viewer/ring/state.ts";
-import { type Fault } from "../../../viewer/run/document.ts";
+import { linkKey, States } from "../../../workbench/viewer/ring/state.ts";
+import { type Fault } from "../../../workbench/analysis/run/document.ts";
 import { faultOf, runOf } from "../diagram/runs.ts";
 
 const stateOf = (faults: Partial<Fault>[], time: number) =>

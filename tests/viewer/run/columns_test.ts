@@ -4,7 +4,7 @@ import {
   ColumnWriter,
   zigzagDecode,
   zigzagEncode,
-} from "../../../viewer/run/columns.ts";
+} from "../../../workbench/analysis/run/columns.ts";
 
 Deno.test("columns: integers of any size survive a round trip", () => {
   const columns = [

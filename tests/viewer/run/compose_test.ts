@@ -1,13 +1,16 @@
 import {
   operationPositions,
   subjectOf,
-} from "../../../viewer/run/references.ts";
+} from "../../../workbench/analysis/run/references.ts";
 import { findingOf } from "../diagram/runs.ts";
 import assert from "node:assert/strict";
-import { compose, type RunResults } from "../../../viewer/run/compose.ts";
+import {
+  compose,
+  type RunResults,
+} from "../../../workbench/analysis/run/compose.ts";
 import { type Op, type OpType } from "../../../checkers/history.ts";
-import { Recording } from "../../../viewer/run/recording.ts";
-import { bandsOf } from "../../../viewer/diagram/bands.ts";
+import { Recording } from "../../../workbench/analysis/run/recording.ts";
+import { bandsOf } from "../../../workbench/viewer/diagram/bands.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { type Fate, fates } from "../../../viewer/run/document.ts";
-import { pack, unpack } from "../../../viewer/run/pack.ts";
-import { compose } from "../../../viewer/run/compose.ts";
+import { type Fate, fates } from "../../../workbench/analysis/run/document.ts";
+import { pack, unpack } from "../../../workbench/analysis/run/pack.ts";
+import { compose } from "../../../workbench/analysis/run/compose.ts";
 import { type Op } from "../../../checkers/history.ts";
-import { Recording } from "../../../viewer/run/recording.ts";
+import { Recording } from "../../../workbench/analysis/run/recording.ts";
 import { loadWording } from "../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { pack, unpack } from "../../../viewer/run/pack.ts";
-import { messagePosition } from "../../../viewer/run/references.ts";
+import { pack, unpack } from "../../../workbench/analysis/run/pack.ts";
+import { messagePosition } from "../../../workbench/analysis/run/references.ts";
 import { runOf } from "../diagram/runs.ts";
 
 const row = { from: "n0", to: "n1", sent: 1, ended: 2, body: { type: "a" } };

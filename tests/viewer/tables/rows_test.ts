@@ -1,7 +1,7 @@
 import { findingOf } from "../diagram/runs.ts";
 import assert from "node:assert/strict";
-import { rowsOf } from "../../../viewer/tables/rows.ts";
-import { compose } from "../../../viewer/run/compose.ts";
+import { rowsOf } from "../../../workbench/viewer/tables/rows.ts";
+import { compose } from "../../../workbench/analysis/run/compose.ts";
 import { type OpType } from "../../../checkers/history.ts";
 
 const ms = 1e6;

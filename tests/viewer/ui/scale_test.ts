@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { ageScale, duration } from "../../../viewer/ui/scale.ts";
-import { ticks } from "../../../viewer/ui/ticks.ts";
+import { ageScale, duration } from "../../../workbench/viewer/ui/scale.ts";
+import { ticks } from "../../../workbench/viewer/ui/ticks.ts";
 
 Deno.test("scale: ticks are round numbers within the range", () => {
   assert.deepEqual(ticks(0, 10, 5), [0, 2, 4, 6, 8, 10]);

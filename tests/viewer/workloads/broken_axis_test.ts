@@ -3,7 +3,7 @@ import fc from "../../support/fast_check.ts";
 import {
   brokenAxis,
   positionOn,
-} from "../../../viewer/workloads/parts/broken_axis.ts";
+} from "../../../workbench/viewer/workloads/parts/broken_axis.ts";
 
 Deno.test("the wait before the final reads is skipped", () => {
   const axis = brokenAxis([0, 2000, 4000, 6000, 16_000, 16_100]);

@@ -4,11 +4,11 @@ import { integer, message, type Node } from "../../../lib/maelstrom.ts";
 import {
   describeRead,
   readsOfSums,
-} from "../../../viewer/workloads/counters.ts";
+} from "../../../workbench/viewer/workloads/counters.ts";
 import {
   type Operation,
   type RunDocument,
-} from "../../../viewer/run/document.ts";
+} from "../../../workbench/analysis/run/document.ts";
 import { simulated } from "../simulated.ts";
 import { loadWording } from "../../support/wording.ts";
 

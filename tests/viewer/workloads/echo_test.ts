@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import echo from "../../../echo.ts";
 import { type Node } from "../../../lib/maelstrom.ts";
-import { echoesOf, wrongFirst } from "../../../viewer/workloads/echo.ts";
+import {
+  echoesOf,
+  wrongFirst,
+} from "../../../workbench/viewer/workloads/echo.ts";
 import { simulated } from "../simulated.ts";
 
 const load = "-w echo --node-count 2 --rate 20 --time-limit 6 --seed 1";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type Node } from "../../../lib/maelstrom.ts";
 import uniqueIds from "../../../unique_ids.ts";
-import { idsOf } from "../../../viewer/workloads/ids.ts";
+import { idsOf } from "../../../workbench/viewer/workloads/ids.ts";
 import { simulated } from "../simulated.ts";
 
 const load = "-w unique-ids --node-count 3 --rate 500 --time-limit 4 --seed 1";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { PathIndex } from "../../../viewer/workloads/values/json_numbers.ts";
+import { PathIndex } from "../../../workbench/analysis/values/json_numbers.ts";
 
 /**
  * Lists the numbers in each body, each prefixed with a letter that identifies

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import kafka from "../../../kafka.ts";
-import { logsOf } from "../../../viewer/workloads/kafka.ts";
-import { compose } from "../../../viewer/run/compose.ts";
+import { logsOf } from "../../../workbench/viewer/workloads/kafka.ts";
+import { compose } from "../../../workbench/analysis/run/compose.ts";
 import { checkKafka } from "../../../checkers/kafka/check.ts";
 import { forgetsMessages, node } from "../../broken/kafka_nodes.ts";
 import { type Event, history, op } from "../../support/history.ts";

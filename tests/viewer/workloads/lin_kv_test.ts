@@ -3,8 +3,8 @@ import {
   firstShown,
   registerPicture,
   registersOf,
-} from "../../../viewer/workloads/lin_kv.ts";
-import { compose } from "../../../viewer/run/compose.ts";
+} from "../../../workbench/viewer/workloads/lin_kv.ts";
+import { compose } from "../../../workbench/analysis/run/compose.ts";
 import { type Event, history, op } from "../../support/history.ts";
 import { proxy } from "../../support/lin_kv_proxy.ts";
 import { simulated } from "../simulated.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { inColumns } from "../../../viewer/workloads/requests.ts";
-import { titleOf } from "../../../viewer/diagram/selection_text.ts";
+import { inColumns } from "../../../workbench/viewer/workloads/requests.ts";
+import { titleOf } from "../../../workbench/viewer/diagram/selection_text.ts";
 import { operationOf, runOf } from "../diagram/runs.ts";
 import { loadWording } from "../../support/wording.ts";
 

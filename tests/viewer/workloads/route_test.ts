@@ -4,7 +4,7 @@ import {
   legible,
   piecesOf,
   routeOf,
-} from "../../../viewer/workloads/values/route.ts";
+} from "../../../workbench/viewer/workloads/values/route.ts";
 import { faultOf } from "../diagram/runs.ts";
 import { lostValueRun } from "../lost_value_run.ts";
 

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { ringOf } from "../../../viewer/workloads/transactions/cycle_layout.ts";
+import { ringOf } from "../../../workbench/viewer/workloads/transactions/cycle_layout.ts";
 import {
   list,
   shortened,
   storiesOf,
-} from "../../../viewer/workloads/transactions/transactions.ts";
-import { compose } from "../../../viewer/run/compose.ts";
+} from "../../../workbench/viewer/workloads/transactions/transactions.ts";
+import { compose } from "../../../workbench/analysis/run/compose.ts";
 import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 import * as nodes from "../../broken/txn_nodes.ts";

@@ -7,14 +7,14 @@ import {
   type Node,
   type Program,
 } from "../../../lib/maelstrom.ts";
-import { type RunDocument } from "../../../viewer/run/document.ts";
-import { pack, unpack } from "../../../viewer/run/pack.ts";
+import { type RunDocument } from "../../../workbench/analysis/run/document.ts";
+import { pack, unpack } from "../../../workbench/analysis/run/pack.ts";
 import {
   slowest,
   sortBySeverity,
   spreadOfValues,
   type SpreadValue,
-} from "../../../viewer/workloads/values/values.ts";
+} from "../../../workbench/analysis/values/spread.ts";
 import forgetful from "../../nodes/forgetful.ts";
 import { simulated } from "../simulated.ts";
 

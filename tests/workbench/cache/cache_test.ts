@@ -4,12 +4,12 @@ import {
   MIN_AGE,
   type Recipe,
   runDeno,
-} from "../../../workbench/cache/build.ts";
-import { cachedBundle, OLD_BUILDS } from "../../../workbench/cache/cache.ts";
+} from "../../../workbench/bundles/build.ts";
+import { cachedBundle, OLD_BUILDS } from "../../../workbench/bundles/cache.ts";
 import {
   findBundle,
   type Manifest,
-} from "../../../workbench/cache/manifest.ts";
+} from "../../../workbench/bundles/manifest.ts";
 import { folderWith } from "../../support/files.ts";
 
 /** A small project with a cache. */

@@ -1,4 +1,4 @@
-import { UsageError } from "../../../checkers/util/flags.ts";
+import { UsageError } from "../../../workbench/flags/flags.ts";
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import {
@@ -9,7 +9,7 @@ import {
   label,
   select,
   testArguments,
-} from "../../../workbench/workloads/challenges.ts";
+} from "../../../workbench/cluster/workloads/challenges.ts";
 import { workloads } from "../../../lib/maelstrom.ts";
 import { summarize } from "../../../workbench/store/maelstrom_results.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";

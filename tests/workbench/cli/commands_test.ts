@@ -7,7 +7,7 @@ import {
   Arguments,
   UnknownFlagError,
   usage,
-} from "../../../workbench/run/arguments.ts";
+} from "../../../workbench/flags/arguments.ts";
 import { allSyntaxes } from "../../support/command_syntaxes.ts";
 import { normalized } from "../../support/command_output.ts";
 import { assertSnapshot } from "../../support/snapshot.ts";
@@ -80,7 +80,7 @@ Deno.test("commands: a usage error goes to stderr and exits with 2", async () =>
   const messages: string[] = [];
   for (
     const [file, args] of [
-      ["bench/main.ts", "nothing"],
+      ["dev/bench/main.ts", "nothing"],
       [CHALLENGES, "--ful"],
       [CHALLENGES, "beyond g-set --bin /no/node"],
       [CHALLENGES, "1 --bin /usr"],

@@ -3,10 +3,13 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { quoted } from "../../../checkers/util/flags.ts";
+import { quoted } from "../../../workbench/flags/flags.ts";
 import { buildProgram } from "../../../workbench/cli/build/build_program.ts";
-import { calledAs } from "../../../workbench/run/called_as.ts";
-import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";
+import { calledAs } from "../../../workbench/flags/called_as.ts";
+import {
+  commandFor,
+  parseRun,
+} from "../../../workbench/cluster/run/run_flags.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
 import { AWKWARD_NAMES, folderWith } from "../../support/files.ts";
 

@@ -4,9 +4,9 @@ import { spawnSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { quoted } from "../../../checkers/util/flags.ts";
+import { quoted } from "../../../workbench/flags/flags.ts";
 import { merge } from "../../../workbench/cli/commands/merge.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import { differenceBetween } from "../../../workbench/search/shards/compare_shards.ts";
 import { digestOf, originOf } from "../../../workbench/search/shards/origin.ts";
 import {

@@ -10,8 +10,8 @@ import {
   parseSoakOptions,
   soak,
   type SoakOptions,
-} from "../../../tools/soak.ts";
-import { type Subject } from "../../../tools/subjects.ts";
+} from "../../../dev/tools/soak.ts";
+import { type Subject } from "../../../dev/tools/subjects.ts";
 import * as seeds from "../../support/seeds.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));

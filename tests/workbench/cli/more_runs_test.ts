@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
 import { suggestMoreRuns } from "../../../workbench/cli/commands/challenges/more_runs.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import {
   challenges,
   searchArguments,
   select,
-} from "../../../workbench/workloads/challenges.ts";
+} from "../../../workbench/cluster/workloads/challenges.ts";
 
 /** Returns the suggestion on a machine that cannot trace executables. */
 const hint = (bin: string, passed = true) =>

@@ -6,11 +6,14 @@ import {
 } from "../../../workbench/cli/commands/test.ts";
 import { rejection, rejections } from "../../support/command_output.ts";
 import { assertSnapshot } from "../../support/snapshot.ts";
-import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";
-import { wantsHelp } from "../../../workbench/run/arguments.ts";
-import { UsageError } from "../../../checkers/util/flags.ts";
+import {
+  commandFor,
+  parseRun,
+} from "../../../workbench/cluster/run/run_flags.ts";
+import { wantsHelp } from "../../../workbench/flags/arguments.ts";
+import { UsageError } from "../../../workbench/flags/flags.ts";
 import { parse as parseChallenges } from "../../../workbench/cli/commands/challenges/options.ts";
-import { workloadSpecs } from "../../../workbench/workloads/mod.ts";
+import { workloadSpecs } from "../../../workbench/cluster/workloads/mod.ts";
 
 // cspell:ignore cout unifrm
 

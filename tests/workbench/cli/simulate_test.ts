@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import {
   explainHashMismatch,
   NOT_DETERMINISTIC,

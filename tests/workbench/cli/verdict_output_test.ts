@@ -7,7 +7,7 @@ import { simulateCommand } from "../../../workbench/cli/commands/simulate/simula
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { adviseWorkload } from "../../../workbench/cli/missing_workload.ts";
 import { printRun } from "../../../workbench/cli/print_run.ts";
-import { testCommandFor } from "../../../workbench/run/run_flags.ts";
+import { testCommandFor } from "../../../workbench/cluster/run/run_flags.ts";
 import { InProcessSeeds } from "../../support/seeds.ts";
 import { captured, normalized } from "../../support/command_output.ts";
 import { assertSnapshot } from "../../support/snapshot.ts";

@@ -9,9 +9,9 @@ import {
 } from "../../../lib/maelstrom.ts";
 import { Packet } from "../../../workbench/cluster/network/journal.ts";
 import { Knowledge } from "../../../workbench/cluster/knowledge.ts";
-import { UsageError } from "../../../checkers/util/flags.ts";
+import { UsageError } from "../../../workbench/flags/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 

@@ -1,6 +1,6 @@
 /** Tests that commands print untrusted text safely. */
 import assert from "node:assert/strict";
-import { escapeControls } from "../../../workbench/cluster/terminal.ts";
+import { escapeControls } from "../../../workbench/terminal/print.ts";
 import { CheckFolder } from "../../support/check_command.ts";
 
 Deno.test("terminal: control characters are escaped, but tabs and line endings are kept", () => {

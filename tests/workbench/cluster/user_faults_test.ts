@@ -4,14 +4,17 @@
  */
 import assert from "node:assert/strict";
 import broadcast from "../../../broadcast.ts";
-import { commandFor, parseRun } from "../../../workbench/run/run_flags.ts";
+import {
+  commandFor,
+  parseRun,
+} from "../../../workbench/cluster/run/run_flags.ts";
 import { faultPeriods } from "../../../checkers/run/faults.ts";
 import { Journal } from "../../../workbench/cluster/network/journal.ts";
 import { trace } from "../../../workbench/store/trace.ts";
 import { NEMESIS } from "../../../checkers/history.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
 import { codeOf } from "../../support/page_code.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 

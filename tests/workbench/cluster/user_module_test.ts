@@ -14,7 +14,7 @@ import {
   loadChoice,
   loadUserModule,
 } from "../../../workbench/cluster/user_module.ts";
-import { loadWorkload } from "../../../workbench/workloads/load.ts";
+import { loadWorkload } from "../../../workbench/cluster/workloads/load.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 

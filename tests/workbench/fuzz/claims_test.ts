@@ -4,11 +4,14 @@ import linKv from "../../../beyond/lin_kv.ts";
 import counter from "../../../counter.ts";
 import { message, type Node, type Program } from "../../../lib/maelstrom.ts";
 import { MAX_HOLD } from "../../../workbench/cluster/network/network.ts";
-import { parseSearchSpace } from "../../../workbench/fuzz/fuzz_flags.ts";
-import { hasFixedSettings } from "../../../workbench/fuzz/search_space.ts";
-import { drawJob, type FuzzJob } from "../../../workbench/fuzz/swarm.ts";
-import { simulate, type Simulation } from "../../../workbench/run/run.ts";
-import { parseRun, wordsFor } from "../../../workbench/run/run_flags.ts";
+import { parseSearchSpace } from "../../../workbench/search/fuzz/fuzz_flags.ts";
+import { hasFixedSettings } from "../../../workbench/search/fuzz/search_space.ts";
+import { drawJob, type FuzzJob } from "../../../workbench/search/fuzz/swarm.ts";
+import { simulate, type Simulation } from "../../../workbench/store/run.ts";
+import {
+  parseRun,
+  wordsFor,
+} from "../../../workbench/cluster/run/run_flags.ts";
 
 const spaceOf = (flags: string) =>
   parseSearchSpace(["--program", "node.ts", ...flags.split(" ")]);

@@ -10,13 +10,16 @@ import {
   parseScheduleStep,
   type ScheduleStep,
 } from "../../../workbench/cluster/schedule_steps.ts";
-import { ExhaustiveSearch } from "../../../workbench/fuzz/exhaustive.ts";
-import { simulate, type Simulation } from "../../../workbench/run/run.ts";
-import { parseRun, wordsFor } from "../../../workbench/run/run_flags.ts";
-import { type Bounds } from "../../../workbench/run/schedule/explorer.ts";
+import { ExhaustiveSearch } from "../../../workbench/search/fuzz/exhaustive.ts";
+import { simulate, type Simulation } from "../../../workbench/store/run.ts";
+import {
+  parseRun,
+  wordsFor,
+} from "../../../workbench/cluster/run/run_flags.ts";
+import { type Bounds } from "../../../workbench/cluster/run/schedule/explorer.ts";
 import { inOrder } from "../../../workbench/search/seeds.ts";
 import { type SeedJob, verdictOf } from "../../../workbench/search/verdict.ts";
-import { loadWorkload } from "../../../workbench/workloads/load.ts";
+import { loadWorkload } from "../../../workbench/cluster/workloads/load.ts";
 import fc from "../../support/fast_check.ts";
 
 interface Explored {

@@ -12,16 +12,16 @@ import {
   formatFaultScript,
   parseFaultScript,
 } from "../../../workbench/cluster/nemeses/fault_script.ts";
-import { parseSearchSpace } from "../../../workbench/fuzz/fuzz_flags.ts";
+import { parseSearchSpace } from "../../../workbench/search/fuzz/fuzz_flags.ts";
 import {
   Fuzzer,
   type FuzzResult,
   isFailure,
   type Strategy,
-} from "../../../workbench/fuzz/fuzzer.ts";
-import { minimize } from "../../../workbench/fuzz/minimize.ts";
-import { drawJob } from "../../../workbench/fuzz/swarm.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+} from "../../../workbench/search/fuzz/fuzzer.ts";
+import { minimize } from "../../../workbench/search/fuzz/minimize.ts";
+import { drawJob } from "../../../workbench/search/fuzz/swarm.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import {
   abortedVerdict,
   type SeedJob,

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import gSet from "../../../beyond/g_set.ts";
 import { type Node } from "../../../lib/maelstrom.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
-import { simulate } from "../../../workbench/run/run.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
+import { simulate } from "../../../workbench/store/run.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import { diagnosed } from "../../viewer/causes/diagnosed.ts";
 
 const flags = "-w g-set --node-count 3 --concurrency 2 --time-limit 3.3 " +

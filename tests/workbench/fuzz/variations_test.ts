@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { UsageError } from "../../../checkers/util/flags.ts";
+import { UsageError } from "../../../workbench/flags/flags.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import {
   drawArguments,
   formatVariation,
   parseVariation,
-} from "../../../workbench/fuzz/variations.ts";
+} from "../../../workbench/search/fuzz/variations.ts";
 import fc from "../../support/fast_check.ts";
 
 function draws(text: string): string[] {

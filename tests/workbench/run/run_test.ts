@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { message, type Node, type Program } from "../../../lib/maelstrom.ts";
 import txn from "../../../txn.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 
 function run(program: Program, flags: string) {
   return simulate(

@@ -10,7 +10,7 @@ import { type Node, type Program } from "../../../lib/maelstrom.ts";
 import txn from "../../../txn.ts";
 import uniqueIds from "../../../unique_ids.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import { proxy } from "../../support/lin_kv_proxy.ts";
 import { tries } from "../../support/tries.ts";
 

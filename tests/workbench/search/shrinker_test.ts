@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { ErrorCode, type Node, RpcError } from "../../../lib/maelstrom.ts";
-import { simulate } from "../../../workbench/run/run.ts";
-import { parseRun } from "../../../workbench/run/run_flags.ts";
+import { simulate } from "../../../workbench/store/run.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import { inOrder, type Seeds } from "../../../workbench/search/seeds.ts";
 import { Shrinker } from "../../../workbench/search/shrinker.ts";
 import {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { bundle, type Entry } from "../../../workbench/store/bundle.ts";
+import { bundle, type Entry } from "../../../workbench/bundles/bundle.ts";
 
 for (
   const [entry, packages] of [
@@ -29,7 +29,9 @@ Deno.test("bundler: concurrent builds both succeed, and share one build", async 
   try {
     const script = `
       import { bundle } from ${
-      JSON.stringify(import.meta.resolve("../../../workbench/store/bundle.ts"))
+      JSON.stringify(
+        import.meta.resolve("../../../workbench/bundles/bundle.ts"),
+      )
     };
       bundle(${JSON.stringify(entry)}, ${JSON.stringify([cacheFolder])});`;
     const started = Array.from(

@@ -3,7 +3,7 @@ import { figuresOf } from "../../../workbench/store/figures.ts";
 import {
   select,
   testArguments,
-} from "../../../workbench/workloads/challenges.ts";
+} from "../../../workbench/cluster/workloads/challenges.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { loadWording } from "../../support/wording.ts";
 

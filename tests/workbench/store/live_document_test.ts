@@ -7,12 +7,12 @@ import kafka from "../../../kafka.ts";
 import { type Program } from "../../../lib/maelstrom.ts";
 import txn from "../../../txn.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { DROPPED_BY_HAND } from "../../../viewer/run/document.ts";
+import { DROPPED_BY_HAND } from "../../../workbench/analysis/run/document.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
 import { LiveDocument } from "../../../workbench/store/live_document.ts";
 import { REVEALED_LOGS } from "../../../workbench/store/stored_formats.ts";
 import { readStoredRun } from "../../../workbench/store/stored_run.ts";
-import { replay } from "../../../workbench/run/run.ts";
+import { replay } from "../../../workbench/store/run.ts";
 import forgetful from "../../nodes/forgetful.ts";
 
 const faults = "--time-limit 5 --rate 20 --seed same --p-loss 0.1 " +

@@ -4,7 +4,7 @@ import {
   runMaelstrom,
   summarize,
 } from "../../../workbench/store/maelstrom_results.ts";
-import { type Summary } from "../../../workbench/workloads/challenges.ts";
+import { type Summary } from "../../../workbench/cluster/workloads/challenges.ts";
 import { folderWith } from "../../support/files.ts";
 import { assertMentions } from "../../support/mentions.ts";
 

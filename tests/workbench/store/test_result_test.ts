@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { notesOf } from "../../../workbench/store/test_result.ts";
+import { notesOf } from "../../../workbench/cluster/run/test_result.ts";
 import { simulated } from "../../viewer/simulated.ts";
 import kafka from "../../../kafka.ts";
 

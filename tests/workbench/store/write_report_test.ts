@@ -5,8 +5,8 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import echo from "../../../echo.ts";
-import { ARRIVED } from "../../../viewer/run/document.ts";
-import { bundle } from "../../../workbench/store/bundle.ts";
+import { ARRIVED } from "../../../workbench/analysis/run/document.ts";
+import { bundle } from "../../../workbench/bundles/bundle.ts";
 import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
 import { readStoredRun } from "../../../workbench/store/stored_run.ts";
 import { writeReport } from "../../../workbench/store/write_report.ts";
@@ -96,7 +96,7 @@ async function bundleIn(
   env: Readonly<Record<string, string>>,
 ): Promise<string> {
   const code = `import { bundle } from "${new URL(
-    "workbench/store/bundle.ts",
+    "workbench/bundles/bundle.ts",
     ROOT,
   )}";
     try {

@@ -7,8 +7,8 @@ import {
 } from "../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { simulate } from "../../../workbench/run/run.ts";
-import { kafka } from "../../../workbench/workloads/kafka.ts";
+import { simulate } from "../../../workbench/store/run.ts";
+import { kafka } from "../../../workbench/cluster/workloads/kafka.ts";
 
 const CONCURRENCY = 10;
 

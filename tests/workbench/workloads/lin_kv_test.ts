@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import linKv from "../../../beyond/lin_kv.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/run/run.ts";
+import { simulate } from "../../../workbench/store/run.ts";
 import { assertMentions } from "../../support/mentions.ts";
 import { loadWording } from "../../support/wording.ts";
 

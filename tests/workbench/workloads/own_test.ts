@@ -11,8 +11,8 @@ import {
   type Pair,
   pairs,
   type Random,
-} from "../../../workbench/workloads/own.ts";
-import { UsageError } from "../../../checkers/util/flags.ts";
+} from "../../../workbench/cluster/workloads/own.ts";
+import { UsageError } from "../../../workbench/flags/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { loadCustomWorkload } from "../../../workbench/cli/custom_workload.ts";
 import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";

@@ -4,9 +4,9 @@
  * @module
  */
 import { relative } from "node:path";
-import { quoted } from "../../../checkers/util/flags.ts";
+import { quoted } from "../../flags/flags.ts";
 import { RunError } from "../../cluster/nodes/node_host.ts";
-import { pathArgument } from "../../run/path_argument.ts";
+import { pathArgument } from "../../cluster/run/path_argument.ts";
 
 /** Returns an error that lists the paths that `--program` accepts instead. */
 export function severalPrograms(

@@ -6,13 +6,13 @@
 import { lstatSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { counted } from "../../../checkers/findings/words.ts";
-import { number, type Values } from "../../../checkers/util/flags.ts";
-import { say } from "../../cluster/terminal.ts";
-import { Arguments, type Command } from "../../run/arguments.ts";
-import { type CommandModule } from "../command_module.ts";
+import { number, type Values } from "../../flags/flags.ts";
+import { say } from "../../terminal/print.ts";
+import { Arguments, type Command } from "../../flags/arguments.ts";
+import { type CommandModule } from "../../flags/command_module.ts";
 import { isInProgress, RUN } from "../../store/run_folder.ts";
 import { pointTo, target } from "../../store/store.ts";
-import { workloadSpecs } from "../../workloads/mod.ts";
+import { workloadSpecs } from "../../cluster/workloads/mod.ts";
 
 const flags = {
   "keep": number("natural", {

@@ -9,7 +9,7 @@
 import { basename, join, relative, resolve } from "node:path";
 import { messageOf } from "../../../lib/errors.ts";
 import { type Message, parseMessage } from "../../../lib/maelstrom.ts";
-import { beyond } from "../../workloads/challenges.ts";
+import { beyond } from "../../cluster/workloads/challenges.ts";
 
 const ROOT = resolve(import.meta.dirname ?? "", "../../..");
 

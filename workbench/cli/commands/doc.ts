@@ -18,20 +18,20 @@ import { checkFlags, modelFlags } from "./check/options.ts";
 import { judges } from "../../../checkers/models/by_name.ts";
 import { models } from "../../../checkers/models/listing.ts";
 import { isModulePath } from "../../cluster/user_file.ts";
-import { loadWorkload } from "../../workloads/load.ts";
-import { workloadSpecs } from "../../workloads/mod.ts";
-import { type Workload } from "../../workloads/workload.ts";
+import { loadWorkload } from "../../cluster/workloads/load.ts";
+import { workloadSpecs } from "../../cluster/workloads/mod.ts";
+import { type Workload } from "../../cluster/workloads/workload.ts";
 import {
   Arguments,
   type Command,
   formatFlagList,
-} from "../../run/arguments.ts";
-import { toggle, UsageError } from "../../../checkers/util/flags.ts";
-import { type CommandModule } from "../command_module.ts";
+} from "../../flags/arguments.ts";
+import { toggle, UsageError } from "../../flags/flags.ts";
+import { type CommandModule } from "../../flags/command_module.ts";
 import { fuzzFlags } from "./fuzz/options.ts";
 import { simulationFlags } from "./simulate/options.ts";
 import { additionalFlags, maelstromFlags } from "./test.ts";
-import { workloadFlags } from "../../run/run_flags.ts";
+import { workloadFlags } from "../../cluster/run/run_flags.ts";
 
 const ROOT = resolve(import.meta.dirname ?? ".", "../../..");
 

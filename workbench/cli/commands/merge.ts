@@ -8,13 +8,13 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { counted } from "../../../checkers/findings/words.ts";
 import { messageOf } from "../../../lib/errors.ts";
-import { UsageError } from "../../../checkers/util/flags.ts";
+import { UsageError } from "../../flags/flags.ts";
 import { differenceBetween } from "../../search/shards/compare_shards.ts";
 import { relocateReplay } from "../../search/shards/relocate_replay.ts";
 import { Tally, type TallyFile } from "../../search/shards/tally.ts";
-import { say } from "../../cluster/terminal.ts";
-import { Arguments, type Command } from "../../run/arguments.ts";
-import { type CommandModule } from "../command_module.ts";
+import { say } from "../../terminal/print.ts";
+import { Arguments, type Command } from "../../flags/arguments.ts";
+import { type CommandModule } from "../../flags/command_module.ts";
 import { printResult } from "../terminal/output.ts";
 
 const syntax: Command = {

@@ -4,9 +4,9 @@
  * @module
  */
 import { relative } from "node:path";
-import { say } from "../../cluster/terminal.ts";
-import { Arguments, type Command } from "../../run/arguments.ts";
-import { type CommandModule } from "../command_module.ts";
+import { say } from "../../terminal/print.ts";
+import { Arguments, type Command } from "../../flags/arguments.ts";
+import { type CommandModule } from "../../flags/command_module.ts";
 
 const syntax: Command = {
   name: "workbench report",

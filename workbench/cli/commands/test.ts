@@ -5,11 +5,11 @@
  */
 import { resolve } from "node:path";
 import { type History } from "../../../checkers/history.ts";
-import { number, text, UsageError } from "../../../checkers/util/flags.ts";
+import { number, text, UsageError } from "../../flags/flags.ts";
 import { type RunOptions } from "../../cluster/run_options.ts";
-import { say, warn } from "../../cluster/terminal.ts";
-import { Arguments, type Command } from "../../run/arguments.ts";
-import { runTest } from "../../run/run.ts";
+import { say, warn } from "../../terminal/print.ts";
+import { Arguments, type Command } from "../../flags/arguments.ts";
+import { runTest } from "../../store/run.ts";
 import {
   ignoredBy,
   maelstromRunFlags,
@@ -22,10 +22,10 @@ import {
   workbenchRunFlags,
   workload,
   workloadOf,
-} from "../../run/run_flags.ts";
-import { exitCode } from "../../run/exit_code.ts";
-import { succeededIn, type TestResult } from "../../store/test_result.ts";
-import { type CommandModule } from "../command_module.ts";
+} from "../../cluster/run/run_flags.ts";
+import { exitCode } from "../exit_code.ts";
+import { succeededIn, type TestResult } from "../../cluster/run/test_result.ts";
+import { type CommandModule } from "../../flags/command_module.ts";
 import { givenProgram } from "../given_file.ts";
 import { adviseWorkload } from "../missing_workload.ts";
 import { loadCustomWorkload } from "../custom_workload.ts";

@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { exercises } from "../../../exercises/exercises.ts";
-import { INSTALLATION } from "../../store/installation.ts";
+import { INSTALLATION } from "../../bundles/installation.ts";
 import { type Language } from "./languages.ts";
 import { Project } from "./project.ts";
 import { formatWorkflow, WORKFLOW_FILE } from "./workflow.ts";

@@ -5,9 +5,9 @@
  */
 import { isAbsolute, join, resolve, sep } from "node:path";
 import process from "node:process";
-import { quoted } from "../../../checkers/util/flags.ts";
-import { calledAs, isOneProgram } from "../../run/called_as.ts";
-import { INSTALLATION } from "../../store/installation.ts";
+import { quoted } from "../../flags/flags.ts";
+import { calledAs, isOneProgram } from "../../flags/called_as.ts";
+import { INSTALLATION } from "../../bundles/installation.ts";
 
 const RUN_SH = join(INSTALLATION, "run.sh");
 

@@ -6,11 +6,11 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import process from "node:process";
-import { UsageError } from "../../../checkers/util/flags.ts";
+import { UsageError } from "../../flags/flags.ts";
 import { messageOf } from "../../../lib/errors.ts";
 import { isObject } from "../../../lib/shapes.ts";
 import { RunError } from "../../cluster/nodes/node_host.ts";
-import { calledAs } from "../../run/called_as.ts";
+import { calledAs } from "../../flags/called_as.ts";
 import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";
 import { type Language, LANGUAGE_CHOICES, languages } from "./languages.ts";
 

@@ -9,7 +9,7 @@ import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { RunError } from "../../cluster/nodes/node_host.ts";
-import { INSTALLATION, IS_PACKAGE } from "../../store/installation.ts";
+import { INSTALLATION, IS_PACKAGE } from "../../bundles/installation.ts";
 import { type Language } from "./languages.ts";
 
 export const WORKFLOW_FILE = ".github/workflows/glomers.yml";

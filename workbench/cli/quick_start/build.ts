@@ -4,8 +4,8 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { type Recipe, runDeno } from "../../cache/build.ts";
-import { INSTALLATION } from "../../store/installation.ts";
+import { type Recipe, runDeno } from "../../bundles/build.ts";
+import { INSTALLATION } from "../../bundles/installation.ts";
 import { CHECK_BUNDLE } from "./key.ts";
 
 /** The time limit of each step, including the bundler's download, in ms. */
@@ -66,7 +66,7 @@ function configure(folder: string): string[] {
   const imports = withSubpaths({
     ...JSON.parse(Deno.readTextFileSync(CONFIG)).imports,
     ...replacements,
-    [urlOf("../../store/installation.ts")]: "./installation.js",
+    [urlOf("../../bundles/installation.ts")]: "./installation.js",
   });
   const importMap = `${folder}/import_map.json`;
   Deno.writeTextFileSync(importMap, JSON.stringify({ imports }));

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { UsageError } from "../../../checkers/util/flags.ts";
+import { UsageError } from "../../flags/flags.ts";
 import { RunError } from "../../cluster/nodes/node_host.ts";
-import { usage, wantsHelp } from "../../run/arguments.ts";
+import { usage, wantsHelp } from "../../flags/arguments.ts";
 import { runCommand } from "../command.ts";
 import { command } from "../commands/check/check.ts";
 import {

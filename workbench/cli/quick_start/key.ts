@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type BundleKey } from "../../cache/manifest.ts";
+import { type BundleKey } from "../../bundles/manifest.ts";
 
 export const CHECK_BUNDLE: BundleKey = {
   name: "check",

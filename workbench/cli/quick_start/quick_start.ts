@@ -12,7 +12,7 @@ import {
   cacheFolders,
   findBundle,
   type Manifest,
-} from "../../cache/manifest.ts";
+} from "../../bundles/manifest.ts";
 import { CHECK_BUNDLE } from "./key.ts";
 import { loadOrExit } from "./load.ts";
 
@@ -52,7 +52,7 @@ async function build(
     new URL("./build.ts", import.meta.url),
   );
   const { cachedBundle } = await loadOrExit<
-    typeof import("../../cache/cache.ts")
-  >(new URL("../../cache/cache.ts", import.meta.url));
+    typeof import("../../bundles/cache.ts")
+  >(new URL("../../bundles/cache.ts", import.meta.url));
   return cachedBundle(checkRecipe(), folders);
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { onOutputFailure } from "./standard_streams.ts";
+import { onOutputFailure } from "../../terminal/standard_streams.ts";
 
 const numbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 

@@ -7,7 +7,7 @@
 import { type Finding } from "../../../checkers/findings/finding.ts";
 import { formatFindings } from "../../../checkers/findings/text.ts";
 import process from "node:process";
-import { toggle } from "../../../checkers/util/flags.ts";
+import { toggle } from "../../flags/flags.ts";
 import { stringifyJson } from "../../../checkers/util/json.ts";
 import { type Validity } from "../../../checkers/result.ts";
 import {
@@ -17,7 +17,7 @@ import {
   printTrusted,
   say,
   truncated,
-} from "../../cluster/terminal.ts";
+} from "../../terminal/print.ts";
 
 /** The flags of every command that prints a verdict. */
 export const outputFlags = {

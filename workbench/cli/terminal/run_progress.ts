@@ -9,7 +9,7 @@ import {
   victimsOf,
 } from "../../../checkers/run/faults.ts";
 import { type History, NEMESIS, type Op } from "../../../checkers/history.ts";
-import { StatusLine } from "./status_line.ts";
+import { StatusLine } from "../../terminal/status_line.ts";
 
 /** The interval between updates, in ms. */
 const INTERVAL = 250;

@@ -9,7 +9,11 @@ import {
   explainedTypes,
   formatMaelstromVerdict,
 } from "../../../checkers/result.ts";
-import { kindsOf, notesOf, type TestResult } from "../../store/test_result.ts";
+import {
+  kindsOf,
+  notesOf,
+  type TestResult,
+} from "../../cluster/run/test_result.ts";
 import { formatQuantiles, formatVerdictLine, row } from "./summary.ts";
 
 /** Options and additional text for printing a run's result. */

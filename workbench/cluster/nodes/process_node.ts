@@ -8,7 +8,7 @@ import { existsSync, realpathSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { truncate } from "../../../checkers/util/truncate.ts";
 import { messageOf } from "../../../lib/errors.ts";
-import { quoted } from "../../../checkers/util/flags.ts";
+import { quoted } from "../../flags/flags.ts";
 import { findShebangProblem, startCommand } from "./executable.ts";
 import { type Packet } from "../network/journal.ts";
 import {
@@ -21,7 +21,7 @@ import { MAX_QUOTED_LINE, NodeStdout } from "./node_stdout.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
 import { type LogBudget } from "./log_limit.ts";
 import { LogLines } from "./log_lines.ts";
-import { print } from "../terminal.ts";
+import { print } from "../../terminal/print.ts";
 
 /** The file that stores a node's stderr. */
 export interface LogFile {

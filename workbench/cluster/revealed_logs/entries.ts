@@ -6,11 +6,8 @@
 import { stringifyJson } from "../../../checkers/util/json.ts";
 import { truncateWithLength } from "../../../checkers/util/truncate.ts";
 import { isObject } from "../../../lib/shapes.ts";
-import {
-  type LogEntry,
-  MAX_ENTRY_TEXT,
-} from "../../../viewer/run/log_records.ts";
-import { abbreviate } from "../../../viewer/run/abbreviate.ts";
+import { type LogEntry, MAX_ENTRY_TEXT } from "./log_records.ts";
+import { abbreviate } from "./abbreviate.ts";
 
 /** An entry as a program stores it. */
 export interface RevealedEntry {

@@ -8,7 +8,7 @@ import {
   type LogChange,
   type LogEntry,
   type LogRecord,
-} from "../../../viewer/run/log_records.ts";
+} from "./log_records.ts";
 import { type Observer } from "../invariants/invariants.ts";
 import { type RevealedEntry } from "./entries.ts";
 import { type LogReader, type LogView, readerOf } from "./views.ts";

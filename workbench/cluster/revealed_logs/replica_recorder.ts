@@ -5,7 +5,7 @@
  */
 import { show } from "../../../checkers/findings/words.ts";
 import { messageOf } from "../../../lib/errors.ts";
-import { type ReplicaRecord } from "../../../viewer/run/log_records.ts";
+import { type ReplicaRecord } from "./log_records.ts";
 import { type Observer } from "../invariants/invariants.ts";
 import { type Versions } from "../invariants/txn.ts";
 

@@ -6,7 +6,7 @@
  */
 import { isObject, natural, type Shape, string } from "../../../lib/shapes.ts";
 import { type Raft } from "../../../lib/maelstrom.ts";
-import { type LogEntry } from "../../../viewer/run/log_records.ts";
+import { type LogEntry } from "./log_records.ts";
 import { type RevealedKafka } from "../invariants/kafka.ts";
 import { MapWatcher } from "../invariants/map_watcher.ts";
 import {

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { type History } from "../../../checkers/history.ts";
-import { quoted } from "../../../checkers/util/flags.ts";
+import { quoted } from "../../flags/flags.ts";
 import { Random } from "../clock/random.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { hasExecutePermission, startCommand } from "../nodes/executable.ts";

@@ -4,12 +4,12 @@
  * @module
  */
 import { relative } from "node:path";
-import { camel } from "../../../checkers/util/flags.ts";
+import { camel } from "../../flags/flags.ts";
 import {
   maelstromRunFlags,
   virtualTimeFlags,
   workbenchRunFlags,
-} from "../../run/run_flags.ts";
+} from "../../cluster/run/run_flags.ts";
 import { type Origin } from "./origin.ts";
 import { type TallyFile } from "./tally.ts";
 

@@ -9,10 +9,10 @@
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import process from "node:process";
-import { quoted } from "../../../checkers/util/flags.ts";
-import { commandArgumentsOf } from "../../run/arguments.ts";
-import { calledAs } from "../../run/called_as.ts";
-import { pathArgument } from "../../run/path_argument.ts";
+import { quoted } from "../../flags/flags.ts";
+import { commandArgumentsOf } from "../../flags/arguments.ts";
+import { calledAs } from "../../flags/called_as.ts";
+import { pathArgument } from "../../cluster/run/path_argument.ts";
 import { digestOf, type Input, type Origin } from "./origin.ts";
 
 /**

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import {
   type Backend,
   SavedValues,
-} from "../../../../lab/page/storage/saved_values.ts";
+} from "../../../../workbench/lab/page/storage/saved_values.ts";
 
 class MemoryBackend implements Backend {
   isFull = false;

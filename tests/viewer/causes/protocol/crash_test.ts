@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { completeFindings } from "../../../../checkers/findings/finding.ts";
 import { token } from "../../../../checkers/findings/sentence.ts";
 import { type Program } from "../../../../lib/maelstrom.ts";
-import { withLastDeliveries } from "../../../../viewer/causes/protocol/crash.ts";
-import { Traffic } from "../../../../viewer/causes/protocol/traffic.ts";
+import { withLastDeliveries } from "../../../../workbench/analysis/causes/protocol/crash.ts";
+import { Traffic } from "../../../../workbench/analysis/causes/protocol/traffic.ts";
 import { diagnosed } from "../diagnosed.ts";
 
 const ANSWERED = 3;

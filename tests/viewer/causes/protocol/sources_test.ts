@@ -3,8 +3,8 @@
  * output of a seed search.
  */
 import assert from "node:assert/strict";
-import { replay } from "../../../../workbench/run/run.ts";
-import { parseRun } from "../../../../workbench/run/run_flags.ts";
+import { replay } from "../../../../workbench/store/run.ts";
+import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
 import { describeSeed } from "../../../../workbench/search/describe.ts";
 import { verdictOf } from "../../../../workbench/search/verdict.ts";
 import { readStoredRun } from "../../../../workbench/store/stored_run.ts";

@@ -9,7 +9,7 @@ import { CheckFolder } from "../../../support/check_command.ts";
 import { simulateAndStore } from "../../../support/browser/reports.ts";
 import { normalized, rejection } from "../../../support/command_output.ts";
 import { assertSnapshot } from "../../../support/snapshot.ts";
-import { exitCode } from "../../../../workbench/run/exit_code.ts";
+import { exitCode } from "../../../../workbench/cli/exit_code.ts";
 import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
 
 // cspell:ignore registr

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { delimiter, dirname, join } from "node:path";
-import { INSTALLATION } from "../../../../workbench/store/installation.ts";
+import { INSTALLATION } from "../../../../workbench/bundles/installation.ts";
 import { createProject } from "../../../../workbench/cli/project/create_project.ts";
 import { languages } from "../../../../workbench/cli/project/languages.ts";
 import { type Project } from "../../../../workbench/cli/project/project.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
-import { INSTALLATION } from "../../../../workbench/store/installation.ts";
+import { INSTALLATION } from "../../../../workbench/bundles/installation.ts";
 import { buildNode } from "../../../../workbench/cli/project/build_node.ts";
 import { archiveInstallation } from "../../../../workbench/cli/project/workflow.ts";
 import { parseFaultScript } from "../../../../workbench/cluster/nemeses/fault_script.ts";

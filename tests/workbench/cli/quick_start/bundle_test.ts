@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { cachedBundle } from "../../../../workbench/cache/cache.ts";
+import { cachedBundle } from "../../../../workbench/bundles/cache.ts";
 import { checkRecipe } from "../../../../workbench/cli/quick_start/build.ts";
 import * as quickFs from "../../../../workbench/cli/quick_start/builtins/fs.ts";
 import * as quickPath from "../../../../workbench/cli/quick_start/builtins/path.ts";

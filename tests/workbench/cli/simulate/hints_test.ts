@@ -6,7 +6,7 @@ import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
 import { nativeBuildOf } from "../../../../workbench/cli/commands/simulate/native_build.ts";
-import { quoted } from "../../../../checkers/util/flags.ts";
+import { quoted } from "../../../../workbench/flags/flags.ts";
 import { pythonNode } from "../../../nodes/python_node.ts";
 import { folderWith } from "../../../support/files.ts";
 import { onPath } from "../../../support/on_path.ts";

@@ -21,7 +21,7 @@ import {
   type SeedJob,
   type Verdict,
 } from "../../../../workbench/search/verdict.ts";
-import { type TestResult } from "../../../../workbench/store/test_result.ts";
+import { type TestResult } from "../../../../workbench/cluster/run/test_result.ts";
 import { captured, rejection } from "../../../support/command_output.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 

@@ -1,7 +1,7 @@
 /** Tests of the progress display, using a minimal terminal emulator. */
 import assert from "node:assert/strict";
-import { Progress } from "../../../../workbench/cli/terminal/progress.ts";
-import { StatusLine } from "../../../../workbench/cli/terminal/status_line.ts";
+import { Progress } from "../../../../workbench/terminal/progress.ts";
+import { StatusLine } from "../../../../workbench/terminal/status_line.ts";
 
 /**
  * A terminal that supports CR, LF, erasing to the end of a line, and wrapping.

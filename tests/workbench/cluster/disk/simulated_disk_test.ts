@@ -8,9 +8,9 @@ import {
 } from "../../../../lib/maelstrom.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { SimulatedDisk } from "../../../../workbench/cluster/disk/simulated_disk.ts";
-import { parseRun } from "../../../../workbench/run/run_flags.ts";
-import { simulate } from "../../../../workbench/run/run.ts";
-import { TestCluster } from "../../../../workbench/testing.ts";
+import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
+import { TestCluster } from "../../../../workbench/cluster/testing.ts";
 import durableSet from "../../../nodes/durable_set.ts";
 import { exitReasonOf } from "../../../../checkers/run/faults.ts";
 import { assertMentions } from "../../../support/mentions.ts";

@@ -1,10 +1,10 @@
 /** Tests that a simulation checks the internal state of its nodes. */
 import assert from "node:assert/strict";
 import { type Node } from "../../../../lib/maelstrom.ts";
-import { parseRun } from "../../../../workbench/run/run_flags.ts";
+import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
 import { type Invariant } from "../../../../workbench/cluster/invariants/invariant.ts";
 import { Invariants } from "../../../../workbench/cluster/invariants/invariants.ts";
-import { simulate } from "../../../../workbench/run/run.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
 
 interface Count {
   value: number;

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { pathToFileURL } from "node:url";
 import { tokenizer } from "acorn";
 import { transform } from "sucrase";
-import { currentPrograms } from "../../../../lab/site/lab_page.ts";
+import { currentPrograms } from "../../../../workbench/lab/site/lab_page.ts";
 import { stripTypes } from "../../../../workbench/cluster/loader/strip_types.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { NodeScope } from "../../../../workbench/cluster/globals/node_scope.ts";

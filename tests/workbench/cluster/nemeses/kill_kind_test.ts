@@ -9,8 +9,11 @@ import {
   parseFaultScript,
 } from "../../../../workbench/cluster/nemeses/fault_script.ts";
 import { type RunOptions } from "../../../../workbench/cluster/run_options.ts";
-import { simulate } from "../../../../workbench/run/run.ts";
-import { parseRun, wordsFor } from "../../../../workbench/run/run_flags.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
+import {
+  parseRun,
+  wordsFor,
+} from "../../../../workbench/cluster/run/run_flags.ts";
 
 const FLAGS = "-w echo --program x --node-count 1 --rate 1 --disk --seed 1 " +
   "--time-limit 100 --nemesis-interval 1";

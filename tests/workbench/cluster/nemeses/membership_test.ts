@@ -5,7 +5,7 @@ import broadcast from "../../../../broadcast.ts";
 import { type Program, RpcError } from "../../../../lib/maelstrom.ts";
 import { faultPeriods, meanwhile } from "../../../../checkers/run/faults.ts";
 import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { parseRun } from "../../../../workbench/run/run_flags.ts";
+import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import {
   formatFaultScript,
@@ -18,7 +18,7 @@ import {
 } from "../../../../workbench/cluster/nemeses/nemesis.ts";
 import { type History, NEMESIS } from "../../../../checkers/history.ts";
 import { type RpcResult } from "../../../../workbench/cluster/network/rpc_client.ts";
-import { runTest, simulate } from "../../../../workbench/run/run.ts";
+import { runTest, simulate } from "../../../../workbench/store/run.ts";
 import { SeedPool } from "../../../../workbench/search/seed_pool.ts";
 import { Shrinker } from "../../../../workbench/search/shrinker.ts";
 import rightRegisters, { members } from "../../../nodes/members.ts";

@@ -10,10 +10,10 @@ import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { type Grudge } from "../../../../workbench/cluster/network/network.ts";
 import { oneWay } from "../../../../workbench/cluster/nemeses/one_way.ts";
-import { simulate, type Simulation } from "../../../../workbench/run/run.ts";
+import { simulate, type Simulation } from "../../../../workbench/store/run.ts";
 import { tries } from "../../../support/tries.ts";
 import { faultPeriods, meanwhile } from "../../../../checkers/run/faults.ts";
-import { kindsOf } from "../../../../workbench/store/test_result.ts";
+import { kindsOf } from "../../../../workbench/cluster/run/test_result.ts";
 import { loadWording, NUMBERS } from "../../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

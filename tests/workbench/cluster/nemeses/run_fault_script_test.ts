@@ -10,7 +10,7 @@ import {
   meanwhile,
   victimsOf,
 } from "../../../../checkers/run/faults.ts";
-import { parseRun } from "../../../../workbench/run/run_flags.ts";
+import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
 import { AdjustedClock } from "../../../../workbench/cluster/clock/skewed_clock.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { VirtualScheduler } from "../../../../workbench/cluster/clock/scheduler.ts";
@@ -27,7 +27,7 @@ import {
   type NetworkOptions,
 } from "../../../../workbench/cluster/network/network.ts";
 import { NEMESIS } from "../../../../checkers/history.ts";
-import { simulate } from "../../../../workbench/run/run.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
 import { type Event, history } from "../../../support/history.ts";
 import { scriptsFor } from "../../../support/fault_scripts.ts";
 import { trials } from "../../../support/tries.ts";

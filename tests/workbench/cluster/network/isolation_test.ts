@@ -17,7 +17,7 @@ import { Network } from "../../../../workbench/cluster/network/network.ts";
 import {
   simulate,
   type SimulationSettings,
-} from "../../../../workbench/run/run.ts";
+} from "../../../../workbench/store/run.ts";
 
 const note = message("note", { list: json });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { plain } from "../../../../checkers/findings/sentence.ts";
 import { message, type Node } from "../../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../../workbench/run/run.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
 import { loadWording } from "../../../support/wording.ts";
 
 const wording = await loadWording(import.meta.url);

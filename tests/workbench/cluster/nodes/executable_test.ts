@@ -5,7 +5,7 @@ import {
   howToBuild,
 } from "../../../../workbench/cluster/nodes/executable.ts";
 import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { runTest } from "../../../../workbench/run/run.ts";
+import { runTest } from "../../../../workbench/store/run.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import { loadWording } from "../../../support/wording.ts";
 

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { type TestResult } from "../../../../workbench/store/test_result.ts";
-import { runTest } from "../../../../workbench/run/run.ts";
+import { type TestResult } from "../../../../workbench/cluster/run/test_result.ts";
+import { runTest } from "../../../../workbench/store/run.ts";
 import {
   isAlive,
   NEEDS_PROC,
   read,
   until,
 } from "../../../support/processes.ts";
-import { Interrupted } from "../../../../workbench/run/lifecycle.ts";
+import { Interrupted } from "../../../../workbench/cluster/run/lifecycle.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import echo from "../../../../echo.ts";
-import { simulate } from "../../../../workbench/run/run.ts";
-import { parseRun } from "../../../../workbench/run/run_flags.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
+import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
 import { type Behavior, wasmNode } from "../../../nodes/wasm_node.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 

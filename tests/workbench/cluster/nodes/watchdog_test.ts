@@ -174,8 +174,8 @@ const endless = {
     `test -w echo --bin ${root}echo.ts --time-limit 3600`,
     `simulate -w echo --program ${root}echo.ts --seeds 1000000`,
   ],
-  "tools/soak.ts": ["--seeds 1000000"],
-  "tools/mutants.ts": ["--seeds 1000000"],
+  "dev/tools/soak.ts": ["--seeds 1000000"],
+  "dev/tools/mutants.ts": ["--seeds 1000000"],
 };
 const codes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 

@@ -4,7 +4,7 @@ import {
   type LogChange,
   type LogRecord,
   parseLogRecord,
-} from "../../../../viewer/run/log_records.ts";
+} from "../../../../workbench/cluster/revealed_logs/log_records.ts";
 import { describeCommand } from "../../../../workbench/cluster/revealed_logs/entries.ts";
 import { LogRecorder } from "../../../../workbench/cluster/revealed_logs/recorder.ts";
 

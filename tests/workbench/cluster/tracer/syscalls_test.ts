@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
 import { UnsupportedError } from "../../../../workbench/cluster/nodes/node_host.ts";
-import { simulate } from "../../../../workbench/run/run.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
 import { folderWith } from "../../../support/files.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import { compiled, testWithC } from "./c_programs.ts";

@@ -8,8 +8,8 @@ import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulat
 import { simulateCommand } from "../../../../workbench/cli/commands/simulate/simulate.ts";
 import { type Behavior, wasmNode } from "../../../nodes/wasm_node.ts";
 import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
-import { parseRun } from "../../../../workbench/run/run_flags.ts";
-import { simulate as simulateRun } from "../../../../workbench/run/run.ts";
+import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
+import { simulate as simulateRun } from "../../../../workbench/store/run.ts";
 import { rejection } from "../../../support/command_output.ts";
 import { onPath } from "../../../support/on_path.ts";
 import { InProcessSeeds, printed } from "../../../support/seeds.ts";
@@ -141,7 +141,7 @@ Deno.test({
     simulate(
       "-w broadcast --node-count 5 --rate 10 --time-limit 10 --seed c " +
         `--seeds 5 --p-loss 0.1 --nemesis-interval 2 --nemesis ${faults}`,
-      nodeOf("../../bench/nodes/eager_broadcast.c"),
+      nodeOf("../../dev/bench/nodes/eager_broadcast.c"),
     );
   assert.equal((await run("partition,pause")).code, 0);
   assert.equal((await run("kill")).code, 1);

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
 import { DUPLICATE_IDS_NOTE } from "../../../../workbench/cluster/wasi/wasi_notes.ts";
-import { simulate } from "../../../../workbench/run/run.ts";
-import { parseRun } from "../../../../workbench/run/run_flags.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
+import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
 import { assertMentions } from "../../../support/mentions.ts";
 import {
   goSkipReason,

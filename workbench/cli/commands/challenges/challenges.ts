@@ -10,18 +10,13 @@ import {
   formatFindings,
 } from "../../../../checkers/findings/text.ts";
 import { formatMaelstromVerdict, worst } from "../../../../checkers/result.ts";
-import { quoted } from "../../../../checkers/util/flags.ts";
-import {
-  divert,
-  indent,
-  printTrusted,
-  say,
-} from "../../../cluster/terminal.ts";
-import { calledAs } from "../../../run/called_as.ts";
-import { pathArgument } from "../../../run/path_argument.ts";
-import { runTest } from "../../../run/run.ts";
+import { quoted } from "../../../flags/flags.ts";
+import { divert, indent, printTrusted, say } from "../../../terminal/print.ts";
+import { calledAs } from "../../../flags/called_as.ts";
+import { pathArgument } from "../../../cluster/run/path_argument.ts";
+import { runTest } from "../../../store/run.ts";
 import { runMaelstrom } from "../../../store/maelstrom_results.ts";
-import { notesOf } from "../../../store/test_result.ts";
+import { notesOf } from "../../../cluster/run/test_result.ts";
 import {
   beyond,
   type Challenge,
@@ -29,8 +24,8 @@ import {
   label,
   testArguments,
   timeLimit,
-} from "../../../workloads/challenges.ts";
-import { type CommandModule } from "../../command_module.ts";
+} from "../../../cluster/workloads/challenges.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
 import { ReportQueue } from "../../report_queue.ts";
 import { prepareOutput, printResult } from "../../terminal/output.ts";
 import { formatNotes } from "../../terminal/run_text.ts";

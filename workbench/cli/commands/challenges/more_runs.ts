@@ -6,16 +6,16 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { quoted } from "../../../../checkers/util/flags.ts";
+import { quoted } from "../../../flags/flags.ts";
 import { isCompiled } from "../../../cluster/nodes/executable.ts";
-import { calledAs } from "../../../run/called_as.ts";
-import { pathArgument } from "../../../run/path_argument.ts";
+import { calledAs } from "../../../flags/called_as.ts";
+import { pathArgument } from "../../../cluster/run/path_argument.ts";
 import {
   type Challenge,
   type Pace,
   runArguments,
   searchArguments,
-} from "../../../workloads/challenges.ts";
+} from "../../../cluster/workloads/challenges.ts";
 import { isFile } from "../../given_file.ts";
 import { CAN_TRACE, chooseHost } from "../simulate/choose_host.ts";
 import { SUGGESTED_TRACED_SEEDS } from "../simulate/options.ts";

@@ -11,26 +11,26 @@ import {
   text,
   toggle,
   UsageError,
-} from "../../../../checkers/util/flags.ts";
+} from "../../../flags/flags.ts";
 import {
   acceptedNames,
   Arguments,
   type Command,
   commandArgumentsOf,
-} from "../../../run/arguments.ts";
-import { closest } from "../../../../checkers/util/closest.ts";
-import { calledAs, isOneProgram } from "../../../run/called_as.ts";
+} from "../../../flags/arguments.ts";
+import { closest } from "../../../flags/closest.ts";
+import { calledAs, isOneProgram } from "../../../flags/called_as.ts";
 import {
   maelstromVerdictFlag,
   workloadFlagNamed,
-} from "../../../run/run_flags.ts";
+} from "../../../cluster/run/run_flags.ts";
 import {
   beyond,
   type Challenge,
   challenges,
   type Pace,
   select,
-} from "../../../workloads/challenges.ts";
+} from "../../../cluster/workloads/challenges.ts";
 import {
   exerciseCommands,
   maintainerCommands,

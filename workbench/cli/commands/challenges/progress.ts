@@ -8,9 +8,9 @@ import {
   label,
   type Pace,
   timeLimit,
-} from "../../../workloads/challenges.ts";
+} from "../../../cluster/workloads/challenges.ts";
 import { type OutputOptions } from "../../terminal/output.ts";
-import { writeTrusted } from "../../terminal/standard_streams.ts";
+import { writeTrusted } from "../../../terminal/standard_streams.ts";
 import { type Line, paint } from "./table.ts";
 
 /**

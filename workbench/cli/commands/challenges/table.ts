@@ -6,14 +6,14 @@
 import { verdictName } from "../../../../checkers/result.ts";
 import { styleText } from "node:util";
 import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { aligned } from "../../../store/table.ts";
+import { aligned } from "../../../terminal/table.ts";
 import {
   type Challenge,
   compare,
   type Comparison,
   label,
   type Summary,
-} from "../../../workloads/challenges.ts";
+} from "../../../cluster/workloads/challenges.ts";
 
 /**
  * The result of running a challenge. `findings` is absent if Maelstrom ran the

@@ -23,15 +23,15 @@ import {
   type FilePart,
   readRecords,
 } from "../../../../checkers/formats/read.ts";
-import { list } from "../../../../checkers/util/flags.ts";
+import { list } from "../../../flags/flags.ts";
 import { ReportQueue } from "../../report_queue.ts";
 import {
   prepareOutput,
   printResult,
   type Summary,
 } from "../../terminal/output.ts";
-import { type CommandModule } from "../../command_module.ts";
-import { exitCode } from "../../../run/exit_code.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
+import { exitCode } from "../../exit_code.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { usageOfModels } from "./usage.ts";
 import {
@@ -42,8 +42,8 @@ import {
 import {
   showActivity,
   startActivityLine,
-} from "../../terminal/activity_line.ts";
-import { StatusLine } from "../../terminal/status_line.ts";
+} from "../../../terminal/activity_line.ts";
+import { StatusLine } from "../../../terminal/status_line.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
 import { type History } from "../../../../checkers/history.ts";
 import { Store } from "../../../store/store.ts";
@@ -59,7 +59,7 @@ import {
 import { judgeStandard } from "../../../../checkers/models/standard_pipeline.ts";
 import { type CompactHistory } from "../../../../checkers/compact/compact_history.ts";
 import { type Recording } from "../../../../checkers/normalize/records/interpret.ts";
-import { type TestResult } from "../../../store/test_result.ts";
+import { type TestResult } from "../../../cluster/run/test_result.ts";
 import { chooseModel } from "./choose_model.ts";
 import { collectGarbageIfLong } from "./collect_garbage.ts";
 import { dryRun } from "./dry_run.ts";
@@ -79,7 +79,7 @@ import {
   type Source,
 } from "./source.ts";
 import { formatOutcomes, type Verdict, verdictOn } from "./verdict.ts";
-import { indent, print, say } from "../../../cluster/terminal.ts";
+import { indent, print, say } from "../../../terminal/print.ts";
 
 export const command: CommandModule = {
   syntax: checkSyntax,
@@ -362,7 +362,7 @@ async function checkLoaded(loaded: Loaded): Promise<Checked> {
 }
 
 /** Imports the verdict on a stored run, which depends on the whole cluster. */
-const loadRunVerdict = () => import("../../../run/verdict.ts");
+const loadRunVerdict = () => import("../../../cluster/run/verdict.ts");
 
 /**
  * Returns the model's options. Flags override the options of the recorded run.

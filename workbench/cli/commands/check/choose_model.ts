@@ -52,7 +52,9 @@ export async function findModel(
   if (run !== undefined) {
     const { workload } = run.options;
     if (isModulePath(workload)) {
-      const { loadWorkload } = await import("../../../workloads/load.ts");
+      const { loadWorkload } = await import(
+        "../../../cluster/workloads/load.ts"
+      );
       await loadWorkload(workload);
     }
     return workloadNamed(workload);

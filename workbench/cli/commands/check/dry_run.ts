@@ -13,7 +13,7 @@ import { normalizeFor } from "../../../../checkers/models/pipeline.ts";
 import { withFileLines } from "../../../../checkers/formats/merge.ts";
 import { stringifyJson } from "../../../../checkers/util/json.ts";
 import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
-import { print, say } from "../../../cluster/terminal.ts";
+import { print, say } from "../../../terminal/print.ts";
 import { findModel, whyNoModel } from "./choose_model.ts";
 import { type CheckOptions } from "./options.ts";
 import { historiesOf, readSource } from "./source.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { didYouMean } from "../../../../checkers/util/closest.ts";
+import { didYouMean } from "../../../flags/closest.ts";
 import { resolve } from "node:path";
-import { Arguments, type Command } from "../../../run/arguments.ts";
+import { Arguments, type Command } from "../../../flags/arguments.ts";
 import {
   type Flag,
   type Flags,
@@ -14,7 +14,7 @@ import {
   text,
   toggle,
   UsageError,
-} from "../../../../checkers/util/flags.ts";
+} from "../../../flags/flags.ts";
 import { formats } from "../../../../checkers/formats/read.ts";
 import { textLines } from "../../../../checkers/formats/text_lines.ts";
 import { Mapping } from "../../../../checkers/normalize/mapping.ts";
@@ -24,13 +24,13 @@ import {
   flagTextIn,
   maelstromVerdictFlag,
   workloadIn,
-} from "../../../run/run_flags.ts";
+} from "../../../cluster/run/run_flags.ts";
 import { isModulePath } from "../../../cluster/user_file.ts";
 import {
   type Judge,
   type ModelOptions,
 } from "../../../../checkers/models/definition.ts";
-import { workloadSpecs } from "../../../workloads/mod.ts";
+import { workloadSpecs } from "../../../cluster/workloads/mod.ts";
 import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
 import { customModels } from "./custom_model.ts";
 import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";

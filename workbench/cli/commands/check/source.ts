@@ -21,8 +21,8 @@ import {
   mergeRecords,
   withFileLines,
 } from "../../../../checkers/formats/merge.ts";
-import { quoted } from "../../../../checkers/util/flags.ts";
-import { calledAs } from "../../../run/called_as.ts";
+import { quoted } from "../../../flags/flags.ts";
+import { calledAs } from "../../../flags/called_as.ts";
 import { loadConverter } from "./converter.ts";
 import { counted } from "../../../../checkers/findings/words.ts";
 import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
@@ -47,7 +47,7 @@ import {
   storedResults,
 } from "../../../store/stored_formats.ts";
 import { type RunOptions } from "../../../cluster/run_options.ts";
-import { type TestResult } from "../../../store/test_result.ts";
+import { type TestResult } from "../../../cluster/run/test_result.ts";
 
 /** A run that the workbench stored. */
 export interface WorkbenchRun {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { formatFlagRows, formatHelpRow } from "../../../run/arguments.ts";
+import { formatFlagRows, formatHelpRow } from "../../../flags/arguments.ts";
 import { judges } from "../../../../checkers/models/by_name.ts";
 import { modelFlags, ownersOf } from "./options.ts";
 

@@ -4,9 +4,9 @@
  * @module
  */
 import { Random } from "../../../cluster/clock/random.ts";
-import { knownWorkload } from "../../../workloads/by_name.ts";
-import { workloadSpecs } from "../../../workloads/mod.ts";
-import { type Workload } from "../../../workloads/workload.ts";
+import { knownWorkload } from "../../../cluster/workloads/by_name.ts";
+import { workloadSpecs } from "../../../cluster/workloads/mod.ts";
+import { type Workload } from "../../../cluster/workloads/workload.ts";
 import { type Judge } from "../../../../checkers/models/definition.ts";
 import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
 import * as schemas from "../../../../checkers/models/schemas.ts";

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { toggle } from "../../../../checkers/util/flags.ts";
+import { toggle } from "../../../flags/flags.ts";
 import {
   RunError,
   UnsupportedError,
 } from "../../../cluster/nodes/node_host.ts";
-import { indent, say } from "../../../cluster/terminal.ts";
+import { indent, say } from "../../../terminal/print.ts";
 import { buildNode } from "../../project/build_node.ts";
 import { type Project } from "../../project/project.ts";
 import { type CheckSettings } from "./failed_run.ts";

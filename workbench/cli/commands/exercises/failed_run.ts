@@ -6,8 +6,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { formatFindings } from "../../../../checkers/findings/text.ts";
-import { indent, say } from "../../../cluster/terminal.ts";
-import { notesOf, type TestResult } from "../../../store/test_result.ts";
+import { indent, say } from "../../../terminal/print.ts";
+import { notesOf, type TestResult } from "../../../cluster/run/test_result.ts";
 import { ReportQueue } from "../../report_queue.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { row } from "../../terminal/summary.ts";

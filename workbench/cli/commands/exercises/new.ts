@@ -5,14 +5,14 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { normalize, relative, resolve } from "node:path";
-import { didYouMean } from "../../../../checkers/util/closest.ts";
-import { quoted, UsageError } from "../../../../checkers/util/flags.ts";
+import { didYouMean } from "../../../flags/closest.ts";
+import { quoted, UsageError } from "../../../flags/flags.ts";
 import { messageOf } from "../../../../lib/errors.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
-import { say, warn } from "../../../cluster/terminal.ts";
-import { Arguments, type Command } from "../../../run/arguments.ts";
-import { pathArgument } from "../../../run/path_argument.ts";
-import { type CommandModule } from "../../command_module.ts";
+import { say, warn } from "../../../terminal/print.ts";
+import { Arguments, type Command } from "../../../flags/arguments.ts";
+import { pathArgument } from "../../../cluster/run/path_argument.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
 import { createProject } from "../../project/create_project.ts";
 import { calledFrom } from "../../project/invocation.ts";
 import {

@@ -8,11 +8,11 @@ import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Figures, type Stage } from "../../../../exercises/exercise.ts";
 import { formatFaultScript } from "../../../cluster/nemeses/fault_script.ts";
-import { say } from "../../../cluster/terminal.ts";
-import { exceededLimits } from "../../../exercises/stage_figures.ts";
-import { withWorstCase } from "../../../exercises/worst_case.ts";
-import { testCommandFor } from "../../../run/run_flags.ts";
-import { type TestResult } from "../../../store/test_result.ts";
+import { say } from "../../../terminal/print.ts";
+import { exceededLimits } from "../../../search/exercises/stage_figures.ts";
+import { withWorstCase } from "../../../search/exercises/worst_case.ts";
+import { testCommandFor } from "../../../cluster/run/run_flags.ts";
+import { type TestResult } from "../../../cluster/run/test_result.ts";
 import { checkExecutable } from "../simulate/check_executable.ts";
 import {
   parseTestOptions,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { UsageError } from "../../../../checkers/util/flags.ts";
+import { UsageError } from "../../../flags/flags.ts";
 import { type Exercise, type Stage } from "../../../../exercises/exercise.ts";
 import { exercises } from "../../../../exercises/exercises.ts";
 import { type Project } from "../../project/project.ts";

@@ -6,13 +6,13 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { toggle } from "../../../../checkers/util/flags.ts";
+import { toggle } from "../../../flags/flags.ts";
 import { type Exercise } from "../../../../exercises/exercise.ts";
 import { lessons } from "../../../../lessons/lessons.ts";
-import { say } from "../../../cluster/terminal.ts";
-import { Arguments, type Command } from "../../../run/arguments.ts";
-import { type CommandModule } from "../../command_module.ts";
-import { INSTALLATION } from "../../../store/installation.ts";
+import { say } from "../../../terminal/print.ts";
+import { Arguments, type Command } from "../../../flags/arguments.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
+import { INSTALLATION } from "../../../bundles/installation.ts";
 import { Project } from "../../project/project.ts";
 import { type Selection, selectStage } from "./select_stage.ts";
 import { formatSuggestions, wrap } from "./stage_text.ts";

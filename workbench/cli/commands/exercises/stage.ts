@@ -7,8 +7,8 @@ import {
   acceptedNames,
   Arguments,
   type Command,
-} from "../../../run/arguments.ts";
-import { type CommandModule } from "../../command_module.ts";
+} from "../../../flags/arguments.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
 import { Project } from "../../project/project.ts";
 import { challengeSyntax } from "../challenges/options.ts";
 import { attemptFlags, attemptStage } from "./attempt.ts";

@@ -5,10 +5,10 @@
  */
 import { plain } from "../../../../checkers/findings/sentence.ts";
 import { counted } from "../../../../checkers/findings/words.ts";
-import { say } from "../../../cluster/terminal.ts";
-import { type StageResult } from "../../../exercises/stage_result.ts";
-import { formatBar, LINE_INTERVAL } from "../../terminal/progress.ts";
-import { StatusLine } from "../../terminal/status_line.ts";
+import { say } from "../../../terminal/print.ts";
+import { type StageResult } from "../../../search/exercises/stage_result.ts";
+import { formatBar, LINE_INTERVAL } from "../../../terminal/progress.ts";
+import { StatusLine } from "../../../terminal/status_line.ts";
 
 /**
  * Draws a status line if stderr is a terminal, and otherwise prints a line

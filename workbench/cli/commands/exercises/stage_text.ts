@@ -9,10 +9,10 @@ import {
   type Request,
   type Stage,
 } from "../../../../exercises/exercise.ts";
-import { seedCount } from "../../../exercises/check_stage.ts";
-import { calledAs } from "../../../run/called_as.ts";
-import { indent } from "../../../cluster/terminal.ts";
-import { aligned } from "../../../store/table.ts";
+import { seedCount } from "../../../search/exercises/check_stage.ts";
+import { calledAs } from "../../../flags/called_as.ts";
+import { indent } from "../../../terminal/print.ts";
+import { aligned } from "../../../terminal/table.ts";
 import { type Project } from "../../project/project.ts";
 import { type Selection } from "./select_stage.ts";
 

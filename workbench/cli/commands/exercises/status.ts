@@ -5,12 +5,12 @@
  * @module
  */
 import { counted } from "../../../../checkers/findings/words.ts";
-import { toggle, UsageError } from "../../../../checkers/util/flags.ts";
+import { toggle, UsageError } from "../../../flags/flags.ts";
 import { type Stage } from "../../../../exercises/exercise.ts";
-import { say } from "../../../cluster/terminal.ts";
-import { Arguments, type Command } from "../../../run/arguments.ts";
-import { aligned } from "../../../store/table.ts";
-import { type CommandModule } from "../../command_module.ts";
+import { say } from "../../../terminal/print.ts";
+import { Arguments, type Command } from "../../../flags/arguments.ts";
+import { aligned } from "../../../terminal/table.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
 import { Project, type StageProgress } from "../../project/project.ts";
 import { printResult } from "../../terminal/output.ts";
 import { attemptFlags, type AttemptOptions, buildAndCheck } from "./attempt.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { say } from "../../../cluster/terminal.ts";
-import { Arguments, type Command } from "../../../run/arguments.ts";
-import { type CommandModule } from "../../command_module.ts";
+import { say } from "../../../terminal/print.ts";
+import { Arguments, type Command } from "../../../flags/arguments.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
 import { findProjectRoot } from "../../project/find_project.ts";
 import { Project } from "../../project/project.ts";
 import { selectStage } from "./select_stage.ts";

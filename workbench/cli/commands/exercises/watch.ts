@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { UsageError } from "../../../../checkers/util/flags.ts";
+import { UsageError } from "../../../flags/flags.ts";
 import { RunError } from "../../../cluster/nodes/node_host.ts";
-import { say, warn } from "../../../cluster/terminal.ts";
-import { Arguments, type Command } from "../../../run/arguments.ts";
-import { type CommandModule } from "../../command_module.ts";
+import { say, warn } from "../../../terminal/print.ts";
+import { Arguments, type Command } from "../../../flags/arguments.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
 import { Project } from "../../project/project.ts";
 import {
   fingerprintSources,

@@ -4,10 +4,10 @@
  * @module
  */
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { ExhaustiveSearch } from "../../../fuzz/exhaustive.ts";
-import { type SearchSpace } from "../../../fuzz/search_space.ts";
-import { numberedNodeIds } from "../../../run/run_flags.ts";
-import { loadWorkload } from "../../../workloads/load.ts";
+import { ExhaustiveSearch } from "../../../search/fuzz/exhaustive.ts";
+import { type SearchSpace } from "../../../search/fuzz/search_space.ts";
+import { numberedNodeIds } from "../../../cluster/run/run_flags.ts";
+import { loadWorkload } from "../../../cluster/workloads/load.ts";
 import { type FuzzOptions } from "./options.ts";
 import { reportAborted, reportFailure } from "./report_failure.ts";
 import { reportPass } from "./report_pass.ts";

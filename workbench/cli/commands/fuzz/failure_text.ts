@@ -9,7 +9,7 @@ import {
 } from "../../../cluster/nemeses/fault_script.ts";
 import { type AffectedMessage } from "../../../cluster/nemeses/run_fault_script.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { displayPath } from "../../../run/run_flags.ts";
+import { displayPath } from "../../../cluster/run/run_flags.ts";
 import { type Failure } from "../../../search/shrinker.ts";
 
 /** The number of steps to print without `--verbose`. */

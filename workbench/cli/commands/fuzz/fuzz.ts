@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { UsageError } from "../../../../checkers/util/flags.ts";
+import { UsageError } from "../../../flags/flags.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { displayPath } from "../../../run/run_flags.ts";
+import { displayPath } from "../../../cluster/run/run_flags.ts";
 import { SeedPool } from "../../../search/seed_pool.ts";
-import { type CommandModule } from "../../command_module.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
 import { loadCustomWorkload } from "../../custom_workload.ts";
 import { workloadHelp } from "../../run_command_flags.ts";
 import { prepareOutput } from "../../terminal/output.ts";

@@ -3,24 +3,22 @@
  *
  * @module
  */
+import { number, optional, toggle, UsageError } from "../../../flags/flags.ts";
 import {
-  number,
-  optional,
-  toggle,
-  UsageError,
-} from "../../../../checkers/util/flags.ts";
-import { searchSpaceFlags, searchSpaceOf } from "../../../fuzz/fuzz_flags.ts";
-import { type SearchSpace } from "../../../fuzz/search_space.ts";
-import { Arguments, type Command } from "../../../run/arguments.ts";
+  searchSpaceFlags,
+  searchSpaceOf,
+} from "../../../search/fuzz/fuzz_flags.ts";
+import { type SearchSpace } from "../../../search/fuzz/search_space.ts";
+import { Arguments, type Command } from "../../../flags/arguments.ts";
 import {
   executable,
   program,
   withWorkload,
   workload,
-} from "../../../run/run_flags.ts";
-import { type Bounds } from "../../../run/schedule/explorer.ts";
+} from "../../../cluster/run/run_flags.ts";
+import { type Bounds } from "../../../cluster/run/schedule/explorer.ts";
 import { type Shard } from "../../../search/shards/tally.ts";
-import { workloadSpecs } from "../../../workloads/mod.ts";
+import { workloadSpecs } from "../../../cluster/workloads/mod.ts";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { runOfProgram } from "../simulate/prepare_program.ts";

@@ -3,10 +3,14 @@
  *
  * @module
  */
-import { Fuzzer, type FuzzResult, isFailure } from "../../../fuzz/fuzzer.ts";
-import { minimize, operationsIn } from "../../../fuzz/minimize.ts";
-import { type SearchSpace } from "../../../fuzz/search_space.ts";
-import { Statistics } from "../../../fuzz/statistics.ts";
+import {
+  Fuzzer,
+  type FuzzResult,
+  isFailure,
+} from "../../../search/fuzz/fuzzer.ts";
+import { minimize, operationsIn } from "../../../search/fuzz/minimize.ts";
+import { type SearchSpace } from "../../../search/fuzz/search_space.ts";
+import { Statistics } from "../../../search/fuzz/statistics.ts";
 import {
   ignoringLimits,
   unknownAtLimit,

@@ -7,18 +7,22 @@ import {
   findingToJson,
   formatFindings,
 } from "../../../../checkers/findings/text.ts";
-import { quoted } from "../../../../checkers/util/flags.ts";
+import { quoted } from "../../../flags/flags.ts";
 import { formatFaultScript } from "../../../cluster/nemeses/fault_script.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { commandArgumentsOf } from "../../../run/arguments.ts";
-import { calledAs } from "../../../run/called_as.ts";
-import { commandFor, displayPath, flagTextIn } from "../../../run/run_flags.ts";
+import { commandArgumentsOf } from "../../../flags/arguments.ts";
+import { calledAs } from "../../../flags/called_as.ts";
+import {
+  commandFor,
+  displayPath,
+  flagTextIn,
+} from "../../../cluster/run/run_flags.ts";
 import { REPLAY_DIFFERS } from "../../../search/confirm_failure.ts";
 import { NOT_DETERMINISTIC } from "../../../search/describe.ts";
 import { type Failure } from "../../../search/shrinker.ts";
 import { type Verdict } from "../../../search/verdict.ts";
 import { Store } from "../../../store/store.ts";
-import { loadWorkload } from "../../../workloads/load.ts";
+import { loadWorkload } from "../../../cluster/workloads/load.ts";
 import { printRun } from "../../print_run.ts";
 import { printResult } from "../../terminal/output.ts";
 import { fuzzSyntax } from "./options.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { formatFindings } from "../../../../checkers/findings/text.ts";
-import { exitCode } from "../../../run/exit_code.ts";
+import { exitCode } from "../../exit_code.ts";
 import { type Verdict } from "../../../search/verdict.ts";
 import { printResult } from "../../terminal/output.ts";
 import { type Discovery } from "./report_failure.ts";

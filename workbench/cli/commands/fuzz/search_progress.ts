@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { say } from "../../../cluster/terminal.ts";
-import { formatBar, LINE_INTERVAL } from "../../terminal/progress.ts";
-import { StatusLine } from "../../terminal/status_line.ts";
+import { say } from "../../../terminal/print.ts";
+import { formatBar, LINE_INTERVAL } from "../../../terminal/progress.ts";
+import { StatusLine } from "../../../terminal/status_line.ts";
 import { type FuzzOptions } from "./options.ts";
 
 /** The interval between updates of the status line, in ms. */

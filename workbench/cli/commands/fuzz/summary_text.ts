@@ -4,9 +4,9 @@
  * @module
  */
 import { plain } from "../../../../checkers/findings/sentence.ts";
-import { type Level } from "../../../fuzz/exhaustive.ts";
-import { type Range, type Totals } from "../../../fuzz/statistics.ts";
-import { type Bounds } from "../../../run/schedule/explorer.ts";
+import { type Level } from "../../../search/fuzz/exhaustive.ts";
+import { type Range, type Totals } from "../../../search/fuzz/statistics.ts";
+import { type Bounds } from "../../../cluster/run/schedule/explorer.ts";
 import { type Verdict } from "../../../search/verdict.ts";
 import { row } from "../../terminal/summary.ts";
 

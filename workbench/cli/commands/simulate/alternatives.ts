@@ -5,12 +5,12 @@
  */
 import { resolve } from "node:path";
 import { type RunOptions } from "../../../cluster/run_options.ts";
-import { Arguments, argumentsFor } from "../../../run/arguments.ts";
+import { Arguments, argumentsFor } from "../../../flags/arguments.ts";
 import {
   simulateCommandFor,
   testCommandFor,
   virtualTimeFlags,
-} from "../../../run/run_flags.ts";
+} from "../../../cluster/run/run_flags.ts";
 import { reportFlags } from "../../terminal/output.ts";
 import { CAN_TRACE } from "./choose_host.ts";
 import { EXECUTABLE, nativeBuildOf } from "./native_build.ts";

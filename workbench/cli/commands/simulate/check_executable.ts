@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { quoted, UsageError } from "../../../../checkers/util/flags.ts";
+import { quoted, UsageError } from "../../../flags/flags.ts";
 import { hasExecutePermission } from "../../../cluster/nodes/executable.ts";
 import { JAVASCRIPT_FILE } from "../../../cluster/nodes/script_kind.ts";
-import { displayPath } from "../../../run/run_flags.ts";
+import { displayPath } from "../../../cluster/run/run_flags.ts";
 import { givenProgram } from "../../given_file.ts";
 
 /** The interpreter to suggest for each kind of script. */

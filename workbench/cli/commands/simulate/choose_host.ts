@@ -7,7 +7,7 @@
 import { statSync } from "node:fs";
 import { basename, extname } from "node:path";
 import process from "node:process";
-import { UsageError } from "../../../../checkers/util/flags.ts";
+import { UsageError } from "../../../flags/flags.ts";
 import { DOWNLOADED_DENO } from "../../../cluster/nodes/deno_on_path.ts";
 import {
   hasExecutePermission,
@@ -19,7 +19,7 @@ import {
   scriptKindOf,
 } from "../../../cluster/nodes/script_kind.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { displayPath } from "../../../run/run_flags.ts";
+import { displayPath } from "../../../cluster/run/run_flags.ts";
 
 /**
  * A way to run nodes under virtual time: as functions in the simulator's own

@@ -3,14 +3,9 @@
  *
  * @module
  */
-import {
-  number,
-  optional,
-  toggle,
-  UsageError,
-} from "../../../../checkers/util/flags.ts";
+import { number, optional, toggle, UsageError } from "../../../flags/flags.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { Arguments, type Command } from "../../../run/arguments.ts";
+import { Arguments, type Command } from "../../../flags/arguments.ts";
 import {
   executable,
   maelstromRunFlags,
@@ -20,7 +15,7 @@ import {
   withWorkload,
   workbenchRunFlags,
   workload,
-} from "../../../run/run_flags.ts";
+} from "../../../cluster/run/run_flags.ts";
 import { type Shard } from "../../../search/shards/tally.ts";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";

@@ -6,17 +6,17 @@
  */
 import { resolve } from "node:path";
 import process from "node:process";
-import { UsageError } from "../../../../checkers/util/flags.ts";
+import { UsageError } from "../../../flags/flags.ts";
 import { UnsupportedError } from "../../../cluster/nodes/node_host.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { say, warn } from "../../../cluster/terminal.ts";
+import { say, warn } from "../../../terminal/print.ts";
 import { isModulePath } from "../../../cluster/user_file.ts";
-import { type Arguments } from "../../../run/arguments.ts";
+import { type Arguments } from "../../../flags/arguments.ts";
 import {
   executable,
   runOptions,
   simulatedRun,
-} from "../../../run/run_flags.ts";
+} from "../../../cluster/run/run_flags.ts";
 import { type SeedPoolOptions } from "../../../search/seed_pool.ts";
 import { buildProgram } from "../../build/build_program.ts";
 import { checkExecutable } from "./check_executable.ts";

@@ -8,7 +8,7 @@ import { type Finding } from "../../../../checkers/findings/finding.ts";
 import { findingToJson } from "../../../../checkers/findings/text.ts";
 import { counted } from "../../../../checkers/findings/words.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { say } from "../../../cluster/terminal.ts";
+import { say } from "../../../terminal/print.ts";
 import { isRepeatable } from "../../../search/confirm_failure.ts";
 import { describeSeed } from "../../../search/describe.ts";
 import { type SeedRunner } from "../../../search/seeds.ts";
@@ -17,7 +17,7 @@ import { type Shard, sizeOf, Tally } from "../../../search/shards/tally.ts";
 import { type SeedJob, type Verdict } from "../../../search/verdict.ts";
 import { type WorkloadAdvice } from "../../missing_workload.ts";
 import { printResult } from "../../terminal/output.ts";
-import { Progress } from "../../terminal/progress.ts";
+import { Progress } from "../../../terminal/progress.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { type SimulateOptions } from "./options.ts";
 

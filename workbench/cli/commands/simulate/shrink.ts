@@ -4,7 +4,7 @@
  * @module
  */
 import { findingToJson } from "../../../../checkers/findings/text.ts";
-import { displayPath } from "../../../run/run_flags.ts";
+import { displayPath } from "../../../cluster/run/run_flags.ts";
 import {
   type FaultScript,
   formatFaultScript,
@@ -17,14 +17,14 @@ import {
   unknownAtLimit,
 } from "../../../search/confirm_failure.ts";
 import { describeSeed } from "../../../search/describe.ts";
-import { exitCode } from "../../../run/exit_code.ts";
+import { exitCode } from "../../exit_code.ts";
 import { type SeedRunner } from "../../../search/seeds.ts";
 import {
   type Failure,
   Shrinker,
   UNKNOWN_IS_NOT_SHRUNK,
 } from "../../../search/shrinker.ts";
-import { say } from "../../../cluster/terminal.ts";
+import { say } from "../../../terminal/print.ts";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";
 
 /** Shrinks a failing run, prints the result, and returns the exit code. */

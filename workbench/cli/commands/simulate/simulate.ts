@@ -10,22 +10,25 @@ import {
 } from "../../../../checkers/findings/text.ts";
 import { UnsupportedError } from "../../../cluster/nodes/node_host.ts";
 import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { say } from "../../../cluster/terminal.ts";
-import { commandFor, simulateCommandFor } from "../../../run/run_flags.ts";
+import { say } from "../../../terminal/print.ts";
+import {
+  commandFor,
+  simulateCommandFor,
+} from "../../../cluster/run/run_flags.ts";
 import {
   explainTracedMismatch,
   isRepeatable,
   REPLAY_DIFFERS,
 } from "../../../search/confirm_failure.ts";
 import { explainHashMismatch } from "../../../search/describe.ts";
-import { exitCode } from "../../../run/exit_code.ts";
+import { exitCode } from "../../exit_code.ts";
 import { SeedPool, type SeedPoolOptions } from "../../../search/seed_pool.ts";
 import { type SeedRunner } from "../../../search/seeds.ts";
 import { shortHash, type Verdict } from "../../../search/verdict.ts";
 import { Store } from "../../../store/store.ts";
-import { type TestResult } from "../../../store/test_result.ts";
-import { loadWorkload } from "../../../workloads/load.ts";
-import { type CommandModule } from "../../command_module.ts";
+import { type TestResult } from "../../../cluster/run/test_result.ts";
+import { loadWorkload } from "../../../cluster/workloads/load.ts";
+import { type CommandModule } from "../../../flags/command_module.ts";
 import { type ReportQueue } from "../../report_queue.ts";
 import { adviseWorkload } from "../../missing_workload.ts";
 import { loadCustomWorkload } from "../../custom_workload.ts";

@@ -1,0 +1,349 @@
+/**
+ * Benchmarks broadcast.ts on stage 3d of fly.io's challenges. It measures the
+ * tradeoff between message count and latency as `--max-wait` varies, and how
+ * the solution scales to 1,600 nodes.
+ *
+ * @module
+ */
+import broadcast from "../../broadcast.ts";
+import { type Program } from "../../lib/maelstrom.ts";
+// Sends each value directly to every node, which gives the lowest possible
+// latency.
+import direct from "../../tests/nodes/forgetful.ts";
+import { median } from "../../checkers/result.ts";
+import {
+  involvesClient,
+  type Journal,
+} from "../../workbench/cluster/network/journal.ts";
+import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
+import { type TestResult } from "../../workbench/cluster/run/test_result.ts";
+import { runTest, simulate } from "../../workbench/store/run.ts";
+import { plotFrontier, type Point } from "./frontier.ts";
+import {
+  published,
+  quote,
+} from "../../workbench/cluster/workloads/published.ts";
+import { atMost, noTarget, type Row } from "./row.ts";
+import { valid } from "./runs.ts";
+
+const area = "broadcast";
+
+/**
+ * The number of runs per setting, each with a different seed. The fraction of
+ * operations that are broadcasts varies by seed, and so does the message count.
+ * The benchmark therefore reports the median of the runs.
+ */
+const SEEDS = 11;
+
+/**
+ * The configurations of broadcast.ts, each with its message and latency
+ * targets.
+ */
+const settings = [
+  {
+    name: "3d, default",
+    args: [],
+    msgsPerOp: 2.8,
+    median: 180,
+    max: 230,
+    peer: quote(published.star),
+  },
+  {
+    name: "3d, --max-wait 0, lowest latency",
+    args: ["--max-wait", "0"],
+    msgsPerOp: 12.3,
+    median: 80,
+    max: 110,
+    peer: quote(published.direct),
+  },
+  {
+    name: "3e, --max-wait 1300, fewest messages",
+    args: ["--max-wait", "1300"],
+    msgsPerOp: 0.5,
+    median: 1000,
+    max: 2000,
+    peer: quote(published.batches),
+  },
+];
+
+/** The values of `--max-wait` to plot, in ms. */
+const maxWaits = [
+  0,
+  115,
+  165,
+  180,
+  200,
+  300,
+  400,
+  500,
+  600,
+  800,
+  1000,
+  1200,
+  1300,
+  1400,
+];
+
+/**
+ * Returns the test options for stage 3d. The caller must pass the node count in
+ * `flags`.
+ */
+function options(seed: string, flags: readonly string[]) {
+  const bin = new URL("../../broadcast.ts", import.meta.url).pathname;
+  return parseTestOptions([
+    "-w",
+    "broadcast",
+    "--bin",
+    bin,
+    "--seed",
+    seed,
+    "--rate",
+    "100",
+    "--latency",
+    "100",
+    "--time-limit",
+    "20",
+    ...flags,
+  ]);
+}
+
+const simulated = async (
+  seed: string,
+  args: readonly string[],
+  program: Program,
+) =>
+  measure(
+    await simulate(
+      options(seed, ["--node-count", "25", "--", ...args]),
+      program,
+    ),
+  );
+
+/**
+ * Extracts the message count and the stable latencies from a run. A value's
+ * stable latency is the time until every read contains it.
+ *
+ * @throws {Error} if the run was not valid
+ */
+function measure(result: TestResult): Point {
+  const { workload, net } = valid(result);
+  const latencies = new Map(
+    Object.entries(workload.stableLatencies ?? {}),
+  );
+  return {
+    msgsPerOp: Number(net.servers.msgsPerOp),
+    median: Number(latencies.get("0.5")),
+    max: Number(latencies.get("1")),
+  };
+}
+
+const medians = (points: readonly Point[]): Point => ({
+  msgsPerOp: median(points.map((point) => point.msgsPerOp)),
+  median: median(points.map((point) => point.median)),
+  max: median(points.map((point) => point.max)),
+});
+
+async function measureSeeds(
+  args: readonly string[],
+  count: number,
+  program: Program = broadcast,
+): Promise<Point[]> {
+  const points: Point[] = [];
+  for (let seed = 0; seed < count; seed++) {
+    points.push(await simulated(`bench ${seed}`, args, program));
+  }
+  return points;
+}
+
+type Setting = (typeof settings)[number];
+
+function* rowsForSetting(
+  setting: Setting,
+  { msgsPerOp, median, max }: Point,
+  method: string,
+) {
+  const row = { area, peer: setting.peer };
+  const name = `${setting.name}, ${method}`;
+  yield atMost(setting.msgsPerOp, {
+    ...row,
+    figure: `${name}: messages`,
+    value: msgsPerOp,
+    unit: "msgs/op",
+  });
+  yield atMost(setting.median, {
+    ...row,
+    figure: `${name}: median stable latency`,
+    value: median,
+    unit: "ms",
+  });
+  yield atMost(setting.max, {
+    ...row,
+    figure: `${name}: maximum stable latency`,
+    value: max,
+    unit: "ms",
+  });
+}
+
+export async function* rows(): AsyncGenerator<Row> {
+  for (const setting of settings) {
+    const method = `${SEEDS} seeds`;
+    yield* rowsForSetting(
+      setting,
+      medians(await measureSeeds(setting.args, SEEDS)),
+      method,
+    );
+  }
+  yield* rowsForSetting(
+    settings[0],
+    measure(await runTest(options("bench", ["--node-count", "25"]))),
+    "real processes",
+  );
+  yield* limit();
+  yield* durability();
+  yield* frontier();
+}
+
+/** Measures the baseline, a direct broadcast without fault tolerance. */
+async function* limit(): AsyncGenerator<Row> {
+  const { msgsPerOp, median } = medians(await measureSeeds([], SEEDS, direct));
+  const peer = "baseline without fault tolerance";
+  yield noTarget({
+    area,
+    figure: "3d, direct broadcast without retries: messages",
+    value: msgsPerOp,
+    unit: "msgs/op",
+    peer,
+  });
+  yield noTarget({
+    area,
+    figure: "3d, direct broadcast without retries: median stable latency",
+    value: median,
+    unit: "ms",
+    peer,
+  });
+}
+
+/** Measures the cost of storing values before acknowledging them. */
+async function* durability(): AsyncGenerator<Row> {
+  const { msgsPerOp, max } = medians(await measureSeeds(["--durable"], SEEDS));
+  const peer = "compare with the default";
+  yield noTarget({
+    area,
+    figure: "3d, --durable: messages",
+    value: msgsPerOp,
+    unit: "msgs/op",
+    peer,
+  });
+  yield noTarget({
+    area,
+    figure: "3d, --durable: maximum stable latency",
+    value: max,
+    unit: "ms",
+    peer,
+  });
+}
+
+/** Sweeps `--max-wait` and draws docs/data/broadcast_frontier.svg. */
+async function* frontier(): AsyncGenerator<Row> {
+  const swept: (Point & { readonly label: string })[] = [];
+  for (const maxWait of maxWaits) {
+    const points = await measureSeeds(["--max-wait", `${maxWait}`], 3);
+    swept.push({ ...medians(points), label: `${maxWait}` });
+  }
+  const folder = new URL("../../docs/data/", import.meta.url);
+  await Deno.mkdir(folder, { recursive: true });
+  const path = new URL("broadcast_frontier.svg", folder);
+  await Deno.writeTextFile(path, plotFrontier(swept));
+  for (const { label, msgsPerOp, max } of swept) {
+    yield noTarget({
+      area,
+      figure:
+        `frontier, --max-wait ${label}: messages (maximum latency ${max.toFixed()} ms)`,
+      value: msgsPerOp,
+      unit: "msgs/op",
+      peer: "plotted in docs/data/broadcast_frontier.svg",
+    });
+  }
+}
+
+/** Measures larger clusters at the same request rate and latency. */
+export async function* scaleRows(): AsyncGenerator<Row> {
+  const area = "broadcast_scale";
+  const seconds = 10;
+  let smallest: Load | undefined;
+  for (const nodes of [25, 100, 400, 1600]) {
+    const flags = [
+      "--node-count",
+      `${nodes}`,
+      "--time-limit",
+      `${seconds}`,
+      "--delivery",
+      "independent", // Each message gets its own latency.
+    ];
+    const result = await simulate(options("bench", flags), broadcast, {
+      keepJournal: true,
+    });
+    const { msgsPerOp, max } = measure(result);
+    const { rate, degree } = load(result.journal, seconds);
+    smallest ??= { rate, degree };
+    let depth = 0;
+    for (let size = 1; size < nodes; size += 24 ** depth) depth++;
+    const row = { area, peer: "own target: less than linear growth" };
+    yield noTarget({
+      ...row,
+      figure: `${nodes} nodes: messages per broadcast and recipient`,
+      value: 2 * msgsPerOp / (nodes - 1),
+      unit: "",
+      peer: "would be 1 without batching",
+    });
+    yield atMost(Math.round(2 * smallest.rate), {
+      ...row,
+      figure: `${nodes} nodes: messages sent and received by the busiest node`,
+      value: rate,
+      unit: "msgs/s",
+      peer: "twice the rate with 25 nodes",
+    });
+    yield atMost(100, {
+      ...row,
+      figure: `${nodes} nodes: most peers of any node`,
+      value: degree,
+      unit: "nodes",
+      peer: "own target",
+    });
+    yield atMost(2 * 100 * depth + 115, {
+      ...row,
+      figure: `${nodes} nodes: maximum stable latency`,
+      value: max,
+      unit: "ms",
+      peer:
+        `${depth} hops to the root, ${depth} hops back, and one batch interval`,
+    });
+  }
+}
+
+interface Load {
+  /** The messages per second that the busiest node sent and received. */
+  readonly rate: number;
+  /** The largest number of peers that any node exchanged messages with. */
+  readonly degree: number;
+}
+
+function load(journal: Journal, seconds: number): Load {
+  const counts = new Map<string, number>();
+  const peers = new Map<string, Set<string>>();
+  const count = (node: string, peer: string) => {
+    counts.set(node, (counts.get(node) ?? 0) + 1);
+    const known = peers.get(node) ?? new Set();
+    peers.set(node, known.add(peer));
+  };
+  for (const { time, type, packet } of journal.events) {
+    if (time > seconds * 1000 || involvesClient(packet)) continue;
+    const { src, dest } = packet;
+    if (type === "send") count(src, dest);
+    else count(dest, src);
+  }
+  return {
+    rate: Math.max(...counts.values()) / seconds,
+    degree: Math.max(...[...peers.values()].map((known) => known.size)),
+  };
+}

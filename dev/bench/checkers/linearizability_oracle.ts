@@ -1,0 +1,26 @@
+/**
+ * Compares the linearizability checkers with a brute-force search on small
+ * random histories, and counts the disagreements.
+ *
+ * @module
+ */
+import { comparisons } from "../../../tests/support/oracles/linearizations.ts";
+import { atMost, type Row } from "../row.ts";
+
+/** The number of histories per model. The full comparison takes much longer. */
+const COUNT = Deno.env.get("TRIES") === "all" ? 100_000 : 20_000;
+
+export function* rows(): Generator<Row> {
+  for (const [name, compare] of comparisons) {
+    const { linearizable, others, wrong } = compare(COUNT, "bench");
+    if (wrong.length > 0) console.error(wrong[0]);
+    yield atMost(0, {
+      area: "linearizability_oracle",
+      figure: `${name}, ${linearizable} linearizable histories and ${others} ` +
+        "other histories: incorrect verdicts or linearization orders",
+      value: wrong.length,
+      unit: "",
+      peer: "brute-force search",
+    });
+  }
+}

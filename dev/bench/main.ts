@@ -1,0 +1,186 @@
+/**
+ * Runs the benchmarks and prints each result as it arrives.
+ *
+ * The benchmarks are grouped into areas, such as `broadcast`. `deno task bench`
+ * runs every area and writes docs/data/results.md. If the command line lists
+ * areas, it runs only those areas, and writes their sections of that file only
+ * with `--update`. An area should take less than two minutes on an idle machine.
+ * `fuzzing` is an exception, because it waits for searches that find nothing.
+ *
+ * @module
+ */
+import { runCommand } from "../../workbench/cli/command.ts";
+import {
+  Arguments,
+  type Command,
+  usage,
+} from "../../workbench/flags/arguments.ts";
+import { toggle, UsageError } from "../../workbench/flags/flags.ts";
+import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
+import { linesOf } from "../../checkers/util/lines.ts";
+import { updatePage } from "./results_page.ts";
+import { formatValue, type Row } from "./row.ts";
+
+const visibleFlags = {
+  "update": toggle(
+    "rewrite the sections of docs/data/results.md that the named areas cover",
+  ),
+};
+
+const hiddenFlags = {
+  "json": toggle("print rows as JSON, for the parent process"),
+};
+
+/** The syntax of the command. */
+export const syntax: Command = {
+  name: "bench",
+  synopsis: "[AREA ...]",
+  description: "Runs the benchmarks, and compares each figure with its target.",
+  flags: visibleFlags,
+  hidden: hiddenFlags,
+  takesPositionals: true,
+};
+
+/**
+ * Parses the command line.
+ *
+ * @throws {UsageError} if it is invalid
+ */
+export function parseBenchOptions(args: readonly string[]) {
+  const given = new Arguments(args, syntax);
+  return {
+    ...given.values(visibleFlags),
+    ...given.values(hiddenFlags),
+    areas: given.words,
+  };
+}
+
+/** The benchmark areas. Each one is imported only when it runs. */
+const areas: Record<
+  string,
+  () => Promise<{ rows(): AsyncIterable<Row> | Iterable<Row> }>
+> = {
+  broadcast: () => import("./broadcast.ts"),
+  broadcast_scale: async () => {
+    const { scaleRows } = await import("./broadcast.ts");
+    return { rows: scaleRows };
+  },
+  counter: () => import("./counter.ts"),
+  kafka: () => import("./kafka.ts"),
+  txn: () => import("./txn.ts"),
+  raft: () => import("./raft.ts"),
+  library: () => import("./library.ts"),
+  network: () => import("./network.ts"),
+  simulation: () => import("./simulation.ts"),
+  loader: () => import("./loader.ts"),
+  modules: () => import("./modules.ts"),
+  tracer: () => import("./tracer.ts"),
+  memory: () => import("./memory.ts"),
+  txn_checker: () => import("./checkers/txn_checker.ts"),
+  txn_search: () => import("./checkers/txn_search.ts"),
+  txn_models: () => import("./checkers/txn_models.ts"),
+  txn_oracle: () => import("./checkers/txn_oracle.ts"),
+  kafka_checker: () => import("./checkers/kafka_checker.ts"),
+  linearizable: () => import("./checkers/linearizable.ts"),
+  linearizability_oracle: () => import("./checkers/linearizability_oracle.ts"),
+  histories: () => import("./checkers/histories.ts"),
+  porcupine: () => import("./peers/areas/porcupine.ts"),
+  porcupine_hard: () => import("./peers/areas/porcupine_hard.ts"),
+  porcupine_custom: () => import("./peers/areas/porcupine_custom.ts"),
+  porcupine_verdicts: () => import("./peers/areas/porcupine_verdicts.ts"),
+  check: () => import("./peers/areas/check.ts"),
+  list_append_growth: async () => {
+    const { transactionRows } = await import("./peers/areas/growth.ts");
+    return { rows: () => transactionRows("list_append_growth", "list-append") };
+  },
+  rw_register_growth: async () => {
+    const { transactionRows } = await import("./peers/areas/growth.ts");
+    return { rows: () => transactionRows("rw_register_growth", "rw-register") };
+  },
+  kafka_growth: async () => {
+    const { kafkaRows } = await import("./peers/areas/growth.ts");
+    return { rows: () => kafkaRows("kafka_growth") };
+  },
+  simulate: () => import("./peers/areas/simulate.ts"),
+  kafka_long_run: async () => {
+    const { longRunRows } = await import("./peers/areas/simulate.ts");
+    return { rows: () => longRunRows("kafka_long_run") };
+  },
+  fuzzing: () => import("./fuzzing.ts"),
+  report: () => import("./report.ts"),
+  lab: () => import("./lab.ts"),
+};
+
+function formatRow(row: Row): string {
+  const { area, figure, target, peer, pass } = row;
+  const measured = `${area}: ${figure}: ${formatValue(row)}`;
+  if (target === "-") return `      ${measured} (${peer})`;
+  return `${pass ? "pass" : "MISS"}  ${measured}, target ${target} (${peer})`;
+}
+
+function writeResults(rows: readonly Row[]): void {
+  const path = new URL("../../docs/data/results.md", import.meta.url);
+  const page = updatePage(Deno.readTextFileSync(path), rows, console.error);
+  Deno.writeTextFileSync(path, page);
+  console.log("written to docs/data/results.md");
+}
+
+/**
+ * Runs the benchmarks of one area in a separate process, so that other areas do
+ * not affect its memory measurements.
+ */
+async function* measure(
+  area: string,
+  signal: AbortSignal,
+): AsyncGenerator<Row> {
+  const process = new Deno.Command(Deno.execPath(), {
+    args: ["run", "--allow-all", import.meta.filename ?? "", "--json", area],
+    stdout: "piped",
+    stderr: "inherit",
+    signal,
+  }).spawn();
+  for await (const line of linesOf(process.stdout)) {
+    yield JSON.parse(line);
+  }
+  const { code } = await process.status;
+  if (code !== 0) {
+    throw new RunError(`the ${area} benchmark failed; see the error above`);
+  }
+}
+
+const names = Object.keys(areas).join(", ");
+
+const help = () => `${usage(syntax)}\n\nAreas: ${names}`;
+
+async function main(signal: AbortSignal): Promise<number> {
+  const { areas: given, json, update } = parseBenchOptions(Deno.args);
+  const unknown = given.find((area) => !Object.hasOwn(areas, area));
+  if (unknown !== undefined) {
+    throw new UsageError(`unknown benchmark ${unknown}; choose from ${names}`);
+  }
+  const wanted = given.length > 0 ? given : Object.keys(areas);
+  if (json) {
+    signal.addEventListener("abort", () => Deno.exit(1));
+    for (const area of wanted) {
+      const { rows } = await areas[area]();
+      for await (const row of rows()) console.log(JSON.stringify(row));
+    }
+    return 0;
+  }
+  const rows: Row[] = [];
+  for (const area of wanted) {
+    const start = performance.now();
+    for await (const row of measure(area, signal)) {
+      rows.push(row);
+      console.log(formatRow(row));
+    }
+    const seconds = (performance.now() - start) / 1000;
+    console.log(`      ${area} took ${seconds.toFixed()} s`);
+  }
+  const missed = rows.filter((row) => !row.pass).length;
+  console.log(`\n${rows.length} figures, ${missed} missed their targets`);
+  if (update || given.length === 0) writeResults(rows);
+  return 0;
+}
+
+if (import.meta.main) await runCommand("bench", help, main);

@@ -1,0 +1,96 @@
+/**
+ * Builds the command lines that the benchmarks compare: ours, Porcupine's, the
+ * baseline's and that of an earlier release.
+ *
+ * @module
+ */
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type Input } from "./inputs/histories.ts";
+import { type Invocation } from "./measure.ts";
+
+/** The root of this checkout. */
+export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+
+/** The exit codes of `check` and `simulate`. */
+export const EXIT = { valid: 0, invalid: 1, unknown: 2 } as const;
+
+/** A generated history that has been written to a file. */
+export interface HistoryFile extends Input {
+  readonly path: string;
+}
+
+/** Returns the `check` command with its default of writing a report. */
+export function checkWithReport(
+  { path, model, flags = [] }: HistoryFile,
+): Invocation {
+  const command = [join(ROOT, "run.sh"), "workbench", "check"];
+  return { argv: [...command, path, "--model", model, ...flags] };
+}
+
+/** Returns the `check` command without a report. */
+export function check(file: HistoryFile): Invocation {
+  return { argv: [...checkWithReport(file).argv, "--no-report"] };
+}
+
+/**
+ * Returns the `simulate` command for a solution, with a fixed seed.
+ *
+ * @param root the checkout whose workbench and solution are run
+ */
+export function simulate(
+  solution: string,
+  flags: string,
+  root: string = ROOT,
+): Invocation {
+  const command = [join(root, "run.sh"), "workbench", "simulate"];
+  const program = ["--program", join(root, solution)];
+  const common = ["--seed", "bench", "--no-report"];
+  return { argv: [...command, ...program, ...common, ...flags.split(" ")] };
+}
+
+/** Returns the command that runs baseline.ts on a JSONL file. */
+export function baseline({ path }: HistoryFile): Invocation {
+  const script = join(ROOT, "dev/bench/peers/baseline.ts");
+  const flags = ["--no-config", "--allow-read"];
+  return { argv: [Deno.execPath(), "run", ...flags, script, path] };
+}
+
+/**
+ * Compiles the Porcupine driver into a folder and returns its path. If Go is
+ * not installed, it prints a message and returns undefined.
+ */
+export function buildPorcupine(folder: string): string | undefined {
+  if (spawnSync("go", ["version"]).status !== 0) {
+    console.error("Skipping the comparison with Porcupine, which requires Go.");
+    return undefined;
+  }
+  const binary = join(folder, "porcupine");
+  const { status, stderr } = spawnSync("go", ["build", "-o", binary, "."], {
+    cwd: join(ROOT, "dev/bench/peers/porcupine"),
+    encoding: "utf8",
+  });
+  if (status !== 0) throw new Error(`cannot build Porcupine:\n${stderr}`);
+  return binary;
+}
+
+/**
+ * Extracts a commit from the Git history into a folder and returns the root of
+ * the copy. If the commit is unavailable, as in a shallow clone, it returns
+ * undefined.
+ */
+export function extractCommit(
+  commit: string,
+  folder: string,
+): string | undefined {
+  const archive = join(folder, `${commit}.tar`);
+  const args = ["archive", `--prefix=${commit}/`, "-o", archive, commit];
+  if (spawnSync("git", args, { cwd: ROOT }).status !== 0) return undefined;
+  const { status, stderr } = spawnSync("tar", ["-xf", archive], {
+    cwd: folder,
+    encoding: "utf8",
+  });
+  if (status !== 0) throw new Error(`cannot extract ${commit}:\n${stderr}`);
+  return join(folder, commit);
+}

@@ -1,0 +1,89 @@
+/**
+ * Measures how fast the tracer simulates unchanged nodes in five runtimes, on
+ * one core. Each run includes the start of the nodes and the verdict.
+ *
+ * @module
+ */
+import {
+  type RuntimeName,
+  RUNTIMES,
+  skipReason,
+  tracedRun,
+} from "../../tests/support/traced.ts";
+import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
+import { simulate } from "../../workbench/store/run.ts";
+import { atLeast, type Row } from "./row.ts";
+import { valid } from "./runs.ts";
+
+/** Twenty seconds of requests, which ten seconds of recovery follow. */
+const FLAGS = "-w broadcast --node-count 5 --rate 10 --time-limit 20 " +
+  "--seed bench";
+
+/** The speed that each runtime must reach, as a multiple of real time. */
+const TARGETS: Readonly<Record<RuntimeName, number>> = {
+  "Python": 20,
+  "Node.js": 20,
+  "Rust": 60,
+  "Go": 20,
+  "Java": 6,
+};
+
+/**
+ * The number of runs. The first run warms up the JIT compiler, and the fastest
+ * run is reported.
+ */
+const RUNS = 3;
+
+const NANOSECONDS_PER_MS = 1e6;
+/** The unit of CPU time in `/proc`. */
+const MS_PER_TICK = 10;
+/** The range of utime, stime, cutime and cstime among the fields after the name. */
+const TIME_FIELDS = [11, 15] as const;
+
+/** Returns the CPU time of this process and its finished children, in ms. */
+function cpuTime(): number {
+  const stat = Deno.readTextFileSync("/proc/self/stat");
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return fields.slice(...TIME_FIELDS)
+    .reduce((sum, ticks) => sum + Number(ticks) * MS_PER_TICK, 0);
+}
+
+/** Simulates a run and returns its virtual duration, in ms. */
+async function simulateTraced(run: SimulatedRun): Promise<number> {
+  // The tracer loads only on Linux on x86-64.
+  const { Tracer } = await import("../../workbench/cluster/tracer/tracer.ts");
+  using tracer = new Tracer(run);
+  const { history } = valid(await simulate(run, tracer));
+  return history[history.length - 1].time / NANOSECONDS_PER_MS;
+}
+
+/**
+ * Returns the speed of a run as a multiple of real time. It uses the CPU time
+ * if that is lower than the wall-clock time, as it is on a busy machine.
+ */
+async function measureSpeed(run: SimulatedRun): Promise<number> {
+  const cpuStart = cpuTime();
+  const start = performance.now();
+  const virtual = await simulateTraced(run);
+  return virtual / Math.min(performance.now() - start, cpuTime() - cpuStart);
+}
+
+export async function* rows(): AsyncGenerator<Row> {
+  for (const runtime of RUNTIMES) {
+    const reason = skipReason(runtime);
+    if (reason !== undefined) {
+      console.error(`tracer: skipped ${runtime.name}, because ${reason}`);
+      continue;
+    }
+    const run = tracedRun(runtime, FLAGS);
+    const speeds: number[] = [];
+    while (speeds.length < RUNS) speeds.push(await measureSpeed(run));
+    yield atLeast(TARGETS[runtime.name], {
+      area: "tracer",
+      figure: `broadcast, five nodes in ${runtime.name}, 30 s`,
+      value: Math.max(...speeds),
+      unit: "x real time",
+      peer: "own target",
+    });
+  }
+}

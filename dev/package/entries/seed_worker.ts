@@ -1,0 +1,3 @@
+import { work } from "../../../workbench/search/seed_worker.ts";
+
+await work();

@@ -1,0 +1,58 @@
+/**
+ * `deno task fuzz` runs `glomers fuzz` on each solution in turn, with the faults
+ * that the solution claims to tolerate.
+ *
+ * @module
+ */
+import { UsageError } from "../../workbench/flags/flags.ts";
+import { runCommand } from "../../workbench/cli/command.ts";
+import { command as fuzz } from "../../workbench/cli/commands/fuzz/fuzz.ts";
+import { fuzzFlags } from "../../workbench/cli/commands/fuzz/options.ts";
+import { say } from "../../workbench/terminal/print.ts";
+import {
+  Arguments,
+  argumentsFor,
+  type Command,
+  usage,
+} from "../../workbench/flags/arguments.ts";
+import { fuzzTargets } from "./fuzz_targets.ts";
+
+const { duration, runs, seed, shard } = fuzzFlags;
+const commandFlags = { duration, runs, seed, shard };
+
+/** The command line. */
+export const syntax: Command = {
+  name: "fuzz",
+  synopsis: "[--duration S] [--runs N] [--seed TEXT] [TARGET ...]",
+  description: "Fuzzes the solutions. The limits apply to each target.",
+  flags: commandFlags,
+  takesPositionals: true,
+};
+
+async function main(signal: AbortSignal): Promise<number> {
+  const given = new Arguments(Deno.args, syntax);
+  const unknown = given.words.find((name) => !Object.hasOwn(fuzzTargets, name));
+  if (unknown !== undefined) {
+    const known = Object.keys(fuzzTargets).join(", ");
+    throw new UsageError(`unknown target ${unknown}; choose from ${known}`);
+  }
+  const targets = Object.entries(fuzzTargets)
+    .filter(([name]) => given.words.length === 0 || given.words.includes(name));
+  const values = given.values(commandFlags);
+  const limits = argumentsFor(commandFlags, values);
+  // With `--runs`, a duration applies only if it is given, even at its default.
+  if (given.has("duration")) {
+    limits.push(`--duration=${values.duration}`);
+  }
+  let failed = 0;
+  for (const [name, { program, flags }] of targets) {
+    say(`== ${name}`);
+    const args = ["--program", program, ...limits, ...flags.split(" ")];
+    if (await fuzz.run(args, signal) !== 0) failed++;
+    say("");
+  }
+  say(`${targets.length - failed} passed, ${failed} failed`);
+  return failed === 0 ? 0 : 1;
+}
+
+if (import.meta.main) await runCommand("fuzz", () => usage(syntax), main);

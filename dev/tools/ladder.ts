@@ -1,0 +1,425 @@
+/**
+ * `deno task ladder` measures the cost of each consistency setting of
+ * beyond/list_append.ts. It also checks that each setting satisfies its model
+ * and violates the next stronger model. The results go to docs/data/ladder.md.
+ *
+ * @module
+ */
+import listAppend from "../../beyond/list_append.ts";
+import { number } from "../../workbench/flags/flags.ts";
+import { runCommand } from "../../workbench/cli/command.ts";
+import {
+  Arguments,
+  type Command,
+  usage,
+} from "../../workbench/flags/arguments.ts";
+import { seedPrefixFlag } from "./table_flags.ts";
+import {
+  commandOnPage,
+  parseRun,
+} from "../../workbench/cluster/run/run_flags.ts";
+import { Progress } from "../../workbench/terminal/progress.ts";
+import { simulate } from "../../workbench/store/run.ts";
+import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
+import { type Answer, TestCluster } from "../../workbench/cluster/testing.ts";
+import { SeedPool } from "../../workbench/search/seed_pool.ts";
+import { type SeedJob, type Verdict } from "../../workbench/search/verdict.ts";
+import { measuredAt } from "./measured_at.ts";
+
+const commandFlags = {
+  "seeds": number("count", {
+    value: "N",
+    help: "runs per model and workload",
+    default: 1000,
+  }),
+  "seed": seedPrefixFlag("ladder"),
+};
+
+/** The command line. */
+export const syntax: Command = {
+  name: "ladder",
+  synopsis: "[--seeds N] [--seed BASE]",
+  description:
+    "Measures the cost of each consistency model and checks that the " +
+    "solution satisfies that model but not the next stronger one.",
+  flags: commandFlags,
+};
+
+/** Parses the arguments. Throws a `UsageError` if they are invalid. */
+export function parseLadderOptions(args: readonly string[]) {
+  return new Arguments(args, syntax).values(commandFlags);
+}
+
+/**
+ * The consistency models from weakest to strongest, each with its name in the
+ * solution and its name in the checkers.
+ */
+const models = [
+  ["read-uncommitted", "read-uncommitted"],
+  ["read-committed", "read-committed"],
+  ["monotonic-atomic-view", "monotonic-atomic-view"],
+  ["causal", "causal-cerone"],
+  ["snapshot-isolation", "snapshot-isolation"],
+  ["serializable", "serializable"],
+  ["strict-serializable", "strict-serializable"],
+] as const;
+
+type Workload = "txn-rw-register" | "txn-list-append";
+const workloads: readonly Workload[] = ["txn-rw-register", "txn-list-append"];
+
+/** The expected guarantees of one consistency setting under one workload. */
+export interface Claim {
+  readonly workload: Workload;
+  /** The value of `--consistency`. */
+  readonly rung: string;
+  /**
+   * The strongest model that the setting satisfies, as the checkers name it.
+   */
+  readonly satisfiedModel: string;
+  /**
+   * The next stronger model, which the setting violates. Undefined for the
+   * strongest model.
+   */
+  readonly violatedModel?: string;
+}
+
+/**
+ * The model that a setting satisfies on lists, if it is stronger than the model
+ * that the setting satisfies on registers. Lists can have stronger guarantees
+ * because the solution applies appends in the same order on every node.
+ */
+const listModels: Readonly<Record<string, string>> = {
+  "read-uncommitted": "monotonic-atomic-view",
+  "read-committed": "monotonic-atomic-view",
+  "causal": "snapshot-isolation",
+};
+
+export const claims: readonly Claim[] = workloads.flatMap((workload) =>
+  models.map(([rung]) => {
+    const kept = workload === "txn-list-append"
+      ? listModels[rung] ?? rung
+      : rung;
+    const place = models.findIndex(([model]) => model === kept);
+    return {
+      workload,
+      rung,
+      satisfiedModel: models[place][1],
+      violatedModel: models[place + 1]?.[1],
+    };
+  })
+);
+
+const isBelowSnapshotIsolation = ({ rung }: Claim) =>
+  models.findIndex(([model]) => model === rung) <
+    models.findIndex(([model]) => model === "snapshot-isolation");
+
+/**
+ * Returns a run that checks a claim's consistency setting against `model`,
+ * under every fault that the setting tolerates.
+ */
+export function runOf(claim: Claim, model: string, seed: string): SimulatedRun {
+  const { workload, rung } = claim;
+  const faults = isBelowSnapshotIsolation(claim)
+    ? "partition,pause"
+    : "partition,pause,kill";
+  return parseRun([
+    ...`-w ${workload} --program beyond/list_append.ts`.split(" "),
+    ..."--node-count 3 --concurrency 2n --rate 100 --time-limit 20".split(" "),
+    ..."--latency 20 --latency-dist exponential".split(" "),
+    ..."--p-loss 0.05 --p-duplicate 0.05 --clock-skew 1000".split(" "),
+    ...`--nemesis ${faults} --nemesis-interval 4`.split(" "),
+    "--consistency-models",
+    model,
+    "--seed",
+    seed,
+    "--",
+    "--consistency",
+    rung,
+  ]);
+}
+
+// ---------------------------------------------------------------------- costs
+
+const latencies = [0, 10, 100] as const;
+
+/** Measures the messages per operation and the median latency in ms. */
+async function costOf(
+  { workload, rung }: Claim,
+  latency: number,
+  seed: string,
+): Promise<{ messages: number; median: number }> {
+  const seconds = 10;
+  const rate = 1000;
+  // Each client waits for its reply, so higher latency needs more clients to
+  // reach the target request rate.
+  const clients = Math.max(2, Math.ceil(rate * latency * 10 / 1000 / 2));
+  const run = parseRun([
+    ...`-w ${workload} --program beyond/list_append.ts`.split(" "),
+    ...`--node-count 2 --concurrency ${clients}n --rate ${rate}`.split(" "),
+    ...`--time-limit ${seconds} --latency ${latency} --seed ${seed}`.split(" "),
+    "--consistency-models",
+    "read-uncommitted",
+    "--delivery",
+    "independent", // A fast reply may overtake a slow message.
+    "--",
+    "--consistency",
+    rung,
+  ]);
+  const { net, latencies, history } = await simulate(run, listAppend);
+  const done = history.filter(({ type }) => type === "ok").length;
+  if (done < 0.95 * rate * seconds) {
+    throw new Error(
+      `${rung}, ${latency} ms: only ${done} transactions succeeded`,
+    );
+  }
+  return {
+    messages: net.servers.msgsPerOp ?? NaN,
+    median: latencies["0.5"] ?? NaN,
+  };
+}
+
+/**
+ * Returns the fraction of transactions that a node answers within a second
+ * while it is partitioned from its peers. If `isWithoutLinKv` is set, the node
+ * cannot reach lin-kv either.
+ */
+export async function answered(
+  { workload, rung }: Claim,
+  isWithoutLinKv: boolean,
+): Promise<number> {
+  const cluster = new TestCluster(listAppend, {
+    nodes: 3,
+    latency: 10,
+    args: ["--consistency", rung],
+  });
+  await cluster.ready();
+  await cluster.pass(1000);
+  cluster.partition(["n0"], ["n1", "n2", ...isWithoutLinKv ? ["lin-kv"] : []]);
+  const write = workload === "txn-list-append" ? "append" : "w";
+  const answers: Answer[] = [];
+  for (let i = 0; i < 100; i++) {
+    const txn = [["r", i % 5, null], ...i % 2 ? [[write, i % 3, i]] : []];
+    answers.push(cluster.request("n0", { type: "txn", txn }));
+    await cluster.pass(50);
+  }
+  await cluster.pass(1000);
+  const good = answers.filter(({ replies }) => replies[0]?.type === "txn_ok");
+  return good.length / answers.length;
+}
+
+// ------------------------------------------------------------------- the page
+
+interface ClaimResult {
+  valid: number;
+  seeds: number;
+  /**
+   * The number of seeds that were checked against the stronger model, up to and
+   * including the first that violated it.
+   */
+  tried: number;
+  rejected?: { readonly run: SimulatedRun; readonly verdict: Verdict };
+}
+
+const percent = (share: number) => `${Math.round(100 * share)}%`;
+
+async function costTable(workload: Workload, seed: string): Promise<string> {
+  const rows: string[] = [];
+  for (
+    const claim of claims.filter((candidate) => candidate.workload === workload)
+  ) {
+    const costs = [];
+    for (const ms of latencies) costs.push(await costOf(claim, ms, seed));
+    const cells = costs.map(({ messages, median }) =>
+      `${messages.toFixed(2)} | ${median.toFixed(median < 10 ? 1 : 0)}`
+    );
+    const shares = [await answered(claim, false), await answered(claim, true)];
+    rows.push(
+      `| ${claim.rung} | ${cells.join(" | ")} | ` +
+        `${shares.map(percent).join(" | ")} |`,
+    );
+  }
+  const heads = latencies.map((ms) => `msgs/op, ${ms} ms | median`).join(" | ");
+  return [
+    `| model | ${heads} | without peers | without lin-kv too |`,
+    `| --- |${" --: |".repeat(2 * latencies.length + 2)}`,
+    ...rows,
+  ].join("\n");
+}
+
+function proofTable(
+  found: ReadonlyMap<Claim, ClaimResult>,
+  workload: Workload,
+) {
+  const rows = [...found].filter(([claim]) => claim.workload === workload)
+    .map(
+      (
+        [
+          { rung, satisfiedModel, violatedModel },
+          { valid, seeds, tried, rejected },
+        ],
+      ) => {
+        const passed = valid === seeds
+          ? `${seeds}`
+          : `**${valid} of ${seeds}**`;
+        const violation = violatedModel === undefined
+          ? "-"
+          : rejected === undefined
+          ? `**no violation in ${tried} seeds**`
+          : `${violatedModel}: ${rejected.verdict.kinds[0]}, seed ${tried}`;
+        return `| ${rung} | ${satisfiedModel} | ${passed} | ${violation} |`;
+      },
+    );
+  return [
+    "| setting | checked against | valid seeds | violation of the next model |",
+    "| --- | --- | --: | --- |",
+    ...rows,
+  ].join("\n");
+}
+
+function examples(found: ReadonlyMap<Claim, ClaimResult>): string {
+  return [...found].flatMap((
+    [{ rung, workload, violatedModel }, { rejected }],
+  ) =>
+    rejected === undefined ? [] : [
+      `### ${rung} is weaker than ${violatedModel} (${workload})`,
+      "",
+      `![Anomaly: ${
+        rejected.verdict.kinds[0]
+      }](../pictures/ladder_${workload}_${rung}.png)`,
+      "",
+      "```sh",
+      commandOnPage(rejected.run),
+      "```",
+      "",
+    ]
+  ).join("\n");
+}
+
+async function pageOf(
+  found: ReadonlyMap<Claim, ClaimResult>,
+  seed: string,
+): Promise<string> {
+  return `# Consistency models: measurements
+
+This page compares the [consistency models](../ladder.md) of
+\`beyond/list_append.ts\`. It was generated by \`./run.sh ladder\` at ${measuredAt()},
+with the seed prefix \`${seed}\`.
+
+## Cost
+
+Two simulated nodes receive 1,000 transactions per second for 10 seconds. The
+tables show messages per operation and the median transaction latency in ms, at
+network latencies of 0, 10 and 100 ms. There are 4 clients at 0 ms, and otherwise
+as many as the rate requires.
+
+The last two columns come from a cluster of three nodes. They show the percentage
+of transactions that one node answers within a second while it is partitioned from
+its peers, and while it cannot reach lin-kv either. Half of these transactions include a write.
+
+**Registers**
+
+${await costTable("txn-rw-register", seed)}
+
+**Lists**
+
+${await costTable("txn-list-append", seed)}
+
+## Verification
+
+Three nodes run under partitions, pauses, message loss, duplication and clock skew.
+Snapshot isolation and the stronger models are also tested with kills. The last
+column shows that each setting is weaker than the next model. It names that model,
+an anomaly that the model forbids, and the first seed that produced the anomaly.
+
+**Registers**
+
+${proofTable(found, "txn-rw-register")}
+
+**Lists**
+
+All nodes must [apply appends in the same order](../list_append.md#ordering-appends), so some settings
+satisfy a stronger model than the one requested.
+
+${proofTable(found, "txn-list-append")}
+
+## Example anomalies
+
+Each example shows the picture from the run's report and the command that
+reproduces the run. The verdict is "invalid", as expected. \`./run.sh pictures\`
+redraws the pictures.
+
+${examples(found)}`;
+}
+
+async function ladder(
+  { seeds, seed: base }: ReturnType<typeof parseLadderOptions>,
+  pool: SeedPool,
+): Promise<boolean> {
+  const found = new Map(
+    claims.map((
+      claim,
+    ): [Claim, ClaimResult] => [claim, { valid: 0, seeds: 0, tried: 0 }]),
+  );
+  const progress = new Progress(claims.length * seeds);
+  type Job = SeedJob & { readonly claim: Claim; readonly isRejected: boolean };
+  const jobsOf = function* (): Generator<Job> {
+    for (const claim of claims) {
+      for (let i = 1; i <= seeds; i++) {
+        const run = runOf(claim, claim.satisfiedModel, `${base}/${i}`);
+        yield { claim, isRejected: false, run };
+      }
+    }
+  };
+  for await (const [{ claim }, verdict] of pool.all(jobsOf())) {
+    progress.ended(verdict.valid === false);
+    const result = found.get(claim);
+    if (result === undefined) {
+      throw new Error("a job refers to an unknown claim");
+    }
+    result.seeds++;
+    if (verdict.valid === true) result.valid++;
+  }
+  progress.stop();
+  for (const [claim, result] of found) {
+    const { violatedModel } = claim;
+    if (violatedModel === undefined) continue;
+    const tries = function* (): Generator<SeedJob> {
+      while (result.rejected === undefined && result.tried < seeds) {
+        yield { run: runOf(claim, violatedModel, `${base}/${++result.tried}`) };
+      }
+    };
+    const rejected: [number, SimulatedRun, Verdict][] = [];
+    for await (const [{ run }, verdict] of pool.all(tries())) {
+      if (verdict.valid !== false) continue;
+      rejected.push([Number(run.seed.split("/").at(-1)), run, verdict]);
+      result.rejected ??= { run, verdict };
+    }
+    const first = rejected.toSorted(([a], [b]) => a - b)[0];
+    if (first === undefined) continue;
+    result.tried = first[0];
+    result.rejected = { run: first[1], verdict: first[2] };
+  }
+  const path = new URL("../../docs/data/ladder.md", import.meta.url);
+  Deno.writeTextFileSync(path, await pageOf(found, base));
+  await new Deno.Command(Deno.execPath(), {
+    args: ["fmt", "--quiet", path.pathname],
+  }).output();
+  console.log("written to docs/data/ladder.md");
+  return [...found].every((
+    [{ violatedModel }, { valid, seeds, rejected }],
+  ) =>
+    valid === seeds && (violatedModel === undefined || rejected !== undefined)
+  );
+}
+
+if (import.meta.main) {
+  await runCommand("ladder", () => usage(syntax), async (signal) => {
+    const options = parseLadderOptions(Deno.args);
+    await using pool = new SeedPool({
+      programs: ["beyond/list_append.ts"],
+      timeout: 120,
+      signal,
+    });
+    return await ladder(options, pool) ? 0 : 1;
+  });
+}

@@ -1,0 +1,418 @@
+/**
+ * `deno task limits` raises message loss, latency, clock skew, load and cluster
+ * size, one at a time, until a solution's guarantees fail. The results go to
+ * docs/data/limits.md.
+ *
+ * Each value is first tested with a few seeds to find the approximate limit.
+ * Only the highest passing value is then confirmed with many seeds, which is
+ * much cheaper than confirming every value.
+ *
+ * @module
+ */
+import { number } from "../../workbench/flags/flags.ts";
+import { runCommand } from "../../workbench/cli/command.ts";
+import {
+  Arguments,
+  type Command,
+  usage,
+} from "../../workbench/flags/arguments.ts";
+import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
+import {
+  commandOnPage,
+  parseRun,
+} from "../../workbench/cluster/run/run_flags.ts";
+import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
+import { SeedPool } from "../../workbench/search/seed_pool.ts";
+import { type SeedJob } from "../../workbench/search/verdict.ts";
+import { named, programsOf, type Subject } from "./subjects.ts";
+import { measuredAt } from "./measured_at.ts";
+
+const commandFlags = {
+  "seeds": number("count", {
+    value: "N",
+    help:
+      "runs per parameter value, or fewer if the runs are slow; the highest " +
+      "passing value is confirmed with 300 runs",
+    default: 20,
+  }),
+  "seed": seedPrefixFlag("limits"),
+  "only": onlyFlag,
+};
+
+/** The command line. */
+export const syntax: Command = {
+  name: "limits",
+  synopsis: "[--seeds N] [--seed BASE] [--only NAME]",
+  description:
+    "Raises loss, latency and load until the solutions' guarantees " +
+    "fail.",
+  flags: commandFlags,
+};
+
+/** Parses the arguments. Throws a `UsageError` if they are invalid. */
+export function parseLimitsOptions(args: readonly string[]) {
+  return new Arguments(args, syntax).values(commandFlags);
+}
+
+/** A solution with its baseline cluster size, load and faults. */
+interface Baseline extends Subject {
+  readonly nodes: number;
+  /** The number of operations per second. */
+  readonly rate: number;
+  /**
+   * The highest rate to try. If a workload's reads return every value, its runs
+   * become too large at higher rates.
+   */
+  readonly maxRate?: number;
+  /** The faults that the solution tolerates. */
+  readonly faults: readonly string[];
+}
+
+const allFaults = ["partition", "pause", "kill"];
+
+const subjects: readonly Baseline[] = [
+  {
+    name: "unique_ids.ts",
+    flags: "-w unique-ids --program unique_ids.ts",
+    nodes: 3,
+    rate: 100,
+    faults: allFaults,
+  },
+  {
+    name: "broadcast.ts",
+    flags: "-w broadcast --program broadcast.ts --allow-loss-on-kill",
+    nodes: 5,
+    rate: 30,
+    maxRate: 1000,
+    faults: allFaults,
+  },
+  {
+    name: "broadcast.ts --durable",
+    flags: "-w broadcast --program broadcast.ts",
+    nodes: 5,
+    rate: 30,
+    maxRate: 1000,
+    faults: allFaults,
+    nodeArguments: ["--durable"],
+  },
+  {
+    name: "counter.ts",
+    flags: "-w pn-counter --program counter.ts --concurrency 4n",
+    nodes: 3,
+    rate: 50,
+    faults: allFaults,
+  },
+  {
+    name: "kafka.ts",
+    flags: "-w kafka --program kafka.ts --concurrency 2n --check-convergence",
+    nodes: 3,
+    rate: 100,
+    faults: allFaults,
+  },
+  {
+    name: "txn.ts",
+    flags: "-w txn-rw-register --program txn.ts --concurrency 2n " +
+      "--check-convergence --consistency-models " +
+      "causal-cerone,strong-session-read-committed",
+    nodes: 3,
+    rate: 100,
+    faults: ["partition", "pause"],
+  },
+];
+
+/**
+ * A parameter to raise. Its lowest values are in the range that `deno task
+ * soak` covers, and its highest values are far beyond that range.
+ */
+interface Parameter {
+  readonly name: string;
+  /** The description of the values in the generated page. */
+  readonly unit: string;
+  readonly values: readonly number[];
+  flags(value: number): string;
+}
+
+const SLOW = "--latency 20 --latency-dist exponential";
+
+const parameters: readonly Parameter[] = [
+  {
+    name: "Loss",
+    unit: "the fraction of messages that are lost",
+    values: [0.05, 0.1, 0.2, 0.3, 0.5],
+    flags: (p) => `${SLOW} --p-loss ${p}`,
+  },
+  {
+    name: "Latency",
+    unit: "the mean latency between nodes, in ms",
+    values: [50, 100, 200, 500, 1000, 2000],
+    flags: (ms) => `--latency ${ms} --latency-dist exponential`,
+  },
+  {
+    name: "Clocks",
+    unit: "the largest jump of a node's clock, in ms",
+    values: [1000, 5000, 10_000, 20_000],
+    flags: (ms) => `${SLOW} --clock-skew ${ms}`,
+  },
+  {
+    name: "Load",
+    unit: "operations per second across the cluster",
+    values: [200, 1000, 5000],
+    flags: (n) => `${SLOW} --rate ${n}`,
+  },
+  {
+    name: "Size",
+    unit: "the number of nodes",
+    values: [10, 25, 60],
+    flags: (n) => `${SLOW} --node-count ${n}`,
+  },
+];
+
+/** The fault interval and the duration of every run, in seconds. */
+const COMMON = "--nemesis-interval 4 --time-limit 20";
+
+/**
+ * A cell of the results table, representing one solution at one value of a
+ * parameter.
+ */
+interface Cell {
+  readonly subject: Baseline;
+  readonly withFaults: boolean;
+  readonly dial: Parameter;
+  readonly value: number;
+}
+
+/**
+ * The number of seeds that must pass to confirm a cell. This many seeds detect
+ * a failure rate of 1% with a probability of 95%.
+ */
+const CONFIRMING_SEEDS = 300;
+/** The number of failures after which no more seeds are run for a cell. */
+const MAX_FAILURES = 5;
+
+interface Count {
+  valid: number;
+  unknown: number;
+  seeds: number;
+  /**
+   * The command that replays the first failing seed, and the kinds of its
+   * findings.
+   */
+  example?: { readonly command: string; readonly kinds: readonly string[] };
+}
+
+function runOf(cell: Cell): SimulatedRun {
+  const { subject, withFaults, dial, value } = cell;
+  const { flags, nodes, rate, faults, nodeArguments = [] } = subject;
+  return parseRun([
+    ...[flags, COMMON].join(" ").split(" "),
+    // The parameter's flags come later, so they override these defaults.
+    "--node-count",
+    `${nodes}`,
+    "--rate",
+    `${rate}`,
+    ...dial.flags(value).split(" "),
+    ...(withFaults ? ["--nemesis", faults.join(",")] : []),
+    ...(nodeArguments.length > 0 ? ["--", ...nodeArguments] : []),
+  ]);
+}
+
+/** Estimates a run's cost relative to a run at the baseline load and size. */
+const costOf = ({ dial, value }: Cell): number =>
+  dial.name === "Load" ? value / 100 : dial.name === "Size" ? value / 10 : 1;
+
+/**
+ * The highest relative cost (see `costOf`) at which a cell is run with
+ * `CONFIRMING_SEEDS` seeds. Confirming a more expensive cell would take hours.
+ */
+const MAX_COST = 2;
+
+/**
+ * Returns whether no seed failed and at most 5% of the verdicts were unknown.
+ */
+const isClean = ({ valid, unknown, seeds }: Count): boolean =>
+  valid + unknown === seeds && unknown <= seeds / 20;
+
+/**
+ * Returns how many cells of a row pass, counting from the easiest. The cells
+ * before the first failure are candidates, and the hardest candidate that
+ * `prove` confirms is the last passing cell.
+ *
+ * @param clean whether each cell passed its initial seeds, easiest first
+ * @param prove runs many more seeds for a cell and returns whether they pass
+ */
+export async function countPassingCells(
+  clean: readonly boolean[],
+  prove: (index: number) => Promise<boolean>,
+): Promise<number> {
+  const firstFailure = clean.indexOf(false);
+  let count = firstFailure < 0 ? clean.length : firstFailure;
+  while (count > 0 && !await prove(count - 1)) count--;
+  return count;
+}
+
+/** Formats the highest value of a row that passed, and the lowest that failed. */
+function formatLimit(
+  row: readonly Cell[],
+  counts: ReadonlyMap<Cell, Count>,
+  held: ReadonlySet<Cell>,
+): string {
+  const format = (cell?: Cell) => cell?.value.toLocaleString("en") ?? "-";
+  const passed = format(row.findLast((cell) => held.has(cell)));
+  const failed = row.find((cell) => counts.get(cell)?.example !== undefined);
+  return failed === undefined ? passed : `${passed} (${format(failed)})`;
+}
+
+function markdown(
+  cells: readonly Cell[],
+  counts: ReadonlyMap<Cell, Count>,
+  held: ReadonlySet<Cell>,
+  base: string,
+): string {
+  const legend = parameters.map(({ name, unit }) => `- **${name}**: ${unit}`);
+  const rows = [...Map.groupBy(cells, ({ subject }) => subject)].flatMap((
+    [subject, subjectCells],
+  ) =>
+    [false, true].map((withFaults) => [
+      `\`${subject.name}\``,
+      withFaults ? subject.faults.join(", ") : "none",
+      ...parameters.map((dial) =>
+        formatLimit(
+          subjectCells.filter((cell) =>
+            cell.dial === dial && cell.withFaults === withFaults
+          ),
+          counts,
+          held,
+        )
+      ),
+    ])
+  );
+  const header = ["solution", "faults", ...parameters.map(({ name }) => name)];
+  const table = [header, header.map(() => "---"), ...rows]
+    .map((row) => `| ${row.join(" | ")} |`).join("\n");
+  const failures = parameters.flatMap((dial) =>
+    cells.filter((cell) => cell.dial === dial).flatMap((cell) => {
+      const example = counts.get(cell)?.example;
+      if (example === undefined) return [];
+      const { subject, value } = cell;
+      const where = `${subject.name}, ${dial.name.toLowerCase()} ${value}`;
+      return [`# ${where}: ${example.kinds.join(", ")}\n${example.command}`];
+    }).slice(0, 1)
+  );
+  return `# Limits of the guarantees
+
+This page shows how much message loss, latency, clock skew, load and cluster size
+the solutions tolerate before their [guarantees](../solutions.md#guarantees) fail.
+It was generated by \`./run.sh limits\` at ${measuredAt()}, with the seed prefix
+\`${base}\`.
+
+Each simulated run has 20 seconds of load and exponentially distributed latencies
+with a mean of 20 ms. The listed faults occur about every 4 seconds. Each column
+raises one parameter:
+
+${legend.join("\n")}
+
+A cell shows the highest value at which all ${CONFIRMING_SEEDS} seeds passed. That many seeds
+detect a failure rate of 1% with a probability of 95%. If a seed failed at a higher
+value, the lowest such value follows in parentheses. The largest loads and clusters
+are slow to simulate, so they are tested with only a few seeds.
+
+${table}
+
+## Example failures
+
+For each parameter that caused a failure, one command reproduces a failing run. The
+comment above the command names the findings.
+
+\`\`\`sh
+${failures.join("\n") || "# none"}
+\`\`\`
+`;
+}
+
+async function limits(
+  { seeds, seed: base, only }: ReturnType<typeof parseLimitsOptions>,
+  chosen: readonly Baseline[],
+  pool: SeedPool,
+): Promise<void> {
+  const rows = parameters.flatMap((dial) =>
+    chosen.flatMap((subject) =>
+      [false, true].map((withFaults) =>
+        dial.values.filter((value) =>
+          dial.name !== "Load" || value <= (subject.maxRate ?? Infinity)
+        ).map((value): Cell => ({ subject, withFaults, dial, value }))
+      )
+    )
+  );
+  const cells = rows.flat();
+  const counts = new Map<Cell, Count>();
+  const held = new Set<Cell>();
+
+  /**
+   * Runs more seeds for a cell, until `upTo` seeds have run in total or
+   * `MAX_FAILURES` seeds have failed.
+   */
+  async function run(cell: Cell, upTo: number): Promise<Count> {
+    const count = counts.getOrInsertComputed(
+      cell,
+      () => ({ valid: 0, unknown: 0, seeds: 0 }),
+    );
+    const options = runOf(cell);
+    const start = `${base}/${cells.indexOf(cell)}`;
+    function* jobs(): Generator<SeedJob> {
+      for (let i = count.seeds + 1; i <= upTo; i++) {
+        if (count.seeds - count.valid - count.unknown >= MAX_FAILURES) return;
+        yield { run: { ...options, seed: `${start}/${i}` } };
+      }
+    }
+    for await (const [{ run }, { valid, kinds }] of pool.all(jobs())) {
+      count.seeds++;
+      if (valid === true) count.valid++;
+      else if (valid === "unknown") count.unknown++;
+      else count.example ??= { command: commandOnPage(run), kinds };
+    }
+    return count;
+  }
+
+  for (const [i, row] of rows.entries()) {
+    const clean: boolean[] = [];
+    for (const cell of row) {
+      const few = Math.max(1, Math.round(seeds / costOf(cell)));
+      clean.push(isClean(await run(cell, few)));
+    }
+    const count = await countPassingCells(
+      clean,
+      async (index) =>
+        costOf(row[index]) <= MAX_COST &&
+        isClean(await run(row[index], CONFIRMING_SEEDS)),
+    );
+    for (const cell of row.slice(0, count)) held.add(cell);
+    const [{ subject, withFaults, dial }] = row;
+    console.error(
+      `${i + 1}/${rows.length} ${dial.name}, ${subject.name}${
+        withFaults ? ", faults" : ""
+      }: ${count > 0 ? `passes up to ${row[count - 1].value}` : "fails"}`,
+    );
+  }
+  const text = markdown(cells, counts, held, base);
+  if (only !== undefined) return console.log(text);
+  const path = new URL("../../docs/data/limits.md", import.meta.url);
+  Deno.writeTextFileSync(path, text);
+  await new Deno.Command(Deno.execPath(), {
+    args: ["fmt", "--quiet", path.pathname],
+  }).output();
+  console.log("written to docs/data/limits.md");
+}
+
+if (import.meta.main) {
+  await runCommand("limits", () => usage(syntax), async (signal) => {
+    const options = parseLimitsOptions(Deno.args);
+    const chosen = named(options.only ?? "", subjects);
+    await using pool = new SeedPool({
+      programs: programsOf(chosen),
+      timeout: 300,
+      signal,
+    });
+    await limits(options, chosen, pool);
+    return 0;
+  });
+}

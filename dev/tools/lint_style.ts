@@ -1,0 +1,64 @@
+/**
+ * Lint rules for all code of the project, including the tests.
+ *
+ * @module
+ */
+import { relative, resolve } from "node:path";
+
+const ROOT = resolve(import.meta.dirname ?? "", "../..");
+
+/**
+ * A pattern that matches the paths of files copied unchanged from a release.
+ */
+const RELEASED_FILE = /^tests[/\\]released[/\\][^/\\]+[/\\]/;
+
+type Spread = Deno.lint.SpreadElement | Deno.lint.JSXSpreadAttribute;
+
+/** Removes `as`, `satisfies` and `!`, which have no effect at run time. */
+function withoutTypes(node: Deno.lint.Expression): Deno.lint.Expression {
+  switch (node.type) {
+    case "TSAsExpression":
+    case "TSNonNullExpression":
+    case "TSSatisfiesExpression":
+    case "TSTypeAssertion":
+      return withoutTypes(node.expression);
+    default:
+      return node;
+  }
+}
+
+/** Tests whether the spread could be replaced by the elements of its literal. */
+function isNoOp({ argument, parent }: Spread): boolean {
+  const takesProperties = parent.type === "ObjectExpression" ||
+    parent.type === "JSXOpeningElement";
+  const literal = takesProperties ? "ObjectExpression" : "ArrayExpression";
+  return withoutTypes(argument).type === literal;
+}
+
+/**
+ * Forbids `{ ...{ a, b } }`, `[...[a, b]]`, `f(...[a, b])` and `<A {...{ a }}
+ * />`. Such a spread has no effect except to bypass the formatter's line
+ * breaking and TypeScript's check for excess properties.
+ */
+const noLiteralSpread: Deno.lint.Rule = {
+  create(context) {
+    if (RELEASED_FILE.test(relative(ROOT, context.filename))) return {};
+    const check = (node: Spread): void => {
+      if (!isNoOp(node)) return;
+      context.report({
+        node,
+        message: "Spreading a literal has no effect",
+        hint:
+          "Inline the elements of the literal, and let the formatter break lines.",
+      });
+    };
+    return { SpreadElement: check, JSXSpreadAttribute: check };
+  },
+};
+
+const plugin: Deno.lint.Plugin = {
+  name: "style",
+  rules: { "no-literal-spread": noLiteralSpread },
+};
+
+export default plugin;

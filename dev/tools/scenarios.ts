@@ -1,0 +1,126 @@
+/**
+ * `deno task scenarios` runs the solutions under many latencies, cluster sizes
+ * and faults. It writes docs/data/scenarios.md and its charts.
+ *
+ * @module
+ */
+import { fileURLToPath } from "node:url";
+import { number } from "../../workbench/flags/flags.ts";
+import { runCommand } from "../../workbench/cli/command.ts";
+import {
+  Arguments,
+  type Command,
+  usage,
+} from "../../workbench/flags/arguments.ts";
+import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
+import { Progress } from "../../workbench/terminal/progress.ts";
+import { fullGrid, measure, settingsOf } from "./scenarios/grid.ts";
+import { type MeasurementOptions, pageOf } from "./scenarios/page.ts";
+import { drawFaults, drawLatency, drawSize } from "./scenarios/pictures.ts";
+import { solutions } from "./scenarios/solutions.ts";
+import { SeedPool } from "../../workbench/search/seed_pool.ts";
+import { type Seeds } from "../../workbench/search/seeds.ts";
+import { named, programsOf, type Subject } from "./subjects.ts";
+
+const commandFlags = {
+  "seeds": number("count", {
+    value: "N",
+    help: "runs per solution and setting",
+    default: 6,
+  }),
+  "seed": seedPrefixFlag("scenarios"),
+  "only": onlyFlag,
+};
+
+/** The command line. */
+export const syntax: Command = {
+  name: "scenarios",
+  synopsis: "[--seeds N] [--seed BASE] [--only NAME]",
+  description:
+    "Measures the solutions under a range of latencies, cluster sizes and faults.",
+  flags: commandFlags,
+};
+
+/** Parses the arguments. Throws a `UsageError` if they are invalid. */
+export function parseScenariosOptions(args: readonly string[]) {
+  return new Arguments(args, syntax).values(commandFlags);
+}
+
+/** The generated page and its charts. */
+export interface Scenarios {
+  /** The page, in Markdown. */
+  readonly page: string;
+  /** The SVG charts, by file name. */
+  readonly pictures: Readonly<Record<string, string>>;
+}
+
+/**
+ * Runs the solutions under every setting of a grid and renders the results.
+ *
+ * @param ended called after each run
+ */
+export async function scenarios(
+  chosen: readonly Subject[],
+  about: MeasurementOptions,
+  pool: Seeds,
+  ended?: (failed: boolean) => void,
+): Promise<Scenarios> {
+  const { grid } = about;
+  const rows = await measure(chosen, about, pool, ended);
+  const drawn = [...rows].map(([{ name }, measured]) =>
+    [name, measured] as const
+  );
+  return {
+    page: pageOf(rows, about),
+    pictures: {
+      "latency.svg": drawLatency(drawn, grid),
+      "size.svg": drawSize(drawn, grid),
+      "faults.svg": drawFaults(drawn, grid),
+    },
+  };
+}
+
+const docs = new URL("../../docs/", import.meta.url);
+const path = fileURLToPath(new URL("data/scenarios.md", docs));
+
+async function write({ page, pictures }: Scenarios): Promise<void> {
+  const folder = new URL("pictures/scenarios/", docs);
+  Deno.mkdirSync(folder, { recursive: true });
+  for (const [name, svg] of Object.entries(pictures)) {
+    Deno.writeTextFileSync(new URL(name, folder), svg);
+  }
+  Deno.writeTextFileSync(path, page);
+  await new Deno.Command(Deno.execPath(), { args: ["fmt", "--quiet", path] })
+    .output();
+}
+
+if (import.meta.main) {
+  const help = () => usage(syntax);
+  await runCommand("scenarios", help, async (signal) => {
+    const { only, seeds, seed: base } = parseScenariosOptions(Deno.args);
+    const chosen = named(only ?? "", solutions);
+    await using pool = new SeedPool({
+      programs: programsOf(chosen),
+      timeout: 300,
+      signal,
+    });
+    const about = { grid: fullGrid, seeds, base };
+    const runs = chosen.length * settingsOf(fullGrid).length * seeds;
+    const progress = new Progress(runs);
+    const result = await scenarios(
+      chosen,
+      about,
+      pool,
+      (failed) => progress.ended(failed),
+    );
+    progress.stop();
+    if (only !== undefined) console.log(result.page);
+    else {
+      await write(result);
+      console.log(
+        "written to docs/data/scenarios.md and docs/pictures/scenarios/",
+      );
+    }
+    return 0;
+  });
+}

@@ -1,1 +1,0 @@
-export * from "../../checkers/mod.ts";

@@ -1,3 +1,0 @@
-import { work } from "../../workbench/search/seed_worker.ts";
-
-await work();

@@ -1,0 +1,36 @@
+/**
+ * Extends a run's findings with the bugs and causes that can be proven from its
+ * journal and logs.
+ *
+ * @module
+ */
+import {
+  completeFindings,
+  type Finding,
+} from "../../../checkers/findings/finding.ts";
+import { type LoggedProblem } from "../../../checkers/run/logged.ts";
+import { withProtocolBugs } from "./protocol/rank.ts";
+import { type RunDocument } from "../run/document.ts";
+import { explainByWorkload } from "./workloads.ts";
+
+/** The findings of a run with their causes, and notes about other bugs. */
+export interface Diagnosis {
+  readonly findings: readonly Finding[];
+  readonly notes: readonly string[];
+}
+
+/**
+ * Adds causes and protocol bugs to the findings that the checkers reported for
+ * a run.
+ */
+export function diagnose(
+  run: RunDocument,
+  logged: readonly LoggedProblem[] = [],
+): Diagnosis {
+  const { drafts, notes } = withProtocolBugs(
+    run,
+    logged,
+    (finding) => explainByWorkload(run, finding),
+  );
+  return { findings: completeFindings(drafts), notes };
+}

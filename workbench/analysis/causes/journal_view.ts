@@ -1,0 +1,261 @@
+/**
+ * Parsed and indexed access to the messages of a run, for cause analyses.
+ *
+ * @module
+ */
+import { countLeading } from "../../../checkers/util/count_leading.ts";
+import {
+  type Fate,
+  fates,
+  type Messages,
+  type Operation,
+  ROUNDING,
+  type RunDocument,
+} from "../run/document.ts";
+import { isClient } from "../run/recording.ts";
+import { messageId } from "../run/references.ts";
+
+/** The fields of a message body. */
+export type Body = Readonly<Record<string, unknown>>;
+
+/** A message of the journal. Times are in ms since the start of the run. */
+export class Message {
+  /** The message's ID in the journal. Findings refer to messages by this ID. */
+  readonly id: number;
+  readonly from: string;
+  readonly to: string;
+  /** The `type` of the body. */
+  readonly type: string;
+  readonly sent: number;
+  /**
+   * The time at which the message was first delivered or was dropped, or NaN if
+   * it is still in flight.
+   */
+  readonly ended: number;
+  readonly fate: Fate;
+  /** The body as JSON, which may be truncated. */
+  readonly text: string;
+  #parsed: Body | null | undefined;
+
+  /**
+   * @param position the index in the document's message list. Findings refer to
+   * messages by `id` instead.
+   */
+  constructor(messages: Messages, readonly position: number) {
+    this.id = messageId(messages, position);
+    this.from = messages.names[messages.from[position]];
+    this.to = messages.names[messages.to[position]];
+    this.type = messages.types[messages.type[position]];
+    this.sent = messages.sent[position];
+    this.ended = messages.ended[position];
+    this.fate = fates[messages.fate[position]];
+    this.text = messages.bodies[position];
+  }
+
+  get isDelivered(): boolean {
+    return this.fate === "arrived";
+  }
+
+  get isDropped(): boolean {
+    return this.fate !== "arrived" && this.fate !== "under way";
+  }
+
+  /** The parsed body, or an empty object if {@linkcode isReadable} is false. */
+  get body(): Body {
+    return this.#parse() ?? {};
+  }
+
+  /** Whether the body was stored in full and can be parsed. */
+  get isReadable(): boolean {
+    return this.#parse() !== null;
+  }
+
+  /** Whether the body has an `in_reply_to`. */
+  get isReply(): boolean {
+    return (this.body.in_reply_to ?? undefined) !== undefined;
+  }
+
+  /**
+   * The body without `msg_id` and `in_reply_to`. A request and its retries have
+   * the same payload.
+   */
+  get payload(): Body {
+    const { msg_id: _id, in_reply_to: _request, ...payload } = this.body;
+    return payload;
+  }
+
+  #parse(): Body | null {
+    if (this.#parsed === undefined) this.#parsed = parseBody(this.text);
+    return this.#parsed;
+  }
+}
+
+/** Parses a body. Returns null if it is truncated or damaged. */
+function parseBody(text: string): Body | null {
+  if (!text.startsWith("{") || !text.endsWith("}")) return null;
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}
+
+const views = new WeakMap<RunDocument, JournalView>();
+
+/**
+ * An index of the messages of a run. All methods list messages in the order in
+ * which they were sent.
+ */
+export class JournalView {
+  readonly messages: readonly Message[];
+  /**
+   * Whether the document contains every message of the run. Proving that
+   * something was never sent requires a complete journal in which the relevant
+   * bodies are readable (see {@linkcode Message.isReadable}).
+   */
+  readonly isComplete: boolean;
+  readonly #run: RunDocument;
+  readonly #bySender: ReadonlyMap<string, readonly Message[]>;
+  readonly #byRecipient: ReadonlyMap<string, readonly Message[]>;
+  readonly #byLink: ReadonlyMap<string, readonly Message[]>;
+  readonly #duplicates = new Map<number, number[]>();
+  #exchanges: Exchanges | undefined;
+
+  /** Returns the view of a run, which is empty if the run has no journal. */
+  static of(run: RunDocument): JournalView {
+    return views.getOrInsertComputed(run, () => new JournalView(run));
+  }
+
+  private constructor(run: RunDocument) {
+    const { messages } = run;
+    this.#run = run;
+    this.messages = messages === undefined ? [] : Array.from(
+      { length: messages.count },
+      (_, position) => new Message(messages, position),
+    );
+    this.isComplete = isComplete(run, this.messages);
+    this.#bySender = Map.groupBy(this.messages, ({ from }) => from);
+    this.#byRecipient = Map.groupBy(this.messages, ({ to }) => to);
+    this.#byLink = Map.groupBy(
+      this.messages,
+      ({ from, to }) => `${from} ${to}`,
+    );
+    for (const { message, at } of messages?.duplicates ?? []) {
+      this.#duplicates.getOrInsert(message, []).push(at);
+    }
+  }
+
+  sentBy(sender: string): readonly Message[] {
+    return this.#bySender.get(sender) ?? [];
+  }
+
+  sentTo(recipient: string): readonly Message[] {
+    return this.#byRecipient.get(recipient) ?? [];
+  }
+
+  between(sender: string, recipient: string): readonly Message[] {
+    return this.#byLink.get(`${sender} ${recipient}`) ?? [];
+  }
+
+  /** Returns the times at which the network delivered a message again. */
+  duplicatesOf({ position }: Message): readonly number[] {
+    return this.#duplicates.get(position) ?? [];
+  }
+
+  /**
+   * Returns the replies to a request, including replies that were not
+   * delivered.
+   */
+  repliesTo(request: Message): readonly Message[] {
+    this.#exchanges ??= matchReplies(this.messages);
+    return this.#exchanges.replies.get(request) ?? [];
+  }
+
+  /** Returns the request that a message replies to. */
+  requestOf(reply: Message): Message | undefined {
+    this.#exchanges ??= matchReplies(this.messages);
+    return this.#exchanges.requests.get(reply);
+  }
+
+  /** Returns the first request that a client sent for an operation. */
+  clientRequest(operation: Operation): Message | undefined {
+    const { client, node, start, end = Infinity } = operation;
+    const candidates = (this.#run.clients[client]?.ids ?? []).flatMap((id) => {
+      const sent = this.sentBy(id);
+      return sent[countLeading(sent.length, (i) => isBefore(sent[i], start))] ??
+        [];
+    }).filter(({ to, sent }) => to === node && sent <= end + ROUNDING);
+    return candidates.at(0);
+  }
+
+  /**
+   * Returns the messages among nodes and services, excluding messages to and
+   * from clients.
+   */
+  serverMessages(): readonly Message[] {
+    return this.messages.filter(({ from, to }) =>
+      !isClient(from) && !isClient(to)
+    );
+  }
+}
+
+const isBefore = ({ sent }: Message, time: number): boolean =>
+  sent < time - ROUNDING;
+
+/** Returns the messages that were sent between `start` and `end`, inclusive. */
+export function sentDuring(
+  messages: readonly Message[],
+  start: number,
+  end: number = Infinity,
+): readonly Message[] {
+  const { length } = messages;
+  return messages.slice(
+    countLeading(length, (i) => isBefore(messages[i], start)),
+    countLeading(length, (i) => messages[i].sent <= end + ROUNDING),
+  );
+}
+
+/**
+ * Returns whether the journal contains every message of the run. Message IDs
+ * are consecutive, so sampling and damaged lines show up as gaps. A journal
+ * counts as truncated if it ends before the last successful operation began.
+ */
+function isComplete(run: RunDocument, messages: readonly Message[]): boolean {
+  const last = messages.at(-1);
+  if (last === undefined || run.messages?.sampling !== 1) return false;
+  const lastAnswered = run.operations.findLast(({ type }) => type === "ok");
+  return last.id === messages.length - 1 &&
+    !isBefore(last, lastAnswered?.start ?? 0);
+}
+
+interface Exchanges {
+  readonly replies: ReadonlyMap<Message, readonly Message[]>;
+  readonly requests: ReadonlyMap<Message, Message>;
+}
+
+/**
+ * Pairs replies with requests. A `msg_id` may be reused by a retry or after a
+ * restart, so each reply is paired with the most recently delivered request
+ * that has the matching ID.
+ */
+function matchReplies(messages: readonly Message[]): Exchanges {
+  const replies = new Map<Message, Message[]>();
+  const requests = new Map<Message, Message>();
+  const delivered = new Map<string, Message[]>();
+  for (const message of messages) {
+    const { from, to, sent, body } = message;
+    const request = message.isReply
+      ? delivered.get(`${to} ${from} ${body.in_reply_to}`)
+        ?.findLast(({ ended }) => ended <= sent + ROUNDING)
+      : undefined;
+    if (request !== undefined) {
+      replies.getOrInsert(request, []).push(message);
+      requests.set(message, request);
+    }
+    if (body.msg_id !== undefined && message.isDelivered) {
+      delivered.getOrInsert(`${from} ${to} ${body.msg_id}`, []).push(message);
+    }
+  }
+  return { replies, requests };
+}

@@ -1,0 +1,163 @@
+/**
+ * Finds error replies that indicate a bug: a missing handler, a malformed
+ * request, a crash, or a service's error that a node passed on to its client.
+ *
+ * @module
+ */
+import { say } from "../../../../checkers/findings/sentence.ts";
+import { counted } from "../../../../checkers/findings/words.ts";
+import { ErrorCode } from "../../../../lib/errors.ts";
+import { type Message } from "../journal_view.ts";
+import { inOrder, sentFact } from "../steps.ts";
+import {
+  type Bug,
+  describeReply,
+  failureSteps,
+  largestFirst,
+  receiptStep,
+  sendingStep,
+  times,
+  typeOf,
+} from "./bug.ts";
+import { type FailureAt, rootOf } from "./failures.ts";
+import { type Traffic } from "./traffic.ts";
+
+/** A request and the error with which its recipient answered. */
+export interface Rejection {
+  readonly request: Message;
+  readonly reply: Message;
+}
+
+/** The error codes that indicate a bug. */
+const BUG_CODES: ReadonlySet<unknown> = new Set([
+  ErrorCode.notSupported,
+  ErrorCode.malformedRequest,
+  ErrorCode.crash,
+]);
+
+/**
+ * Returns the error replies whose code is in `BUG_CODES`, except errors that a
+ * node merely forwarded.
+ */
+export function findRejections(traffic: Traffic): Rejection[] {
+  return traffic.journal.messages.flatMap((reply) => {
+    if (reply.type !== "error" || !BUG_CODES.has(reply.body.code)) return [];
+    const request = traffic.journal.requestOf(reply);
+    if (request === undefined || request.isReply) return [];
+    const root = rootOf(traffic, request, Infinity);
+    return root.kind === "error" && root.reply === reply
+      ? [{ request, reply }]
+      : [];
+  });
+}
+
+/**
+ * Returns the failed client requests that can be traced to one of the given
+ * rejections.
+ */
+export function failuresDueTo(
+  rejections: readonly Rejection[],
+  failures: readonly FailureAt<"error">[],
+): FailureAt<"error">[] {
+  const replies = new Set(rejections.map(({ reply }) => reply));
+  return failures.filter(({ root }) => replies.has(root.reply));
+}
+
+/** Builds a bug for each combination of a request's type and an error code. */
+export function rejectionBugs(
+  traffic: Traffic,
+  rejections: readonly Rejection[],
+  failures: readonly FailureAt<"error">[],
+): Bug[] {
+  const keyOf = ({ request, reply }: Rejection) =>
+    `${request.type} ${reply.body.code}`;
+  return largestFirst(rejections, keyOf).map((group) => {
+    const [{ request, reply }] = group;
+    const { code } = reply.body;
+    const isUnhandled = code === ErrorCode.notSupported &&
+      traffic.isNode(request.to);
+    const answer = say`answered ${typeOf(request)} with ${
+      describeReply(reply)
+    }`;
+    const frequency = group.length === 1
+      ? ""
+      : ` This happened ${times(group.length)}.`;
+    return {
+      draft: {
+        type: isUnhandled ? "no-handler" : "error-reply",
+        headline: isUnhandled
+          ? say`${request.to} does not support ${typeOf(request)}`
+          : say`${request.to} ${answer}`,
+        ...isUnhandled && {
+          cause: {
+            type: "not-understood",
+            text: say`It ${answer}.${frequency}`,
+            facts: [sentFact(reply, { replyTo: request.id })],
+          },
+        },
+        facts: [sentFact(reply, { replyTo: request.id })],
+        steps: [receiptStep(request)],
+      },
+      failures: failuresDueTo(group, failures),
+      unhandled: group.map(({ request }) => request),
+      // Correct nodes also use error 13 when they cannot know an outcome.
+      isNoteworthy: code !== ErrorCode.crash,
+    };
+  });
+}
+
+/** The remedy for each error of a key-value service. */
+const ADVICE: ReadonlyMap<unknown, string> = new Map([
+  [
+    ErrorCode.keyDoesNotExist,
+    "A key does not exist until its first write. Catch this error and use an initial value.",
+  ],
+  [
+    ErrorCode.preconditionFailed,
+    "A `cas` fails when the key does not have the expected value. Catch this error, read the key again and retry.",
+  ],
+]);
+
+/**
+ * Finds errors that a service returned to a node and that the node forwarded to
+ * its client.
+ */
+export function findPassedOnErrors(
+  traffic: Traffic,
+  failures: readonly FailureAt<"error">[],
+): Bug[] {
+  // The lin-kv workload tests a key-value store, so its clients expect these
+  // errors.
+  if (traffic.run.workload === "lin-kv") return [];
+  const passedOn = failures.filter(({ root: { reply } }) =>
+    !traffic.isNode(reply.from) && ADVICE.has(reply.body.code)
+  );
+  return largestFirst(passedOn, ({ root }) => root.reply.body.code).map(
+    (group) => {
+      const [failure] = group;
+      const { message, reply } = failure.root;
+      return {
+        draft: {
+          type: "service-error",
+          headline:
+            say`${message.from} passed an error from ${reply.from} on to its client`,
+          cause: {
+            type: "unhandled-error",
+            text: say`${reply.from} answered ${typeOf(message)} with ${
+              describeReply(reply)
+            }. This error code was returned for at least ${
+              counted(group.length, "operation")
+            }.`,
+            facts: [sentFact(reply, { replyTo: message.id })],
+          },
+          remarks: [say`${ADVICE.get(reply.body.code) ?? ""}`],
+          steps: inOrder(
+            failureSteps(failure).toSpliced(1, 0, sendingStep(message)),
+          ),
+        },
+        failures: group,
+        isNoteworthy: true,
+      };
+    },
+  );
+}

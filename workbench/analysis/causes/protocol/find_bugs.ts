@@ -1,0 +1,66 @@
+/**
+ * Runs all analyses of protocol bugs.
+ *
+ * @module
+ */
+import { type LoggedProblem } from "../../../../checkers/run/logged.ts";
+import { type Bug } from "./bug.ts";
+import {
+  findPassedOnErrors,
+  findRejections,
+  rejectionBugs,
+} from "./error_replies.ts";
+import { type Failure, failuresAt } from "./failures.ts";
+import { loggedBug, quotes } from "./logs.ts";
+import { findLoops } from "./loops.ts";
+import { findIgnoredTypes, findSilences } from "./silence.ts";
+import { findStalls } from "./stalls.ts";
+import { type Traffic } from "./traffic.ts";
+
+/**
+ * Returns the protocol bugs of a run, with the most specific first. A bug is
+ * omitted if an earlier bug accounts for the same requests.
+ */
+export function findBugs(
+  traffic: Traffic,
+  failures: readonly Failure[],
+  logged: readonly LoggedProblem[],
+): Bug[] {
+  const rejections = findRejections(traffic);
+  const errors = failuresAt(failures, "error");
+  const silences = failuresAt(failures, "silent");
+  const unlogged = rejections.filter((rejection) =>
+    !logged.some((problem) => quotes(rejection, problem))
+  );
+  const specific = withoutRepeats([
+    ...findLoops(traffic),
+    ...logged.flatMap((problem) =>
+      loggedBug(traffic, problem, rejections, failures) ?? []
+    ),
+    ...rejectionBugs(traffic, unlogged, errors),
+    ...findPassedOnErrors(traffic, errors),
+    ...findStalls(traffic, silences),
+  ]);
+  const explained = new Set<Failure>(specific.flatMap((bug) => bug.failures));
+  const remaining = silences.filter((failure) => !explained.has(failure));
+  const general = findSilences(traffic, remaining);
+  const namedTypes = new Set([
+    ...specific.flatMap(({ unhandled = [] }) =>
+      unhandled.map(({ type }) => type)
+    ),
+    ...silences.map(({ root }) => root.message.type),
+  ]);
+  return [...specific, ...general, ...findIgnoredTypes(traffic, namedTypes)];
+}
+
+/**
+ * Removes duplicate bugs, which arise when both a log and a reply reveal the
+ * same problem.
+ */
+function withoutRepeats(bugs: readonly Bug[]): Bug[] {
+  const groups = Map.groupBy(
+    bugs,
+    (bug) => bug.draft.type === "no-handler" ? bug.unhandled?.[0].type : bug,
+  );
+  return [...groups.values()].map(([first]) => first);
+}

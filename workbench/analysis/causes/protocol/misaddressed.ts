@@ -1,0 +1,76 @@
+/**
+ * Finds replies that cannot be matched with their requests because `src`,
+ * `dest` or `in_reply_to` is wrong.
+ *
+ * @module
+ */
+import { say, type Sentence } from "../../../../checkers/findings/sentence.ts";
+import { isClient } from "../../run/recording.ts";
+import { type Message, sentDuring } from "../journal_view.ts";
+import { sentFact } from "../steps.ts";
+import { type Bug, receiptStep, sendingStep, typeOf } from "./bug.ts";
+import { type Traffic } from "./traffic.ts";
+
+/**
+ * The length of the period after a request's delivery that is searched for a
+ * misaddressed reply, in ms.
+ */
+const REPLY_TIME = 5000;
+
+/**
+ * Finds a message that was meant as the reply to a request but cannot be
+ * matched with it, for example because its `in_reply_to` is wrong.
+ */
+export function misaddressed(
+  traffic: Traffic,
+  request: Message,
+): Bug | undefined {
+  const { journal } = traffic;
+  const { from, to, type, ended, body } = request;
+  const soonAfter = (messages: readonly Message[]): Message[] =>
+    sentDuring(messages, ended, ended + REPLY_TIME).filter((message) =>
+      message.id > request.id && message.type === `${type}_ok` &&
+      message.isReadable && journal.requestOf(message) === undefined
+    );
+  const hasItsId = (reply: Message): boolean =>
+    reply.body.in_reply_to === body.msg_id;
+  const slip = (called: string, reply: Message, problem: Sentence): Bug => ({
+    draft: {
+      type: "misaddressed-reply",
+      called,
+      headline: say`${to}'s reply to ${typeOf(request)} ${problem}`,
+      remarks: [
+        say`A reply goes to the request's \`src\`, with the request's \`msg_id\` as its \`in_reply_to\`.`,
+      ],
+      facts: [sentFact(reply)],
+      steps: [
+        receiptStep(request),
+        ...called === "swapped" ? [] : [sendingStep(reply)],
+      ],
+      messages: [reply.id],
+    },
+    failures: [],
+    isNoteworthy: true,
+  });
+  const swapped = soonAfter(journal.between(from, to)).find(hasItsId);
+  if (swapped !== undefined && isClient(from)) {
+    return slip("swapped", swapped, say`has \`src\` and \`dest\` swapped`);
+  }
+  const [unmatched] = soonAfter(journal.between(to, from));
+  if (unmatched !== undefined) {
+    const found = JSON.stringify(unmatched.body.in_reply_to);
+    const problem = unmatched.isReply
+      ? say`has ${found} as its \`in_reply_to\` instead of ${
+        JSON.stringify(body.msg_id)
+      }`
+      : say`has no \`in_reply_to\``;
+    return slip("in-reply-to", unmatched, problem);
+  }
+  const stray = soonAfter(journal.sentBy(to)).find(hasItsId);
+  return stray &&
+    slip(
+      "wrong-dest",
+      stray,
+      say`has the \`dest\` "${stray.to}" instead of "${from}"`,
+    );
+}

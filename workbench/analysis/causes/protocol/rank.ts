@@ -1,0 +1,183 @@
+/**
+ * Ranks protocol bugs among the checkers' findings. A bug is listed before the
+ * findings only if it is relevant to them.
+ *
+ * @module
+ */
+import {
+  type Draft,
+  type Finding,
+} from "../../../../checkers/findings/finding.ts";
+import { type LoggedProblem } from "../../../../checkers/run/logged.ts";
+import { type RunDocument } from "../../run/document.ts";
+import { operationsOf } from "../steps.ts";
+import { type Bug, summarize } from "./bug.ts";
+import { withLastDeliveries } from "./crash.ts";
+import { type Failure, traceFailures } from "./failures.ts";
+import { blameFaults } from "./faults.ts";
+import { findBugs } from "./find_bugs.ts";
+import { carries, lostValueOf } from "./lost_value.ts";
+import { Traffic } from "./traffic.ts";
+
+/** The findings of a run, and notes about bugs that explain none of them. */
+interface Ranking {
+  readonly drafts: readonly Draft[];
+  readonly notes: readonly string[];
+}
+
+/** The types of finding about requests that did not succeed. */
+const LIVENESS_TYPES: ReadonlySet<string> = new Set([
+  "never-ok",
+  "unavailable",
+  "stuck",
+  "late-recovery",
+]);
+
+/** The types of finding that already explain why replies are missing. */
+const REPLY_TYPES: ReadonlySet<string> = new Set([
+  "unexpected-reply",
+  "unterminated-line",
+]);
+
+/** The workloads that need no messages between nodes. */
+const LOCAL_WORKLOADS: ReadonlySet<string> = new Set(["echo", "unique-ids"]);
+
+/** The maximum number of bugs to report as notes. */
+const MAX_NOTES = 3;
+/** The number of messages at the end of a run that `endsInFlood` examines. */
+const FLOOD_SAMPLE = 1000;
+
+/**
+ * Adds the protocol bugs of a run to its findings or notes.
+ *
+ * @param explain adds a workload-specific cause to a finding
+ */
+export function withProtocolBugs(
+  run: RunDocument,
+  logged: readonly LoggedProblem[],
+  explain: (finding: Finding) => Draft,
+): Ranking {
+  const traffic = new Traffic(run);
+  const failures = traceFailures(traffic);
+  const bugs = findBugs(traffic, failures, logged);
+  const leading = bugs.filter((bug) =>
+    run.findings.some((finding) => isRelevant(traffic, bug, finding, failures))
+  );
+  const [first] = run.findings;
+  // Normally only the bugs that explain the first finding are listed first. If
+  // the verdict is unknown, a bug that makes one type of request always fail is
+  // listed first too.
+  const decisive = run.valid === "unknown"
+    ? run.findings.filter((finding) =>
+      finding === first || finding.type === "never-ok"
+    )
+    : run.findings.slice(0, 1);
+  const isUrgent = (bug: Bug): boolean =>
+    decisive.some((finding) => isRelevant(traffic, bug, finding, failures));
+  const isMisaddressed = leading.some(({ draft }) =>
+    draft.called === "in-reply-to"
+  );
+  const own = run.findings
+    .filter(({ type }) => !(isMisaddressed && type === "unexpected-reply"))
+    .map((finding): Draft => {
+      if (finding.called === "crash") {
+        return withLastDeliveries(traffic, finding);
+      }
+      if (!LIVENESS_TYPES.has(finding.type)) return explain(finding);
+      const isExplained = leading
+        .some((bug) => isRelevant(traffic, bug, finding, failures));
+      return isExplained
+        ? { ...finding, cause: undefined }
+        : { ...finding, ...blameFaults(failuresOf(run, finding, failures)) };
+    });
+  return {
+    drafts: [
+      ...leading.filter(isUrgent).map(draftOf),
+      ...own,
+      ...leading.filter((bug) => !isUrgent(bug)).map(draftOf),
+    ],
+    notes: bugs.filter((bug) => bug.isNoteworthy && !leading.includes(bug))
+      .slice(0, MAX_NOTES).map(summarize),
+  };
+}
+
+function draftOf(bug: Bug): Draft {
+  return { ...bug.draft, details: [summarize(bug), ...bug.details ?? []] };
+}
+
+/** Returns the failed requests that a finding is about. */
+function failuresOf(
+  run: RunDocument,
+  finding: Finding,
+  failures: readonly Failure[],
+): readonly Failure[] {
+  if (finding.type === "unavailable" || REPLY_TYPES.has(finding.type)) {
+    return failures;
+  }
+  if (finding.type === "error") {
+    return failures.filter(({ operation }) => operation === undefined);
+  }
+  if (finding.type === "never-ok") {
+    const succeeded = new Set(
+      run.operations.filter(({ type }) => type === "ok").map(({ f }) => f),
+    );
+    return failures.filter(({ operation }) =>
+      operation && !succeeded.has(operation.f)
+    );
+  }
+  const operations = new Set(operationsOf(run, finding));
+  return failures.filter(({ operation }) =>
+    operation && operations.has(operation)
+  );
+}
+
+/** Checks whether a bug involves a finding's failed operations or its lost value. */
+function isRelevant(
+  traffic: Traffic,
+  bug: Bug,
+  finding: Finding,
+  failures: readonly Failure[],
+): boolean {
+  const { run } = traffic;
+  const { type } = bug.draft;
+  // A node that omits the newline after its messages only appears not to reply,
+  // so no protocol bug explains this finding.
+  if (finding.type === "unterminated-line") return false;
+  if (finding.type === "unexpected-reply" && type === "no-reply") return false;
+  const affected = new Set(bug.failures);
+  const concerned = failuresOf(run, finding, failures);
+  if (concerned.some((failure) => affected.has(failure))) return true;
+  const isLoop = type === "error-loop" || type === "forwarding-loop";
+  if (finding.type === "error") {
+    if (finding.called === "crash") return false;
+    const isAtStartup = type === "exception" && run.operations.length === 0;
+    return isAtStartup || isLoop && endsInFlood(traffic);
+  }
+  if (LIVENESS_TYPES.has(finding.type)) return isLoop;
+  const value = lostValueOf(run, finding);
+  const hasValue = value !== undefined && (
+    bug.failures.some(({ operation }) => operation?.value === value) ||
+    (bug.unhandled ?? []).some((message) => carries(message, value))
+  );
+  return hasValue || preventsReplication(traffic, bug);
+}
+
+/** Checks whether a run ended with most of its recent messages still in flight. */
+function endsInFlood({ journal: { messages } }: Traffic): boolean {
+  const recent = messages.slice(-FLOOD_SAMPLE);
+  const inFlight = recent.filter(({ fate }) => fate === "under way");
+  return 2 * inFlight.length > FLOOD_SAMPLE;
+}
+
+/** Checks whether a bug affected most of the messages between nodes. */
+function preventsReplication(traffic: Traffic, bug: Bug): boolean {
+  const { run, journal } = traffic;
+  if (LOCAL_WORKLOADS.has(run.workload) || run.nodes.length < 2) return false;
+  if (!journal.isComplete) return false;
+  const delivered = journal.serverMessages()
+    .filter((message) => message.isDelivered && !message.isReply);
+  if (delivered.length === 0) return bug.draft.type === "exception";
+  const { unhandled = [], count = unhandled.length } = bug;
+  const isBetweenServers = unhandled.some(({ from }) => traffic.isNode(from));
+  return isBetweenServers && 2 * count > delivered.length;
+}

@@ -1,0 +1,170 @@
+/**
+ * Provides the queries about deliveries and replies that several protocol
+ * analyses use.
+ *
+ * @module
+ */
+import { countLeading } from "../../../../checkers/util/count_leading.ts";
+import { type RunDocument } from "../../run/document.ts";
+import { JournalView, type Message } from "../journal_view.ts";
+
+/**
+ * The maximum time that a node may take to reply for the reply to count as
+ * prompt, in ms.
+ */
+const PROMPT = 250;
+
+/**
+ * The margin before and after a fault during which a delivered request may go
+ * unanswered because of that fault, in ms.
+ */
+const AFTERMATH = 2000;
+
+/** How the delivered requests of one type were answered. */
+export interface Answers {
+  readonly delivered: readonly Message[];
+  readonly isEverAnswered: boolean;
+  readonly isEverPrompt: boolean;
+}
+
+/**
+ * Returns the body's JSON without its `msg_id`, so that a request and its
+ * retries produce the same text.
+ */
+export const contentOf = ({ text }: Message): string =>
+  text.replace(/"msg_id":\d+,?/, "");
+
+/** Checks whether a message asks for a reply. */
+export const isRequest = (message: Message): boolean =>
+  !message.isReply && (message.body.msg_id ?? undefined) !== undefined;
+
+/**
+ * A summary of the messages from one sender to one recipient, used to determine
+ * whether a request may have been answered.
+ */
+interface Link {
+  /** The time of the last message whose body is truncated. */
+  readonly lastTruncated: number;
+  /** The time of the last message with each `in_reply_to`. */
+  readonly lastReplies: ReadonlyMap<unknown, number>;
+}
+
+function summarizeLink(messages: readonly Message[]): Link {
+  const truncated = messages.findLast(({ isReadable }) => !isReadable);
+  const replies = messages.filter(({ isReply }) => isReply);
+  return {
+    lastTruncated: truncated?.sent ?? -Infinity,
+    lastReplies: new Map(
+      replies.map(({ body, sent }) => [body.in_reply_to, sent]),
+    ),
+  };
+}
+
+/** The messages of a run, indexed by recipient and by type. */
+export class Traffic {
+  readonly journal: JournalView;
+  readonly #nodes: ReadonlySet<string>;
+  readonly #deliveries = new Map<string, readonly Message[]>();
+  readonly #answers = new Map<string, Answers>();
+  readonly #links = new Map<string, Link>();
+
+  constructor(readonly run: RunDocument) {
+    this.journal = JournalView.of(run);
+    this.#nodes = new Set(run.nodes);
+  }
+
+  isNode(id: string): boolean {
+    return this.#nodes.has(id);
+  }
+
+  /** Returns the messages that nodes sent to nodes. */
+  peerMessages(): Message[] {
+    return this.journal.messages
+      .filter(({ from, to }) => this.isNode(from) && this.isNode(to));
+  }
+
+  /** Returns the messages that a node received, in the order of delivery. */
+  deliveriesTo(node: string): readonly Message[] {
+    return this.#deliveries.getOrInsertComputed(
+      node,
+      () =>
+        this.journal.sentTo(node).filter(({ isDelivered }) => isDelivered)
+          .toSorted((a, b) => a.ended - b.ended),
+    );
+  }
+
+  /**
+   * Returns the last messages delivered to a node up to `time`. A message that
+   * was delivered exactly at `time` is included only if its ID is less than
+   * `beforeId`.
+   */
+  lastDeliveries(
+    node: string,
+    time: number,
+    limit: number,
+    beforeId: number = Infinity,
+  ): readonly Message[] {
+    const deliveries = this.deliveriesTo(node);
+    const count = countLeading(deliveries.length, (i) => {
+      const { ended, id } = deliveries[i];
+      return ended < time || ended === time && id < beforeId;
+    });
+    return deliveries.slice(Math.max(0, count - limit), count);
+  }
+
+  /** Returns the first reply that was sent to a request. */
+  replyTo(request: Message): Message | undefined {
+    return this.journal.repliesTo(request)[0];
+  }
+
+  /** Checks whether the journal proves that a request has no reply. */
+  isUnanswered(request: Message): boolean {
+    const { from, to, sent } = request;
+    if (!this.journal.isComplete || this.replyTo(request) !== undefined) {
+      return false;
+    }
+    const { lastTruncated, lastReplies } = this.#links.getOrInsertComputed(
+      `${to} ${from}`,
+      () => summarizeLink(this.journal.between(to, from)),
+    );
+    // A reply to a retry with the same `msg_id` answers this request too.
+    const lastReply = lastReplies.get(request.body.msg_id) ?? -Infinity;
+    return Math.max(lastTruncated, lastReply) < sent;
+  }
+
+  /**
+   * Checks whether a fault was active around the time that a message was
+   * delivered to a node that communicates with other nodes. Even a correct node
+   * may then be unable to answer, for example because the cluster has no
+   * leader.
+   */
+  isDisturbed({ to, ended }: Message): boolean {
+    const from = ended - AFTERMATH;
+    const until = ended + AFTERMATH;
+    const isCooperating = this.journal.sentBy(to)
+      .some((message) => this.isNode(message.to));
+    return isCooperating &&
+      this.run.faults.some(({ start, end = Infinity }) =>
+        start <= until && end >= from
+      );
+  }
+
+  /** Returns how the nodes answered the messages of a type. */
+  answersTo(type: string): Answers {
+    return this.#answers.getOrInsertComputed(type, () => {
+      const delivered = this.journal.messages.filter((message) =>
+        message.type === type && message.isDelivered && this.isNode(message.to)
+      );
+      const delays = delivered.flatMap((request) => {
+        const reply = this.replyTo(request);
+        return reply === undefined ? [] : [reply.sent - request.ended];
+      });
+      return {
+        delivered,
+        isEverAnswered: delays.length > 0 ||
+          !delivered.every((request) => this.isUnanswered(request)),
+        isEverPrompt: delays.some((delay) => delay <= PROMPT),
+      };
+    });
+  }
+}

@@ -1,0 +1,187 @@
+/**
+ * Builds facts and timeline steps from the events of a run. A fact is a
+ * checkable claim that supports an explanation. Each step records the time of
+ * an event, the message or operation involved, and the fact that the event
+ * occurred.
+ *
+ * @module
+ */
+import {
+  type Fact,
+  type MessagePattern,
+} from "../../../checkers/findings/facts.ts";
+import { type Finding, type Step } from "../../../checkers/findings/finding.ts";
+import { type Sentence } from "../../../checkers/findings/sentence.ts";
+import { capital } from "../../../checkers/findings/words.ts";
+import { who } from "../../../checkers/history.ts";
+import {
+  type Fault,
+  type Operation,
+  type RunDocument,
+} from "../run/document.ts";
+import { operationPositions } from "../run/references.ts";
+import { type Message } from "./journal_view.ts";
+import { distinctNodes, formatNodes } from "./node_lists.ts";
+
+/** Returns the fact that a message was sent, with any further conditions. */
+export function sentFact(message: Message, pattern?: MessagePattern): Fact {
+  const { id, from, to } = message;
+  return { kind: "sent", message: id, from: [from], to: [to], ...pattern };
+}
+
+export function deliveredFact({ id }: Message): Fact {
+  return { kind: "delivered", message: id };
+}
+
+export function droppedFact({ id, fate }: Message): Fact {
+  return { kind: "dropped", message: id, reason: fate };
+}
+
+/**
+ * Returns the fact that an operation completed, or the fact that it was invoked
+ * if it never completed.
+ */
+export function outcomeFact({ index, completed, type }: Operation): Fact {
+  return completed === undefined || type === "open"
+    ? { kind: "invoked", operation: index }
+    : { kind: "completed", operation: completed, outcome: type };
+}
+
+/** Returns the fact that a successful read contains a value, or lacks it. */
+export function readFact(
+  kind: "observed" | "missed",
+  { index, completed = index }: Operation,
+  value: unknown,
+): Fact {
+  return { kind, operation: completed, value };
+}
+
+/**
+ * Returns the fact that a fault began and, if `nodes` is given, that it
+ * affected those nodes.
+ */
+export function faultFact(
+  { index, f }: Fault,
+  nodes?: readonly string[],
+): Fact {
+  return { kind: "fault", operation: index, f, ...(nodes && { nodes }) };
+}
+
+export function sentStep(
+  message: Message,
+  text: Sentence,
+  ...facts: readonly Fact[]
+): Step {
+  const { sent, id } = message;
+  return { at: sent, text, message: id, facts: [sentFact(message), ...facts] };
+}
+
+export function deliveredStep(
+  message: Message,
+  text: Sentence,
+  ...facts: readonly Fact[]
+): Step {
+  return {
+    at: message.ended,
+    text,
+    message: message.id,
+    facts: [deliveredFact(message), sentFact(message), ...facts],
+  };
+}
+
+export function droppedStep(
+  message: Message,
+  text: Sentence,
+  ...facts: readonly Fact[]
+): Step {
+  return {
+    at: message.ended,
+    text,
+    message: message.id,
+    facts: [droppedFact(message), sentFact(message), ...facts],
+  };
+}
+
+/**
+ * Describes the loss of a group of messages that one node sent at the same time
+ * and that were lost for the same reason.
+ */
+export function describeDrop(group: readonly Message[]): string {
+  const [{ from, fate }] = group;
+  const noun = group.length === 1 ? "message" : "messages";
+  const recipients = formatNodes(distinctNodes(group.map(({ to }) => to)));
+  const subject = `${noun} from ${from} to ${recipients}`;
+  switch (fate) {
+    case "cut off":
+      return `A partition dropped the ${subject}.`;
+    case "lost":
+      return `The network dropped the ${subject}.`;
+    case "dropped by hand":
+      return `An injected fault dropped the ${subject}.`;
+    default:
+      return `The ${subject} was addressed to a node that was down.`;
+  }
+}
+
+export function invokedStep(
+  { index, start }: Operation,
+  text: Sentence,
+  ...facts: readonly Fact[]
+): Step {
+  return {
+    at: start,
+    text,
+    operation: index,
+    facts: [{ kind: "invoked", operation: index }, ...facts],
+  };
+}
+
+/**
+ * Returns the step for an operation's completion, or for its invocation if it
+ * never completed.
+ */
+export function outcomeStep(
+  operation: Operation,
+  text: Sentence,
+  ...facts: readonly Fact[]
+): Step {
+  const { index, completed = index, start, end = start } = operation;
+  return {
+    at: end,
+    text,
+    operation: completed,
+    facts: [outcomeFact(operation), ...facts],
+  };
+}
+
+/** Returns the step for the beginning of a fault that affected `nodes`. */
+export function faultStep(
+  fault: Fault,
+  nodes: readonly string[] | undefined,
+  text: Sentence,
+  ...facts: readonly Fact[]
+): Step {
+  return {
+    at: fault.start,
+    text,
+    operation: fault.index,
+    facts: [faultFact(fault, nodes), ...facts],
+  };
+}
+
+/** Sorts steps by time. Simultaneous steps keep their order. */
+export function inOrder(steps: readonly Step[]): Step[] {
+  return steps.toSorted((a, b) => a.at - b.at);
+}
+
+/** Names an operation's client at the start of a sentence: `Client 3 (n1)`. */
+export function clientOf(operation: Operation): string {
+  return capital(who(operation));
+}
+
+/** Returns the operations that a finding or its timeline refers to. */
+export function operationsOf(run: RunDocument, finding: Finding): Operation[] {
+  const inSteps = finding.steps.flatMap(({ operation }) => operation ?? []);
+  return operationPositions(run, [...inSteps, ...finding.operations])
+    .map((position) => run.operations[position]);
+}

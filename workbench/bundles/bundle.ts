@@ -1,0 +1,121 @@
+/**
+ * Bundles the code of each browser page, and caches it until its sources
+ * change.
+ *
+ * @module
+ */
+import { readFileSync } from "node:fs";
+import { messageOf } from "../../lib/errors.ts";
+import { build, type Recipe } from "./build.ts";
+import { cachedBundle } from "./cache.ts";
+import {
+  areUnchanged,
+  cacheFolders,
+  findBundle,
+  type Manifest,
+  type Stamps,
+} from "./manifest.ts";
+import { INSTALLATION, IS_PACKAGE } from "./installation.ts";
+import { RunError } from "../cluster/nodes/node_host.ts";
+import { writeBundle } from "./bundler.ts";
+
+/** The entry point of each bundle. */
+const entries = {
+  report: "workbench/viewer/report/report.tsx",
+  runs: "workbench/lab/page/runs/runs.tsx",
+  app: "workbench/lab/page/app.tsx",
+  editor: "workbench/lab/page/editor/text_editor.ts",
+  worker: "workbench/lab/worker/worker.ts",
+} as const;
+
+export type Entry = keyof typeof entries;
+
+function recipeOf(name: Entry): Recipe {
+  const entry = INSTALLATION + entries[name];
+  return {
+    name,
+    entry,
+    root: INSTALLATION,
+    settings: ["deno.lock", "workbench/bundles/bundler.ts"]
+      .map((path) => INSTALLATION + path),
+    configure: () => ["--frozen-lockfile"],
+    write(folder, flags) {
+      const script = `${folder}/${name}.js`;
+      writeBundle(entry, script, flags);
+      return script;
+    },
+  };
+}
+
+/** The bundles that this process built while no cache folder was writable. */
+const inMemory = new Map<Entry, { inputs: Stamps; code: string }>();
+
+/**
+ * Checks whether a bundle is prebuilt or cached. If it is neither, {@linkcode
+ * bundle} must build it, which takes several seconds.
+ */
+export const isBundled = (entry: Entry): boolean =>
+  IS_PACKAGE ||
+  findBundle(recipeOf(entry), cacheFolders(INSTALLATION)) !== undefined;
+
+/**
+ * Returns the JavaScript of a page, and builds it unless it is prebuilt or
+ * cached.
+ *
+ * @param folders the cache folders, in order of preference
+ * @throws {RunError} if the bundle cannot be built
+ */
+export function bundle(
+  entry: Entry,
+  folders: readonly string[] = cacheFolders(INSTALLATION),
+): string {
+  if (IS_PACKAGE) {
+    return readFileSync(`${INSTALLATION}dist/pages/${entry}.js`, "utf8");
+  }
+  const manifest = cachedBundle(recipeOf(entry), folders);
+  return manifest === undefined ? bundleInMemory(entry) : codeOf(manifest);
+}
+
+function bundleInMemory(entry: Entry): string {
+  const known = inMemory.get(entry);
+  if (known !== undefined && areUnchanged(known.inputs)) return known.code;
+  const folder = makeTemporaryFolder();
+  try {
+    const manifest = build(recipeOf(entry), folder);
+    const code = codeOf(manifest);
+    inMemory.set(entry, { inputs: manifest.inputs, code });
+    return code;
+  } finally {
+    Deno.removeSync(folder, { recursive: true });
+  }
+}
+
+function makeTemporaryFolder(): string {
+  try {
+    return Deno.makeTempDirSync({ prefix: "glomers-" });
+  } catch (error) {
+    throw new RunError(
+      "Cannot bundle the page's code without a writable folder. Set " +
+        `XDG_CACHE_HOME or TMPDIR. Deno reported: ${messageOf(error)}`,
+    );
+  }
+}
+
+/** @throws {RunError} if the build failed */
+function codeOf({ script, failure = "" }: Manifest): string {
+  if (script !== undefined) return readFileSync(script, "utf8");
+  const [reason] = failure.split("Stack backtrace:");
+  throw new RunError(
+    "Cannot bundle the page's code. On first use, Deno downloads its " +
+      "bundler and the page's libraries from npm. Once you are online, run " +
+      "`workbench report` with the run's folder to write the report. " +
+      `Deno reported: ${reason.trim().replaceAll(/\s*\n\s*/g, " ")}`,
+  );
+}
+
+/**
+ * Escapes code for an inline `<script>` element, in which `</script` and `<!--`
+ * would affect HTML parsing even inside a string.
+ */
+export const escapeInlineScript = (code: string): string =>
+  code.replaceAll("</script", "<\\/script").replaceAll("<!--", "<\\!--");

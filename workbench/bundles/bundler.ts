@@ -1,0 +1,63 @@
+/**
+ * Runs Deno's bundler and appends the licenses of the bundled packages to its
+ * output, because the licenses must accompany any copy of the bundle.
+ *
+ * @module
+ */
+import { appendFileSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { runDeno } from "./build.ts";
+import { INSTALLATION } from "./installation.ts";
+
+// cspell:ignore licen
+
+/**
+ * Bundles a module into a single script for browsers.
+ *
+ * @param flags additional flags for the bundler
+ * @throws {Error} with the bundler's error output, if it fails
+ */
+export function writeBundle(
+  entry: string,
+  output: string,
+  flags: readonly string[] = [],
+): void {
+  runDeno([
+    "bundle",
+    ...flags,
+    "--platform=browser",
+    "--minify",
+    "--sourcemap=external",
+    `--output=${output}`,
+    entry,
+  ], { root: INSTALLATION });
+  const map = `${output}.map`;
+  const { sources }: { sources: readonly string[] } = JSON.parse(
+    readFileSync(map, "utf8"),
+  );
+  rmSync(map);
+  const folders = sources.flatMap((source) =>
+    PACKAGE.exec(resolve(dirname(output), source))?.[0] ?? []
+  );
+  const licenses = [...new Set(folders)].toSorted().map(licenseOf);
+  if (licenses.length > 0) {
+    const text = licenses.join("\n\n").replaceAll("*/", "* /");
+    appendFileSync(output, `\n/*! Packages in this file:\n\n${text}\n*/\n`);
+  }
+}
+
+/** Matches a package's folder in Deno's cache: `npm/REGISTRY/NAME/VERSION/`. */
+const PACKAGE = /^.*?\/npm\/[^/]+\/(?:@[^/]+\/)?[^/]+\/\d[^/]*\//;
+
+/**
+ * Formats a package's name, version and license, with the license text if there
+ * is one.
+ */
+function licenseOf(folder: string): string {
+  const { name, version, license }: Readonly<Record<string, unknown>> = JSON
+    .parse(readFileSync(`${folder}package.json`, "utf8"));
+  const texts = readdirSync(folder)
+    .filter((file) => /^(?:licen[cs]e|copying|notice)\b/i.test(file))
+    .map((file) => readFileSync(folder + file, "utf8").trim());
+  return [`${name} ${version}, license ${license}`, ...texts].join("\n\n");
+}

@@ -1,0 +1,298 @@
+/**
+ * Runs the clients' operations and records the history.
+ *
+ * Each client thread is bound to a node and performs one operation at a time.
+ * If the outcome of an operation is unknown, for example after a timeout, the
+ * thread continues under a new process number in the history, as in Jepsen.
+ *
+ * @module
+ */
+import { type History, NEMESIS, type Op } from "../../../checkers/history.ts";
+import { type EventPacker } from "../../../checkers/util/packed_events.ts";
+import { type KillKind } from "../nemeses/kill_kind.ts";
+import { type Ending } from "../nemeses/nemesis.ts";
+import { type Random } from "../clock/random.ts";
+import { type Scheduler, type Timer } from "../clock/scheduler.ts";
+import {
+  type Completion,
+  type Generator,
+  type Invocation,
+  type WorkloadClient,
+} from "../workloads/workload.ts";
+
+interface Thread {
+  readonly index: number;
+  process: number;
+  client: WorkloadClient & { readonly node: string; close(): void };
+}
+
+/** The timing of the operations in a phase. */
+export interface Pace {
+  /** Returns the mean delay between operations across all threads, in ms. */
+  readonly gap: () => number;
+  /**
+   * The time after the start of the phase at which no more operations may
+   * begin, in ms.
+   */
+  readonly timeLimit: number;
+  /** Whether to perform operation `n`, counting from 0. @default always */
+  readonly performs?: (n: number) => boolean;
+}
+
+/**
+ * The maximum delay, in ms, that a phase makes up for when it falls behind
+ * schedule. It catches up by starting the next operations sooner.
+ */
+const MAX_CATCH_UP = 10;
+
+/** The number of operations to generate in search of one type of operation. */
+const MAX_DRAWS = 200;
+
+/** A history event whose fields are still being set. */
+type OpenEvent = { -readonly [Field in keyof Op]: Op[Field] } & {
+  [extra: string]: unknown;
+};
+
+/**
+ * Adds the fields of an invocation and its completion to an event. To save
+ * memory, a completion's value reuses any parts of the invocation's value that
+ * are unchanged.
+ */
+function addFields(
+  event: OpenEvent,
+  invocation: Invocation,
+  completion?: Completion,
+): void {
+  for (const field in invocation) {
+    if (field !== "f" && field !== "value") event[field] = invocation[field];
+  }
+  if (completion === undefined) return;
+  for (const field in completion) {
+    if (field === "value") event.value = share(event.value, completion.value);
+    else if (field !== "type") event[field] = completion[field];
+  }
+}
+
+/**
+ * Returns a value equal to `second`. To save memory, any part that equals the
+ * corresponding part of `first` is shared with `first`.
+ */
+function share(first: unknown, second: unknown): unknown {
+  if (Object.is(first, second)) return first; // also deduplicates strings
+  if (!Array.isArray(first) || !Array.isArray(second)) return second;
+  const parts = second.map((part, i) => share(first[i], part));
+  const isSame = first.length === parts.length &&
+    parts.every((part, i) => Object.is(part, first[i]));
+  return isSame ? first : parts;
+}
+
+/** Schedules operations on client threads and records their outcomes. */
+export class Interpreter {
+  readonly #history: Op[] = [];
+  readonly #threads: Thread[];
+
+  constructor(
+    private readonly scheduler: Scheduler,
+    private readonly random: Random,
+    concurrency: number,
+    private readonly open: (thread: number) => Thread["client"],
+    private readonly reusable: boolean,
+    private readonly packer?: EventPacker,
+  ) {
+    this.#threads = Array.from({ length: concurrency }, (_, index) => ({
+      index,
+      process: index,
+      client: open(index),
+    }));
+  }
+
+  get history(): History {
+    return this.#history;
+  }
+
+  /** Returns the current time in the unit of the history, nanoseconds. */
+  #time(): number {
+    return Math.round(this.scheduler.now() * 1e6);
+  }
+
+  /**
+   * Records an invocation or a completion. A long run has millions of these
+   * events, so they all begin with the same fields, which saves memory.
+   */
+  #record(
+    process: number,
+    node: string,
+    invocation: Invocation,
+    completion?: Completion,
+  ): Op {
+    const event: OpenEvent = {
+      index: this.#history.length,
+      time: this.#time(),
+      type: completion?.type ?? "invoke",
+      process,
+      node,
+      f: invocation.f,
+      value: invocation.value,
+    };
+    addFields(event, invocation, completion);
+    this.#history.push(this.packer?.pack(event) ?? event);
+    return event;
+  }
+
+  /**
+   * Records an action of the nemesis, the component that injects faults.
+   *
+   * @param marks additional fields of the event: the number of the fault
+   * (`fault`), whether a fault script injected it (`byHand`), its cause
+   * (`why`), the kind of kill (`kind`), and the outcome of a request by the
+   * nemesis
+   */
+  recordFault(
+    f: string,
+    value: unknown,
+    marks:
+      & {
+        readonly fault?: number;
+        readonly byHand?: true;
+        readonly why?: string;
+        readonly kind?: KillKind;
+      }
+      & Partial<Ending> = {},
+  ): void {
+    this.#history.push({
+      type: "info",
+      process: NEMESIS,
+      f,
+      value,
+      ...marks,
+      index: this.#history.length,
+      time: this.#time(),
+    });
+  }
+
+  /**
+   * Runs operations until the time limit or until the generator is exhausted.
+   *
+   * @returns the number of operations, including skipped ones
+   */
+  phase(generator: Generator, pace: Pace): Promise<number> {
+    return new Promise((resolve) => {
+      const start = this.scheduler.now();
+      const end = start + pace.timeLimit;
+      let due = start;
+      let timer: Timer | undefined;
+      let wakeAt = NaN;
+      /** Idle threads for which the generator may have more operations. */
+      const free = [...this.#threads];
+      let busy = 0;
+      let count = 0;
+
+      const step = () => {
+        for (;;) {
+          const now = this.scheduler.now();
+          const over = now >= end || free.length + busy === 0;
+          if (over && busy === 0) return finish();
+          if (over || free.length === 0) return; // a completion calls step()
+          if (due > now) return arm(Math.min(due, end));
+          const i = this.random.integer(free.length);
+          const thread = free[i];
+          const invocation = generator.next({
+            thread: thread.index,
+            process: thread.process,
+            time: now - start,
+          });
+          if (invocation === undefined) {
+            remove(i);
+            continue;
+          }
+          const from = Math.max(due, now - MAX_CATCH_UP);
+          due = from + this.random.float() * 2 * pace.gap();
+          const n = count++;
+          if (pace.performs?.(n) === false) continue;
+          remove(i);
+          busy++;
+          this.#perform(thread, invocation, generator, () => {
+            busy--;
+            free.push(thread);
+            step();
+          });
+        }
+      };
+      const remove = (i: number) => {
+        const last = free.pop();
+        if (last !== undefined && i < free.length) free[i] = last;
+      };
+      const arm = (time: number) => {
+        if (time === wakeAt) return;
+        timer?.cancel();
+        wakeAt = time;
+        timer = this.scheduler.at(time, () => {
+          wakeAt = NaN;
+          step();
+        });
+      };
+      let finished = false;
+      const finish = () => {
+        if (!finished) resolve(count);
+        finished = true;
+      };
+      arm(start);
+    });
+  }
+
+  /**
+   * Starts the generator's next operation of a given type on an idle thread,
+   * and skips the operations of other types that precede it.
+   *
+   * @param ended called asynchronously when the operation has completed
+   * @returns whether the generator produced such an operation
+   */
+  performOne(
+    index: number,
+    f: string,
+    generator: Generator,
+    ended: () => void,
+  ): boolean {
+    const thread = this.#threads.at(index);
+    if (thread === undefined) return false;
+    const context = { thread: index, process: thread.process, time: 0 };
+    for (let draw = 0; draw < MAX_DRAWS; draw++) {
+      const invocation = generator.next(context);
+      // Adding 0 to a counter could not reveal a lost or repeated update.
+      if (invocation?.f !== f || invocation.value === 0) continue;
+      this.#perform(thread, invocation, generator, ended);
+      return true;
+    }
+    return false;
+  }
+
+  #perform(
+    thread: Thread,
+    invocation: Invocation,
+    generator: Generator,
+    ended: () => void,
+  ): void {
+    const { process, client: { node } } = thread;
+    this.#record(process, node, invocation);
+    let isInvoked = false;
+    thread.client.invoke(invocation, (completion) => {
+      const op = this.#record(process, node, invocation, completion);
+      generator.update?.(op, thread.index);
+      if (op.type === "info") {
+        thread.process += this.#threads.length;
+        if (!this.reusable) {
+          thread.client.close();
+          thread.client = this.open(thread.index);
+        }
+      }
+      // Defer a synchronous completion to avoid unbounded recursion.
+      if (isInvoked) ended();
+      else this.scheduler.after(0, ended);
+    });
+    isInvoked = true;
+  }
+
+  close(): void {
+    for (const { client } of this.#threads) client.close();
+  }
+}

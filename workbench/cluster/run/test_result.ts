@@ -1,0 +1,93 @@
+/**
+ * The result of a run, and functions that summarize it.
+ *
+ * @module
+ */
+import { isObject } from "../../../lib/shapes.ts";
+import { type Finding } from "../../../checkers/findings/finding.ts";
+import { type LoggedProblem } from "../../../checkers/run/logged.ts";
+import { type NetStats } from "../network/journal.ts";
+import {
+  anomalyTypes,
+  type CheckResult,
+  type MaelstromVerdict,
+  type Quantiles,
+  type Validity,
+} from "../../../checkers/result.ts";
+
+import { type Story } from "../../../checkers/findings/stories.ts";
+
+/** The verdict, findings and statistics of a run. */
+export interface TestResult {
+  readonly valid: Validity;
+  /** The verdict that Maelstrom would give, if requested. */
+  readonly asMaelstrom?: MaelstromVerdict;
+  readonly seed: string;
+  /**
+   * Set if the run was interrupted or never began. The checkers' findings are
+   * then omitted, because they depend on the final reads, which such a run
+   * never performs.
+   */
+  readonly isUnfinished?: true;
+  readonly stats: CheckResult;
+  readonly availability: CheckResult;
+  readonly net: Record<"all" | "clients" | "servers", NetStats>;
+  readonly workload: CheckResult;
+  /**
+   * Latencies of successful operations in ms, by quantile: 0, 0.5, 0.95, 0.99,
+   * 1.
+   */
+  readonly latencies: Quantiles;
+  /** Operations invoked by clients. */
+  readonly operations: number;
+  /** The number of faults of each kind, formatted for display. */
+  readonly faultCounts: readonly string[];
+  /** The problems that were found, most important first. */
+  readonly findings: readonly Finding[];
+  /** The details of the findings, one paragraph each. */
+  readonly explanation: readonly string[];
+  /** The human-readable descriptions of the findings. */
+  readonly stories?: readonly Story[];
+  /** The lines of a table that counts the unsuccessful operations by reason. */
+  readonly failures: readonly string[];
+  /** Observations about behavior that is unusual but allowed. */
+  readonly notes: readonly string[];
+  /** The exceptions and rejected messages that the nodes logged, if any. */
+  readonly logged?: readonly LoggedProblem[];
+  readonly storePath: string;
+}
+
+/**
+ * Returns the first line of each note from the workload's checker, followed by
+ * the run's own notes.
+ */
+export function notesOf(
+  { workload, notes, isUnfinished }: TestResult,
+): string[] {
+  const allowed = isUnfinished ? [] : workload.notes ?? [];
+  return [...allowed.map((note) => note.split("\n")[0]), ...notes];
+}
+
+/**
+ * Returns the types of anomaly in a run. Two failures are considered the same
+ * if they have a type in common.
+ *
+ * @param typesOf extracts the types from a checker's result
+ */
+export function kindsOf(
+  { valid, workload, availability }: TestResult,
+  typesOf = anomalyTypes,
+): string[] {
+  if (valid === true) return [];
+  const kinds = [workload, availability].flatMap((result) => typesOf(result));
+  if (kinds.length > 0) return kinds;
+  return [valid === "unknown" ? "unknown" : "error"];
+}
+
+/** Returns the types of operation that succeeded at least once in a run. */
+export function succeededIn({ stats }: TestResult): string[] {
+  const byF = stats.details?.byF;
+  return Object.entries(isObject(byF) ? byF : {})
+    .filter(([, counts]) => isObject(counts) && counts.okCount !== 0)
+    .map(([name]) => name);
+}

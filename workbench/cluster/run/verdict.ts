@@ -1,0 +1,218 @@
+/**
+ * Assembles the verdict on a run.
+ *
+ * @module
+ */
+import { textDraft } from "../../../checkers/findings/build.ts";
+import { type Draft } from "../../../checkers/findings/finding.ts";
+import {
+  findingsOf,
+  replaceFindings,
+} from "../../../checkers/findings/from_prose.ts";
+import { reported } from "../../../checkers/findings/stories.ts";
+import { type History } from "../../../checkers/history.ts";
+import {
+  asMaelstrom,
+  type CheckResult,
+  combine,
+  type Validity,
+  withStricterFindings,
+  worst,
+} from "../../../checkers/result.ts";
+import {
+  isTimeout,
+  summarizeFailures,
+} from "../../../checkers/run/failures.ts";
+import { countFaults } from "../../../checkers/run/faults.ts";
+import { type Broken } from "../invariants/invariants.ts";
+import { type RunOptions } from "../run_options.ts";
+import { type TestResult } from "./test_result.ts";
+import { Interrupted, type Outcome } from "./lifecycle.ts";
+import { abortDraft, fatalProblem } from "./verdict/aborted.ts";
+import { checkRun, overall } from "./verdict/checks.ts";
+import { mildPartitionNotes } from "./verdict/mild_partitions.ts";
+import { noFaultNotes, stopNotes } from "./verdict/notes.ts";
+import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
+
+/** Returns the verdict on a run that has just ended. */
+export function judge(
+  options: RunOptions,
+  outcome: Outcome,
+  storePath: string,
+): TestResult {
+  const { history, journal, spec, knowledge, error, broken = [] } = outcome;
+  const checked = combine(
+    ...broken.map(resultOf),
+    spec.check(history, knowledge),
+  );
+  const checks = checkRun(options, history, checked, spec.neverOk);
+  const combined = overall(checks);
+  const verdict = (valid: Validity): Validity => {
+    if (error === undefined) return valid;
+    return error instanceof Interrupted ? "unknown" : false;
+  };
+  const valid = verdict(combined.valid);
+  const maelstroms = asMaelstrom([combined]);
+  const faultCounts = countFaults(history);
+  // An unfinished run has no final reads, so its findings would be misleading.
+  const isUnfinished = error instanceof Interrupted ||
+    error !== undefined && history.length === 0;
+  const fatal = fatalProblem(error, outcome.logged);
+  const logged = outcome.logged.filter((problem) => problem !== fatal);
+  const aborted = error === undefined ? [] : [abortDraft(error, fatal)];
+  const replies = classifyReplies(outcome, valid, combined);
+  return {
+    valid,
+    ...(options.asMaelstrom && {
+      asMaelstrom: { ...maelstroms, valid: verdict(maelstroms.valid) },
+    }),
+    seed: options.seed,
+    ...isUnfinished && { isUnfinished },
+    stats: checks.stats,
+    availability: checks.availability,
+    net: journal.stats(checks.operations),
+    workload: checks.workload,
+    latencies: checks.latencies,
+    operations: checks.operations,
+    faultCounts,
+    ...reported([
+      ...aborted,
+      ...replies.leading,
+      // An aborted run has no final reads, so their absence is not a finding.
+      ...isUnfinished
+        ? []
+        : violationsFirst(findingsOf(combined)).filter(({ type }) =>
+          error === undefined || type !== "nothing-read"
+        ),
+      ...replies.trailing,
+    ]),
+    failures: summarizeFailures(history, spec.neverOk),
+    notes: [
+      ...outcome.skippedFaultNotes.length > 0
+        ? outcome.skippedFaultNotes
+        : noFaultNotes(options, faultCounts),
+      ...valid === true ? mildPartitionNotes(history, options) : [],
+      ...stopNotes(outcome.stops),
+      ...replies.notes.flatMap(({ details }) => details),
+    ],
+    ...logged.length > 0 && { logged },
+    storePath,
+  };
+}
+
+/**
+ * Returns the verdict on a stored run whose history was checked again. The new
+ * verdict keeps any original findings that cannot be derived from the history
+ * alone.
+ *
+ * @param neverOk the types of operation that are not expected to succeed
+ */
+export function judgeAgain(
+  { options, result }: { options: RunOptions; result: TestResult },
+  history: History,
+  checked: CheckResult,
+  neverOk?: readonly string[],
+): TestResult {
+  const checks = checkRun(options, history, checked, neverOk);
+  const combined = overall(checks);
+  // The stored results are in Maelstrom's format, so they cannot be passed to
+  // `combine`.
+  const stored = [result.workload, result.availability, result.stats];
+  const before = {
+    valid: worst(stored.map(({ valid }) => valid)),
+    explanation: stored.flatMap(({ explanation = [] }) => explanation),
+  };
+  const isCheckersVerdict = result.valid === before.valid;
+  return {
+    ...result,
+    valid: isCheckersVerdict ? combined.valid : result.valid,
+    ...(result.asMaelstrom && isCheckersVerdict && {
+      asMaelstrom: asMaelstrom([combined]),
+    }),
+    ...checks,
+    stories: undefined,
+    ...reported(replaceFindings(result, before, findingsOf(combined))),
+  };
+}
+
+/** The prefix of the type of a finding about a violated invariant. */
+const INVARIANT = "invariant-";
+
+/**
+ * Moves the violations of invariants to the front. They are proven bugs even if
+ * no request succeeded, which is otherwise listed first.
+ */
+function violationsFirst<T extends Draft>(findings: readonly T[]): T[] {
+  const rank = ({ type }: T) => Number(!type.startsWith(INVARIANT));
+  return findings.toSorted((a, b) => rank(a) - rank(b));
+}
+
+/**
+ * Converts an invariant violation to a check result. Maelstrom cannot detect
+ * such violations, because they concern the nodes' internal state.
+ */
+function resultOf({ kind, at, text }: Broken): CheckResult {
+  const paragraph = `At ${(at / 1000).toFixed(3)} s: ${text}`;
+  const type = `${INVARIANT}${kind}`;
+  return withStricterFindings(
+    { valid: true },
+    { type, count: 1, explanation: [paragraph] },
+    "the state of the nodes",
+    [textDraft(type, paragraph)],
+  );
+}
+
+/**
+ * The findings about unusable replies, grouped by where they appear in the
+ * result.
+ */
+interface ReplyFindings {
+  /** Findings that are listed before the checkers' findings. */
+  readonly leading: readonly Draft[];
+  /** Findings that are listed after the checkers' findings. */
+  readonly trailing: readonly Draft[];
+  /**
+   * Harmless problems that Maelstrom allows. They are reported only as notes.
+   */
+  readonly notes: readonly Draft[];
+}
+
+/**
+ * Sorts the findings about unusable replies into groups. A finding about a
+ * reply is listed before the checkers' findings only if it explains why the run
+ * failed.
+ */
+function classifyReplies(
+  { history, unexpected, unheard, error }: Outcome,
+  valid: Validity,
+  combined: CheckResult,
+): ReplyFindings {
+  const malformed = malformedDrafts(history, unexpected.malformed);
+  const unmatched = unexpected.unmatched("unaddressed", "misshapen", "unasked")
+    .map(unmatchedDraft);
+  const twice = unexpected.unmatched("twice").map(unmatchedDraft);
+  const hasTimeouts = valid !== true &&
+    (error !== undefined || history.some(isTimeout));
+  // If the run ended with an error, its message already quotes any output that
+  // lacked a final newline.
+  const unterminated = (error === undefined ? unheard : [])
+    .map((text) => textDraft("unterminated-line", text));
+  const problems = [
+    ...malformed,
+    ...hasTimeouts ? [...unterminated, ...unmatched] : [],
+  ];
+  const late = hasTimeouts
+    ? unexpected.unmatched("late").map(unmatchedDraft)
+    : [];
+  const notes = hasTimeouts ? twice : [...unmatched, ...twice];
+  return problems.length > 0 && hasWrongResults(combined, history)
+    ? { leading: [], trailing: [...problems, ...late], notes }
+    : { leading: problems, trailing: late, notes };
+}
+
+/** Checks whether an anomaly involves an operation that succeeded. */
+function hasWrongResults(combined: CheckResult, history: History): boolean {
+  return findingsOf(combined).some(({ operations }) =>
+    operations.some((index) => history[index]?.type === "ok")
+  );
+}

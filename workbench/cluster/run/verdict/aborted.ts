@@ -1,0 +1,57 @@
+/**
+ * The finding for a run that could not continue.
+ *
+ * @module
+ */
+import { textDraft } from "../../../../checkers/findings/build.ts";
+import { type Draft } from "../../../../checkers/findings/finding.ts";
+import { say, token } from "../../../../checkers/findings/sentence.ts";
+import {
+  describeException,
+  type LoggedProblem,
+} from "../../../../checkers/run/logged.ts";
+import { NodeExited, type RunError } from "../../nodes/node_host.ts";
+
+/** The maximum time between a fatal log message and the node's exit, in ms. */
+const EXIT_DELAY = 1500;
+
+/**
+ * Returns the last problem that a node logged, if the node exited right
+ * afterward.
+ */
+export function fatalProblem(
+  error: RunError | undefined,
+  logged: readonly LoggedProblem[],
+): LoggedProblem | undefined {
+  if (!(error instanceof NodeExited)) return undefined;
+  const lastTime = ({ occurrences }: LoggedProblem): number =>
+    occurrences.findLast(({ node }) => node === error.node)?.at ?? -Infinity;
+  return logged.filter((problem) => lastTime(problem) >= error.at - EXIT_DELAY)
+    .toSorted((a, b) => lastTime(a) - lastTime(b))
+    .at(-1);
+}
+
+/** Builds the finding for the error that ended a run. */
+export function abortDraft(error: RunError, fatal?: LoggedProblem): Draft {
+  const draft = textDraft("error", error.message);
+  if (!(error instanceof NodeExited)) return draft;
+  const { node } = error;
+  const crash: Draft = { ...draft, called: "crash", subject: token(node) };
+  if (fatal === undefined) return crash;
+  const { kind, messageType = "", location } = fatal;
+  const reason = {
+    "exception": describeException(fatal),
+    "no-handler": `it has no handler for \`${messageType}\``,
+    "malformed": fatal.text,
+  }[kind];
+  return {
+    ...crash,
+    headline: say`${node} crashed: ${reason}`,
+    ...location && { location },
+    ...kind === "no-handler" && messageType.endsWith("_ok") && {
+      remarks: [
+        say`A reply reaches a handler if no request is waiting for it. Send the request as an RPC, or do not reply to it.`,
+      ],
+    },
+  };
+}

@@ -1,0 +1,66 @@
+/**
+ * The checks that apply to every run, whether the run has just ended or was
+ * loaded from stored results.
+ *
+ * @module
+ */
+import { type History, NEMESIS } from "../../../../checkers/history.ts";
+import { type CheckResult, combine } from "../../../../checkers/result.ts";
+import { checkAvailability } from "../../../../checkers/run/availability.ts";
+import { checkFailover } from "../../../../checkers/run/failover.ts";
+import { latenciesOf } from "../../../../checkers/run/latencies.ts";
+import { checkRecovery } from "../../../../checkers/run/recovery.ts";
+import { checkStats } from "../../../../checkers/run/stats.ts";
+import { type RunOptions } from "../../run_options.ts";
+import { type TestResult } from "../test_result.ts";
+
+/** The results of a run's three checkers. */
+type Results = Pick<TestResult, "stats" | "availability" | "workload">;
+
+/** The parts of a run's result that depend only on its history. */
+export type Checks = Results & Pick<TestResult, "latencies" | "operations">;
+
+/**
+ * Adds the checks of availability, recovery and failover to a workload's own
+ * result.
+ *
+ * @param neverOk the types of operation that are not expected to succeed
+ */
+export function checkRun(
+  options: RunOptions,
+  history: History,
+  checked: CheckResult,
+  neverOk?: readonly string[],
+): Checks {
+  return {
+    stats: checkStats(history, { neverOk }),
+    availability: checkAvailability(history, options.availability),
+    workload: combine(
+      checked,
+      checkRecovery(history, options.recoversWithin, neverOk),
+      checkFailover(history, options.nodeIds, options.failoverWithin),
+    ),
+    latencies: latenciesOf(history),
+    operations: countOperations(history),
+  };
+}
+
+/**
+ * Combines the results of the three checkers. If no operation succeeded, the
+ * finding about the lack of successful operations is listed first.
+ */
+export function overall(
+  { stats, availability, workload }: Results,
+): CheckResult {
+  return stats.details?.okCount === 0
+    ? combine(stats, availability, workload)
+    : combine(workload, availability, stats);
+}
+
+/** Counts the operations that clients invoked. */
+export const countOperations = (history: History): number =>
+  history.reduce(
+    (count, { type, process }) =>
+      count + Number(type === "invoke" && process !== NEMESIS),
+    0,
+  );

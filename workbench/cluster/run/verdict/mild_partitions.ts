@@ -1,0 +1,65 @@
+/**
+ * Detects partitions that are so mild that even a node program without fault
+ * tolerance passes the run.
+ *
+ * @module
+ */
+import {
+  type FaultPeriod,
+  faultPeriods,
+  unheardBy,
+} from "../../../../checkers/run/faults.ts";
+import { type History, NEMESIS } from "../../../../checkers/history.ts";
+import { type RunOptions } from "../../run_options.ts";
+
+/**
+ * The workloads in which nodes can relay values, so that an indirect path
+ * between two nodes is enough for a value to arrive.
+ */
+const spreading: ReadonlySet<string> = new Set(["broadcast", "g-set"]);
+
+/**
+ * Returns a note if all faults were partitions and no client wrote a value
+ * while the cluster was split into disconnected groups.
+ */
+export function mildPartitionNotes(
+  history: History,
+  { workload, nodeIds }: RunOptions,
+): string[] {
+  if (!spreading.has(workload) || nodeIds.length < 2) return [];
+  const faults = faultPeriods(history);
+  if (faults.length === 0 || faults.some(({ f }) => f !== "start-partition")) {
+    return [];
+  }
+  const splits = faults.filter((fault) => isSplit(fault, nodeIds));
+  const hasWriteDuringSplit = splits.some(({ begin, end }) =>
+    history.slice(begin.index, end?.index).some(({ process, f }) =>
+      process !== NEMESIS && f !== "read"
+    )
+  );
+  if (hasWriteDuringSplit) return [];
+  const why = splits.length === 0
+    ? "all nodes could still reach each other through other nodes"
+    : "no client wrote while the cluster was split";
+  return [
+    `The partitions in this run were mild: ${why}. A node that never ` +
+    "retries may pass this run and fail with another seed.",
+  ];
+}
+
+/**
+ * Checks whether a partition makes any node unreachable from the first node,
+ * even through other nodes.
+ */
+function isSplit(partition: FaultPeriod, nodes: readonly string[]): boolean {
+  const reached = new Set(nodes.slice(0, 1));
+  const blockedSenders = nodes.map((node) =>
+    new Set(unheardBy(node, partition))
+  );
+  for (const sender of reached) {
+    for (const [i, node] of nodes.entries()) {
+      if (!blockedSenders[i].has(sender)) reached.add(node);
+    }
+  }
+  return reached.size < nodes.length;
+}

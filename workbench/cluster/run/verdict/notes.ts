@@ -1,0 +1,47 @@
+/**
+ * Notes about the faults of a run.
+ *
+ * @module
+ */
+import { counted } from "../../../../checkers/findings/words.ts";
+import { type RunOptions } from "../../run_options.ts";
+import { type Stop } from "../lifecycle.ts";
+
+/**
+ * Returns a note if faults were requested but the run ended before any fault
+ * was injected.
+ */
+export function noFaultNotes(
+  { nemesis, nemesisInterval, timeLimit, keepFaults }: RunOptions,
+  faultCounts: readonly string[],
+): string[] {
+  const isRequested = nemesis.length > 0 && keepFaults === undefined;
+  if (!isRequested || faultCounts.length > 0) return [];
+  return [
+    `No fault happened despite --nemesis ${nemesis.join()}. Faults occur ` +
+    `about every ${nemesisInterval} s (--nemesis-interval), and the run ` +
+    `lasted ${timeLimit} s.`,
+  ];
+}
+
+/** The maximum number of distinct reasons for node stops to list. */
+const MAX_REASONS = 10;
+
+/**
+ * Returns a note for each distinct reason why nodes stopped. Repeated reasons
+ * are counted instead of listed, because a node with a damaged disk stops again
+ * after every restart.
+ */
+export function stopNotes(stops: readonly Stop[]): string[] {
+  const groups = [...Map.groupBy(stops, ({ why }) => why).values()];
+  const notes = groups.slice(0, MAX_REASONS).map(([{ at, why }, ...again]) => {
+    const repeats = again.length === 0
+      ? ""
+      : `, and ${counted(again.length, "more time")}`;
+    return `A node stopped at ${(at / 1000).toFixed(3)} s${repeats}. ${why}.`;
+  });
+  const omitted = groups.slice(MAX_REASONS).flat().length;
+  return omitted === 0
+    ? notes
+    : [...notes, `Nodes stopped ${counted(omitted, "more time")}.`];
+}

@@ -1,0 +1,126 @@
+/**
+ * Findings about replies that clients could not use.
+ *
+ * @module
+ */
+import { eventStep } from "../../../../checkers/findings/steps.ts";
+import { type Draft } from "../../../../checkers/findings/finding.ts";
+import { say } from "../../../../checkers/findings/sentence.ts";
+import { capital } from "../../../../checkers/findings/words.ts";
+import { type History, type Op, who } from "../../../../checkers/history.ts";
+import { isMalformedReply } from "../../../../checkers/run/failures.ts";
+import { truncate } from "../../../../checkers/util/truncate.ts";
+import {
+  type MalformedReplies,
+  type UnmatchedReason,
+  type UnmatchedReplies,
+} from "../../network/unexpected_replies.ts";
+
+const MAX_EXAMPLE_LENGTH = 400;
+
+const COPY_THE_ID = "Copy the request's `msg_id` into `in_reply_to`";
+
+/**
+ * The description of each kind of unexpected reply, with its remedy or
+ * consequence.
+ */
+const descriptions: Readonly<
+  Record<UnmatchedReason, { readonly problem: string; readonly advice: string }>
+> = {
+  unaddressed: {
+    problem: "without `in_reply_to`",
+    advice: `${COPY_THE_ID}.`,
+  },
+  misshapen: {
+    problem: "with an `in_reply_to` that is not an integer",
+    advice: `${COPY_THE_ID}, as a number.`,
+  },
+  unasked: {
+    problem: "with an `in_reply_to` that matches no request of that client",
+    advice: `${COPY_THE_ID}.`,
+  },
+  twice: {
+    problem: "in reply to a request that was already answered",
+    advice: "Only the first reply counts.",
+  },
+  late: {
+    problem: "after the request had timed out",
+    advice: "Clients ignore late replies.",
+  },
+};
+
+/** Builds the finding for replies that matched no pending request. */
+export function unmatchedDraft(
+  { oddity, count, example }: UnmatchedReplies,
+): Draft {
+  const { problem, advice } = descriptions[oddity];
+  const { id, src, body, line } = example;
+  const type = body.type === "" ? "a message" : `\`${body.type}\``;
+  const total = count === 1 ? "" : ` (${count} such messages)`;
+  const headline = `${src} sent ${type} to a client ${problem}${total}`;
+  return {
+    type: oddity === "late" ? "late-reply" : "unexpected-reply",
+    called: oddity,
+    headline: [headline],
+    messages: [id],
+    facts: [{ kind: "sent", message: id, from: [src] }],
+    details: [
+      `${headline}. ${advice}\n  For example: ${
+        truncate(line, MAX_EXAMPLE_LENGTH)
+      }`,
+    ],
+  };
+}
+
+/**
+ * Builds a finding for each type of request that received a malformed reply.
+ *
+ * @param recorded the replies that did not match their declared shape. A
+ * workload may also reject other replies, which appear only in the history.
+ */
+export function malformedDrafts(
+  history: History,
+  recorded: readonly MalformedReplies[],
+): Draft[] {
+  const completions = history.filter(isMalformedReply);
+  if (recorded.length === 0) return completions.slice(0, 1).map(rejectedDraft);
+  return recorded.map(({ node, type, mismatch, error }) => {
+    const completion = completions.find((op) => op.error === error);
+    return {
+      type: "malformed-reply",
+      headline: say`${node}'s reply to \`${type}\` ${mismatch.text}`,
+      ...completion && rejection(completion),
+      details: [error],
+    };
+  });
+}
+
+function rejectedDraft(completion: Op): Draft {
+  const { node = "A node", f, error } = completion;
+  return {
+    type: "malformed-reply",
+    headline: say`${node}'s reply to \`${f}\` does not match the request`,
+    ...rejection(completion),
+    details: [`${error}`],
+  };
+}
+
+/**
+ * Builds the parts of a finding that show the request, the rejected reply and
+ * the format that the client expected.
+ */
+function rejection(completion: Op): Pick<Draft, "steps" | "remarks"> {
+  const exchange = `${completion.error}`.replace(/^\w+: /, "").split("\n")
+    .map((line) => truncate(line.trim(), MAX_EXAMPLE_LENGTH));
+  const expected = exchange.filter((line) => line.startsWith("expected "));
+  const actual = exchange.filter((line) => !expected.includes(line)).join(" ");
+  return {
+    remarks: [actual, ...expected.map(capital)].map((line) => [line]),
+    steps: [
+      eventStep(
+        completion,
+        say`${capital(who(completion))} rejected the reply.`,
+      ),
+    ],
+  };
+}

@@ -1,0 +1,48 @@
+import { workloads } from "../../../lib/maelstrom.ts";
+import { combine } from "../../../checkers/result.ts";
+import { checkSetSessions } from "../../../checkers/sets/sessions.ts";
+import { checkSetFull } from "../../../checkers/sets/set_full.ts";
+import { elements, MAX_FUZZ_REQUESTS, setFlags } from "./parts/elements.ts";
+import { readOrChange } from "./parts/read_or_change.ts";
+import { mix, once, workload } from "./workload.ts";
+
+const { add, read } = workloads["g-set"];
+
+/** `g-set`: a set that only grows. */
+export const gSet = workload({
+  name: "g-set",
+  clients:
+    "add the elements 0, 1, 2, ... and read the set; each client reads once more at the end",
+  checked: "[sets](findings.md#all-findings)",
+  rpcs: [
+    { message: add, about: "Adds an element to the set." },
+    { message: read, about: "Returns all elements that the node has." },
+  ],
+  flags: setFlags,
+  maxFuzzRequests: MAX_FUZZ_REQUESTS,
+  create(options) {
+    const next = elements(options);
+    return {
+      generator: mix(
+        options.random,
+        () => ({ f: "add", value: next() }),
+        () => ({ f: "read" }),
+      ),
+      finalGenerator: once({ f: "read", final: true }),
+      openClient: (context) =>
+        readOrChange(context, {
+          read,
+          valueOf: ({ value }) => value,
+          change: add,
+          fieldsOf: (value) => ({ element: value }),
+        }),
+      reusable: false,
+      followsElements: options.own.forgiveVictims,
+      check(history, knowledge) {
+        const result = checkSetFull(history, { add: "add", knowledge });
+        if (!options.own.checkSessions) return result;
+        return combine(result, checkSetSessions(history, "add"));
+      },
+    };
+  },
+});

@@ -1,0 +1,359 @@
+/**
+ * Parses command lines, formats them and generates their help text, based on
+ * tables of flags.
+ *
+ * @module
+ */
+// This `parseArgs` is the same as the one in node:util, but it also runs in
+// browsers.
+import { parseArgs } from "@pkgjs/parseargs";
+import { didYouMean } from "./closest.ts";
+import { calledAs } from "./called_as.ts";
+import {
+  camel,
+  type Flag,
+  type Flags,
+  quoted,
+  toggle,
+  UsageError,
+  type Values,
+} from "./flags.ts";
+
+/** Hyphens or typographic dashes at the start of an argument. */
+const LEADING_DASHES = /^[-\u2010-\u2015\u2212]+/;
+
+/** A typographic quote at the start of an argument or of an inline value. */
+const OPENING_QUOTE = /(?<=^|^--[\w-]+=)[\u2018-\u201f]/;
+
+/** The syntax of a command. */
+export interface Command {
+  /** The words that select the command, such as `workbench test`. */
+  readonly name: string;
+  /** A summary of its arguments. */
+  readonly synopsis: string;
+  /** A paragraph for the help that describes what the command does. */
+  readonly description?: string;
+  /**
+   * The flags, in the order in which the help lists them. `--help` is always
+   * accepted.
+   */
+  readonly flags: Flags;
+  /** Flags that are accepted but not listed in the help. */
+  readonly hidden?: Flags;
+  /** Whether the command accepts positional arguments. @default false */
+  readonly takesPositionals?: boolean;
+  /**
+   * Whether the command accepts arguments for the node after a bare `--`.
+   * @default false
+   */
+  readonly takesNodeArguments?: boolean;
+  /** Returns a specific error message for an unknown flag, if there is one. */
+  explainUnknownFlag?(
+    name: string,
+    words: readonly string[],
+  ): string | undefined;
+}
+
+/**
+ * The error for a flag that this command does not accept, although another
+ * command may accept it.
+ */
+export class UnknownFlagError extends UsageError {
+  /** The name of the flag, without dashes. */
+  readonly flag: string;
+
+  /**
+   * @param rawName the flag as it was typed, with its dashes
+   * @param known the names that the command accepts, without dashes
+   */
+  constructor(rawName: string, known: readonly string[]) {
+    const flag = rawName.replace(/^-+/, "");
+    super(`unknown flag ${rawName}${didYouMean(flag, known, "--")}`);
+    this.flag = flag;
+  }
+}
+
+const helpFlag: Flags = { help: { ...toggle("print this help"), short: "h" } };
+
+/** Maps each accepted name, including aliases, to the flag's key in the table. */
+export function acceptedNames(flags: Flags): Map<string, string> {
+  const names = new Map<string, string>();
+  for (const [name, { alias }] of Object.entries(flags)) {
+    if (alias !== undefined) names.set(alias, name);
+    names.set(name, name);
+  }
+  return names;
+}
+
+/** A parsed command line. */
+export class Arguments {
+  /** The positional arguments. */
+  readonly words: readonly string[];
+  /** The arguments after a bare `--`. */
+  readonly nodeArguments: readonly string[];
+  readonly #given = new Map<string, string[]>();
+  /** The name or alias by which each flag was given, for error messages. */
+  readonly #typedNames = new Map<string, string>();
+
+  /** @throws {UsageError} for flags that the command does not accept */
+  constructor(args: readonly string[], command: Command) {
+    const {
+      takesPositionals,
+      takesNodeArguments,
+      explainUnknownFlag,
+    } = command;
+    const flags = { ...command.flags, ...command.hidden, ...helpFlag };
+    const names = acceptedNames(flags);
+    rejectTypographicCharacters(args);
+    const commandArguments = [...commandArgumentsOf(args)];
+    const hasNodeArguments = commandArguments.length < args.length;
+    if (hasNodeArguments && !takesNodeArguments) {
+      throw new UsageError(
+        `this command runs no node, so it takes no arguments after "--"`,
+      );
+    }
+    this.nodeArguments = args.slice(commandArguments.length + 1);
+    const { tokens } = parseArgs({
+      args: commandArguments,
+      options: Object.fromEntries(
+        Array.from(names, ([name, key]) => {
+          const { short, value } = flags[key];
+          const type = value === undefined ? "boolean" : "string";
+          return [name, short === undefined ? { type } : { type, short }];
+        }),
+      ),
+      strict: false,
+      tokens: true,
+    });
+    const words: string[] = [];
+    for (const token of tokens) {
+      if (token.kind === "option-terminator") continue;
+      if (token.kind === "positional") {
+        words.push(token.value);
+        if (takesPositionals) continue;
+        throw new UsageError(
+          takesNodeArguments
+            ? `unexpected argument "${token.value}"; put the node's ` +
+              "arguments after a bare --"
+            : `unexpected argument "${token.value}": ${onlyFlags(command)}`,
+        );
+      }
+      const { name, rawName, value, inlineValue } = token;
+      const key = names.get(name);
+      if (key === undefined) {
+        const hint = explainUnknownFlag?.(name, words);
+        throw hint === undefined
+          ? new UnknownFlagError(rawName, [...names.keys()])
+          : new UsageError(hint);
+      }
+      const flag = flags[key];
+      if (flag.value === undefined && value !== undefined) {
+        throw new UsageError(`${rawName} takes no value, got "${value}"`);
+      }
+      if (flag.value !== undefined) {
+        const isFlag = !inlineValue && /^-\D/.test(value ?? "");
+        if (value === undefined || isFlag) {
+          flag.read("", name, flag.default); // may throw a more specific error
+          const advice = isFlag
+            ? `, but ${value} follows. If that is the value, write ` +
+              quoted([`--${name}=${value}`])
+            : "";
+          throw new UsageError(`${rawName} requires ${flag.value}${advice}`);
+        }
+      }
+      const texts = this.#given.get(key) ?? [];
+      this.#given.set(key, [...texts, value ?? ""]);
+      this.#typedNames.set(key, name);
+    }
+    this.words = words;
+  }
+
+  has(name: string): boolean {
+    return this.#given.has(name);
+  }
+
+  /**
+   * Returns the parsed values of the given flags, using the default for any
+   * flag that is absent.
+   *
+   * @throws {UsageError} if a value is invalid
+   */
+  values<F extends Flags>(flags: F): Values<F> {
+    const entries = Object.entries(flags).map(([name, flag]) => {
+      const texts = this.#given.get(name) ?? [];
+      const typedName = this.#typedNames.get(name) ?? name;
+      const value = texts.reduce<unknown>(
+        (earlier, text) => flag.read(text, typedName, earlier),
+        flag.default,
+      );
+      return [camel(name), value];
+    });
+    // Each value came from its flag's `read`, so it has that flag's type.
+    return Object.fromEntries(entries) as Values<F>;
+  }
+}
+
+/**
+ * Returns the part of an error message that lists the flags of a command
+ * without positional arguments.
+ */
+function onlyFlags({ name, flags }: Command): string {
+  const entries = Object.entries(flags);
+  const shown = entries.map(([name, flag]) => formatFlag(name, flag));
+  const noun = entries.length === 1 ? "flag" : "flags";
+  return `${name} accepts only the ${noun} ${shown.join(", ")}`;
+}
+
+/** Returns the shortest argument list that gives the flags these values. */
+export function argumentsFor<F extends Flags>(
+  flags: F,
+  values: Values<F>,
+): string[] {
+  const given = new Map<string, unknown>(Object.entries(values));
+  return Object.entries(flags).flatMap(([name, flag]) => {
+    const value = given.get(camel(name));
+    const text = flag.write(value);
+    const isDefault = JSON.stringify(value) === JSON.stringify(flag.default);
+    if (isDefault) return [];
+    const long = `--${flag.alias ?? name}`;
+    if (flag.value === undefined) return [long];
+    if (flag.writeEach !== undefined) {
+      return flag.writeEach(value).flatMap((each) => [long, each]);
+    }
+    if (LEADING_DASHES.test(text)) return [`${long}=${text}`];
+    return [flag.short === undefined ? long : `-${flag.short}`, text];
+  });
+}
+
+/** Returns the arguments before a bare `--`. The rest are for the node. */
+export function commandArgumentsOf(args: readonly string[]): readonly string[] {
+  const end = args.indexOf("--");
+  return end < 0 ? args : args.slice(0, end);
+}
+
+/**
+ * Checks whether a command line asks for help, even if it is otherwise invalid.
+ */
+export function wantsHelp(args: readonly string[]): boolean {
+  const commandArguments = commandArgumentsOf(args);
+  return commandArguments.includes("--help") || commandArguments.includes("-h");
+}
+
+/**
+ * Rejects typographic dashes and quotes that came from pasting a command from a
+ * web page. For example, fly.io's own page shows `–-nemesis`. A quote inside a
+ * value, as in `Bob’s node.go`, is allowed.
+ *
+ * @throws {UsageError}
+ */
+export function rejectTypographicCharacters(args: readonly string[]): void {
+  const commandArgumentCount = commandArgumentsOf(args).length;
+  for (const [i, arg] of args.entries()) {
+    const [dashes = ""] = LEADING_DASHES.exec(arg) ?? [];
+    // Allow typographic dashes in a node's argument unless the argument looks
+    // like a flag.
+    const mayBeText = i >= commandArgumentCount &&
+      !/^\w/.test(arg.slice(dashes.length));
+    const character = (mayBeText ? undefined : /[^-]/.exec(dashes)?.[0]) ??
+      (i >= commandArgumentCount ? undefined : OPENING_QUOTE.exec(arg)?.[0]);
+    if (character === undefined) continue;
+    const code = character.charCodeAt(0).toString(16).toUpperCase();
+    const typed = dashes === character && arg.length === 2 ? "-" : "--";
+    const corrected = arg.replace(LEADING_DASHES, dashes && typed)
+      .replaceAll(/[\u2018-\u201b]/g, "'").replaceAll(/[\u201c-\u201f]/g, '"');
+    throw new UsageError(
+      `"${arg}" contains "${character}" (U+${code}), probably pasted from a web page; type ${corrected} instead`,
+    );
+  }
+}
+
+/** Formats a flag with its short form and its value: `-w, --workload NAME`. */
+const formatFlag = (name: string, { alias, short, value }: Flag<unknown>) =>
+  `${short === undefined ? "" : `-${short}, `}--${alias ?? name}` +
+  (value === undefined ? "" : ` ${value}`);
+
+/** Returns a flag's description, with its original name if it has an alias. */
+const helpOf = (name: string, { alias, help }: Flag<unknown>) =>
+  alias === undefined ? help : `${help}; also accepted as \`--${name}\``;
+
+const defaultOf = (flag: Flag<unknown>) =>
+  flag.defaultText ??
+    (flag.value === undefined || flag.default === undefined
+      ? ""
+      : flag.write(flag.default));
+
+/** The width of the help's first column. */
+const COLUMN = 27;
+/** The width of the help. */
+const WIDTH = 80;
+
+/** Formats the help of a command. */
+export function usage(command: Command): string {
+  const { name, synopsis, description, flags } = command;
+  return [
+    `Usage: ${calledAs(name)} ${synopsis}`,
+    ...description ? ["", ...wrap(plain(description), WIDTH)] : [],
+    "",
+    ...formatFlagRows(Object.entries({ ...flags, ...helpFlag })),
+  ].join("\n");
+}
+
+/** Formats flags as rows of the help. */
+export function formatFlagRows(
+  flags: Iterable<readonly [name: string, flag: Flag<unknown>]>,
+): string[] {
+  return Array.from(flags, ([name, flag]) => {
+    const words = plain(helpOf(name, flag));
+    const value = plain(defaultOf(flag));
+    return formatHelpRow(
+      `${flag.short === undefined ? "      " : "  "}${formatFlag(name, flag)}`,
+      value === "" ? words : `${words} (default: ${value})`,
+    );
+  });
+}
+
+/** Formats a name and its description as a row of the help. */
+export function formatHelpRow(left: string, text: string): string {
+  const right = wrap(plain(text), WIDTH - COLUMN);
+  const [first, ...others] = left.length >= COLUMN ? ["", ...right] : right;
+  return [
+    `${left.padEnd(COLUMN)}${first}`.trimEnd(),
+    ...others.map((line) => " ".repeat(COLUMN) + line),
+  ].join("\n");
+}
+
+const plain = (markdown: string) => markdown.replaceAll("`", "");
+
+function wrap(text: string, width: number): string[] {
+  const lines: string[] = [];
+  for (const word of text.split(" ")) {
+    const line = lines.at(-1);
+    if (line !== undefined && line.length + 1 + word.length <= width) {
+      lines[lines.length - 1] = `${line} ${word}`;
+    } else lines.push(word);
+  }
+  return lines;
+}
+
+/** Formats flags as a Markdown list, with descriptions and defaults. */
+export function formatFlagList(flags: Flags): string {
+  return Object.entries(flags).map(([name, flag]) => {
+    const text = defaultOf(flag);
+    const isWords = flag.defaultText !== undefined || /^[\d.]*$/.test(text);
+    const see = flag.see === undefined ? "" : `; see ${flag.see}`;
+    const byDefault = text === ""
+      ? ""
+      : `. Default: ${isWords ? text : `\`${text}\``}`;
+    return `- \`${formatFlag(name, flag)}\`: ${
+      helpOf(name, flag)
+    }${see}${byDefault}`;
+  }).join("\n");
+}
+
+/** Formats a usage error, with a pointer to the help. */
+export function formatUsageError(
+  command: string,
+  { message }: UsageError,
+): string {
+  return `${command}: ${message}\nRun ${command} --help for usage.`;
+}

@@ -1,0 +1,373 @@
+/**
+ * The lab's entry point, which renders the screen that the URL selects.
+ *
+ * @module
+ */
+import "../global.ts";
+import "../../bundles/older_engines.ts";
+import { render } from "preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { type Key, Keys } from "../../viewer/report/keys.tsx";
+import { Report } from "../../viewer/report/viewer.tsx";
+import { type Catalog } from "../run/catalog.ts";
+import {
+  claimShown,
+  findStep,
+  type Place,
+  placeIn,
+  placeOfExercise,
+  planForEditing,
+  planOfClaim,
+} from "../run/routes.ts";
+import {
+  isSamePlan,
+  type Plan,
+  programOf,
+  type View,
+  withFlags,
+} from "../run/plan.ts";
+import { Cluster } from "./cluster/cluster.tsx";
+import { Command } from "./cluster/command.tsx";
+import { Compare } from "./compare/compare.tsx";
+import { Controls, nextSeed } from "./cluster/controls.tsx";
+import { Drafts } from "./editor/drafts.ts";
+import { ExerciseList } from "./exercise/exercise_list.tsx";
+import { ExerciseScreen } from "./exercise/exercise_screen.tsx";
+import { Frame, type Screen } from "./frame.tsx";
+import { Hunt } from "./hunt/hunt.tsx";
+import { LessonList, LessonStep } from "./lesson/lesson.tsx";
+import { ProgramPanel } from "./editor/program.tsx";
+import { claimAddress, useProgress } from "./lesson/progress.ts";
+import { Start } from "./start.tsx";
+import { SaveWarning } from "./storage/save_warning.tsx";
+import { savedValues } from "./storage/use_saved_values.ts";
+import { type Lab, useLab } from "./use_lab.ts";
+
+function App({ catalog }: { readonly catalog: Catalog }) {
+  const lab = useLab(catalog);
+  const { place, error, progress } = lab;
+  const [hasKeys, showKeys] = useState(false);
+  useEffect(() => {
+    const press = (event: KeyboardEvent) => {
+      const [target] = event.composedPath();
+      const isWriting = target instanceof HTMLElement &&
+        (target.isContentEditable || target.matches("input, select, textarea"));
+      if (event.key === "?" && !isWriting) showKeys(true);
+    };
+    addEventListener("keydown", press);
+    return () => removeEventListener("keydown", press);
+  }, []);
+  return (
+    <div class="lab">
+      <Frame now={screenOf(place)} showKeys={() => showKeys(true)}>
+        <span class="progress" role="status">
+          {progress !== undefined && progress > 0 &&
+            `Running … ${progress.toFixed(1)} s`}
+        </span>
+      </Frame>
+      {error !== "" && <p class="error-message" role="alert">{error}</p>}
+      <SaveWarning />
+      {place && <CurrentScreen lab={lab} catalog={catalog} place={place} />}
+      {hasKeys && <Keys more={labKeys} close={() => showKeys(false)} />}
+    </div>
+  );
+}
+
+function CurrentScreen({ lab, catalog, place }: {
+  readonly lab: Lab;
+  readonly catalog: Catalog;
+  readonly place: Place;
+}) {
+  switch (place.screen) {
+    case "start":
+      return <Start />;
+    case "lessons":
+      return <Lessons />;
+    case "exercises":
+      return <ExerciseList />;
+    case "exercise":
+      return (
+        <ExerciseScreen
+          key={place.stage.id}
+          catalog={catalog}
+          exercise={place.exercise}
+          stage={place.stage}
+        />
+      );
+    case "plan":
+      return place.plan.view === "hunt"
+        ? <Hunting lab={lab} plan={place.plan} />
+        : <Planned lab={lab} catalog={catalog} plan={place.plan} />;
+  }
+}
+
+/** The keyboard shortcuts that the lab adds to those of a report. */
+const labKeys: readonly Key[] = [
+  ["Faults", ["tab", "⏎"], "select a node or link, then kill or cut it"],
+  ["", ["m"], "open the fault menu for the selected node or link"],
+  ["Exercises", ["ctrl", "⏎"], "check your code"],
+];
+
+function screenOf(place: Place | undefined): Screen {
+  if (place?.screen === "exercise") return "exercises";
+  if (place?.screen !== "plan") return place?.screen ?? "start";
+  const { view, lesson, stage } = place.plan;
+  if (view === "story" && stage !== undefined) return "exercises";
+  return view === "hunt"
+    ? "hunt"
+    : lesson === undefined
+    ? "program"
+    : "lessons";
+}
+
+const Lessons = () => <LessonList progress={useProgress()} />;
+
+interface PlannedProps {
+  readonly lab: Lab;
+  readonly catalog: Catalog;
+  readonly plan: Plan;
+}
+
+/** Renders a lesson, the editor or the settings next to the cluster. */
+function Planned({ lab, catalog, plan }: PlannedProps) {
+  const { shown, player, change } = lab;
+  const [isSettingsOpen, setSettingsOpen] = useState(false);
+  const run = shown?.outcome?.document;
+  const isLesson = plan.lesson !== undefined;
+  // On a phone, the whole page scrolls instead of each panel. Scroll to the top
+  // when the user opens the settings or another view. Lessons are excluded
+  // because they restore their own scroll position.
+  const isAside = isSettingsOpen || plan.view !== "play";
+  useEffect(() => {
+    if (isAside) scrollTo(0, 0);
+  }, [isAside, plan.view]);
+  const isOld = lab.progress !== undefined ||
+    shown !== undefined && !isSamePlan(shown.plan, plan);
+  const showView = (view: View) =>
+    lab.visit({ screen: "plan", plan: { ...plan, view } });
+  if (plan.view === "story" && shown?.plan.run !== plan.run) {
+    // Wait for the requested run instead of showing the previous run's report.
+    return <main class="screen" aria-busy />;
+  }
+  if (plan.view === "story" && run && shown) {
+    return (
+      <div class="explained">
+        <p class="back">
+          {plan.stage === undefined
+            ? (
+              <button
+                type="button"
+                class="link"
+                onClick={() => showView("play")}
+              >
+                Back to the {isLesson ? "lesson" : "program"}
+              </button>
+            )
+            : `This report shows a run of stage ${plan.stage}. The exercise is still open in its own tab.`}
+        </p>
+        <Report key={shown.series} run={run} host={{ player }} />
+      </div>
+    );
+  }
+  if (plan.view === "compare" && run && shown) {
+    return (
+      <>
+        <Compare
+          player={player}
+          now={{ plan: shown.plan, run }}
+          sourceOf={lab.sourceOf}
+          openSettings={() => setSettingsOpen(true)}
+          back={() => showView("play")}
+        />
+        {isSettingsOpen && (
+          <dialog class="narrative" open>
+            <Settings
+              lab={lab}
+              plan={plan}
+              close={() => setSettingsOpen(false)}
+            />
+          </dialog>
+        )}
+      </>
+    );
+  }
+  return (
+    <main
+      class={`screen ${isLesson ? "" : "program"}`}
+      aria-busy={lab.progress !== undefined}
+    >
+      {isSettingsOpen
+        ? (
+          <Settings
+            lab={lab}
+            plan={plan}
+            close={() => setSettingsOpen(false)}
+            compare={() => {
+              setSettingsOpen(false);
+              showView("compare");
+            }}
+          />
+        )
+        : isLesson
+        ? <LessonSide lab={lab} catalog={catalog} plan={plan} />
+        : (
+          <ProgramPanel
+            programs={lab.programs}
+            plan={plan}
+            change={change}
+            failure={shown?.failure}
+            thrown={shown?.outcome?.thrown}
+            isRunning={lab.progress !== undefined}
+            log={shown?.outcome?.log ?? []}
+            run={lab.rerun}
+            takeFile={lab.loadModuleFile}
+          />
+        )}
+      {run && shown
+        ? (
+          <Cluster
+            plan={shown.plan}
+            run={run}
+            player={player}
+            isOld={isOld}
+            failure={shown.failure?.message}
+            act={lab.act}
+            explain={() => showView("story")}
+            takeBack={(step) =>
+              change((plan) => ({
+                ...plan,
+                steps: plan.steps.filter((other) => other !== step),
+              }))}
+            openSettings={() => setSettingsOpen(true)}
+            nextSeed={() =>
+              change(({ run, ...plan }) => ({
+                ...plan,
+                run: { ...run, seed: nextSeed(run.seed) },
+              }))}
+          />
+        )
+        : (
+          <section class="cluster" aria-busy={shown === undefined}>
+            {shown?.failure && (
+              <p class="error-message" role="alert">{shown.failure.message}</p>
+            )}
+          </section>
+        )}
+    </main>
+  );
+}
+
+function Hunting({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
+  const { hunter, sourceOf, programs, openFound } = lab;
+  const [isSettingsOpen, setSettingsOpen] = useState(false);
+  const source = useMemo(() => sourceOf(plan), [
+    plan.run.program,
+    plan.edits,
+    programs,
+    sourceOf,
+  ]);
+  if (isSettingsOpen) {
+    return (
+      <Settings
+        lab={lab}
+        plan={plan}
+        close={() => setSettingsOpen(false)}
+      />
+    );
+  }
+  return (
+    <Hunt
+      hunter={hunter}
+      plan={plan}
+      source={source}
+      open={openFound}
+      change={lab.change}
+      openSettings={() => setSettingsOpen(true)}
+    />
+  );
+}
+
+/**
+ * Renders the settings in the left panel, so that the cluster stays visible.
+ */
+function Settings({ lab, plan, close, compare }: {
+  readonly lab: Lab;
+  readonly plan: Plan;
+  readonly close: () => void;
+  readonly compare?: () => void;
+}) {
+  const { shown } = lab;
+  return (
+    <section class="narrative settings" aria-label="All settings">
+      <div class="first">
+        <h1>Settings</h1>
+        <button type="button" class="do" onClick={close}>Done</button>
+      </div>
+      <Controls
+        run={plan.run}
+        text={lab.sourceOf(plan).files[programOf(plan.run)] ?? ""}
+        change={(changes) =>
+          lab.change((plan) => ({ ...plan, run: { ...plan.run, ...changes } }))}
+        replace={(run) => lab.change((plan) => ({ ...plan, run, steps: [] }))}
+      />
+      {compare && (
+        <p>
+          <button type="button" class="link" onClick={compare}>
+            Compare with another setting
+          </button>
+        </p>
+      )}
+      {shown && plan.view !== "hunt" && (
+        <Command plan={shown.plan} source={lab.sourceOf(shown.plan)} />
+      )}
+    </section>
+  );
+}
+
+function LessonSide({ lab, catalog, plan }: PlannedProps) {
+  const progress = useProgress();
+  const { lesson = "" } = plan;
+  const found = findStep(lesson);
+  const shown = claimShown(plan);
+  const { outcome, plan: last } = lab.shown ?? {};
+  const isCurrent = outcome !== undefined && last !== undefined &&
+    isSamePlan(last, plan);
+  useEffect(() => {
+    if (isCurrent && shown >= 0) progress.add(claimAddress(lesson, shown));
+  }, [isCurrent, lesson, shown]);
+  if (found === undefined) return null;
+  return (
+    <LessonStep
+      catalog={catalog}
+      found={found}
+      shown={shown}
+      progress={progress}
+      open={async (address) => lab.visit(await placeIn(`#lesson/${address}`))}
+      show={(claim, at) => {
+        const to = planOfClaim(found, claim);
+        if (at !== undefined && isSamePlan(to, plan)) lab.player.show(at);
+        else lab.visitAt(to, at);
+      }}
+      read={() =>
+        lab.visit({
+          screen: "plan",
+          plan: new Drafts(savedValues).applyTo(planForEditing(
+            found,
+            plan,
+            isCurrent && outcome.document?.valid === false,
+          )),
+        })}
+      turn={(flags) => lab.change((plan) => withFlags(plan, flags))}
+      write={() => lab.visit(placeOfExercise(found.lesson))}
+    />
+  );
+}
+
+const page = document.getElementById("page");
+const catalog: Catalog = JSON.parse(
+  document.getElementById("catalog")?.textContent ?? "",
+);
+if (page !== null) {
+  page.replaceChildren();
+  render(<App catalog={catalog} />, page);
+}

@@ -1,0 +1,207 @@
+/**
+ * The program panel, where the user selects and edits the node program. The
+ * simulation runs again after each edit.
+ *
+ * @module
+ */
+import { basename, relative } from "pathe";
+import { useMemo, useRef } from "preact/hooks";
+import { counted } from "../../../../checkers/findings/words.ts";
+import { type Catalog, runnablePaths } from "../../run/catalog.ts";
+import { findStep } from "../../run/routes.ts";
+import { type Plan, programOf, unedited } from "../../run/plan.ts";
+import { type Failure, type LogLine } from "../../run/protocol.ts";
+import { withProgram } from "../../run/program_defaults.ts";
+import { renderInlineCode } from "../inline_code.tsx";
+import { useSavedValues } from "../storage/use_saved_values.ts";
+import { ApiReference } from "./api_reference.tsx";
+import { Drafts } from "./drafts.ts";
+import { KEYS } from "./editor_keys.ts";
+import { Editor } from "./editor.tsx";
+import { markOf } from "./error_mark.ts";
+import { isModuleFile, ModuleButton, ModulePanel } from "./module_file.tsx";
+
+/** Hints that suggest a first edit to new users, keyed by program path. */
+const hints: Readonly<Record<string, string>> = {
+  "lessons/broadcast/2_until_heard.ts":
+    "Try replacing `while` with `if`, so that nodes send each value only once.",
+};
+
+interface Props {
+  readonly programs: Catalog["programs"];
+  readonly plan: Plan;
+  readonly change: (how: (plan: Plan) => Plan) => void;
+  /**
+   * The reason that the program cannot run. The cluster panel also displays
+   * this reason.
+   */
+  readonly failure: Failure | undefined;
+  /** The error that the program threw during the run. */
+  readonly thrown: Failure | undefined;
+  readonly isRunning: boolean;
+  /** The lines that the nodes logged. */
+  readonly log: readonly LogLine[];
+  readonly run: () => void;
+  readonly takeFile: (file: File) => void;
+}
+
+export function ProgramPanel(props: Props) {
+  const { programs, plan, change, isRunning, log, run, takeFile } = props;
+  const { thrown, failure = thrown } = props;
+  const path = programOf(plan.run);
+  const original = programs[path] ?? "";
+  const text = plan.edits[path] ?? original;
+  const mark = useMemo(() => markOf(failure, path), [failure, path]);
+  const drafts = new Drafts(useSavedValues());
+  const otherDraft = drafts.other(path, text);
+  // Several keystrokes may arrive before the next render.
+  const shown = useRef(text);
+  shown.current = text;
+  const write = (text: string) => {
+    drafts.save(plan, text === original ? undefined : text, shown.current);
+    shown.current = text;
+    change((plan) =>
+      text === original
+        ? unedited(plan)
+        : { ...plan, edits: { ...plan.edits, [path]: text } }
+    );
+  };
+  const isChanged = text !== original;
+  return (
+    <section class="narrative editing" aria-label="Program">
+      <div class="file first">
+        <select
+          aria-label="Program"
+          value={path}
+          onChange={({ currentTarget: { value } }) =>
+            change((plan) =>
+              drafts.applyTo({
+                ...plan,
+                run: withProgram(plan.run, {
+                  path: value,
+                  text: plan.edits[value] ?? drafts.text(value) ??
+                    programs[value],
+                }),
+              })
+            )}
+        >
+          {runnablePaths(programs).map((file) => (
+            <option key={file} value={file}>{nameOf(file)}</option>
+          ))}
+          {isModuleFile(path) && <option value={path}>{path}</option>}
+        </select>
+        <span class="small soft" role="status">{isRunning && "running …"}</span>
+        {isChanged && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => write(original)}
+          >
+            Undo my changes
+          </button>
+        )}
+        {otherDraft !== undefined && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => {
+              drafts.restore(path, otherDraft);
+              write(otherDraft);
+            }}
+          >
+            {isChanged ? "Other draft" : "Restore my changes"}
+          </button>
+        )}
+      </div>
+      {isModuleFile(path)
+        ? (
+          <ModulePanel
+            run={plan.run}
+            change={(run) => change((plan) => ({ ...plan, run }))}
+          />
+        )
+        : (
+          <>
+            <Editor
+              name={path}
+              text={text}
+              original={original}
+              mark={mark}
+              run={run}
+              change={write}
+            />
+            {thrown && failure === thrown && (
+              <p class="thrown rest" role="alert">
+                {formatError(thrown, path)}
+              </p>
+            )}
+            <Log lines={log} />
+            <details class="crib rest">
+              <summary>
+                <code>node</code> API reference
+              </summary>
+              <ApiReference />
+            </details>
+          </>
+        )}
+      <p class="below rest">
+        <LessonLink path={path} />
+        {!isModuleFile(path) &&
+          [
+            "The program reruns when you stop typing. ",
+            renderInlineCode(hints[path] ?? KEYS),
+          ]} Is your node written in Go, Rust or C?{" "}
+        <ModuleButton take={takeFile} />
+      </p>
+    </section>
+  );
+}
+
+/**
+ * Renders a link to the program's lesson. The link opens in a new tab, so that
+ * the user can read the lesson next to the editor.
+ */
+function LessonLink({ path }: { readonly path: string }) {
+  const [, step] = /^lessons\/(.+)\.ts$/.exec(path) ?? [];
+  if (step === undefined || findStep(step) === undefined) return null;
+  return (
+    <>
+      <a class="link" href={`#lesson/${step}`} target="_blank">
+        Read the lesson for this program
+      </a>.{" "}
+    </>
+  );
+}
+
+function Log({ lines }: { readonly lines: readonly LogLine[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <details class="log rest">
+      <summary>
+        {counted(lines.length, "line")} logged by the nodes
+      </summary>
+      <pre>
+        {lines.map(({ node, time, text }) =>
+          `${(time / 1000).toFixed(3)} s  ${node}: ${text}\n`
+        )}
+      </pre>
+    </details>
+  );
+}
+
+/** Returns a program's display name, prefixed with its lesson if it has one. */
+function nameOf(path: string): string {
+  const [, lesson] = /^lessons\/(\w+)\//.exec(path) ?? [];
+  return lesson === undefined
+    ? relative("", path)
+    : `${lesson}: ${basename(path)}`;
+}
+
+/**
+ * Prefixes an error with its line number, because the line may be scrolled out
+ * of view.
+ */
+function formatError({ message, file, line }: Failure, path: string): string {
+  if (line === undefined) return message;
+  return `${file === path ? "Line" : `${file}, line`} ${line}: ${message}`;
+}

@@ -1,0 +1,57 @@
+/**
+ * Lists all challenges and their stages, with the learner's progress.
+ *
+ * @module
+ */
+import { allStages, exercises } from "../../../../exercises/exercises.ts";
+import { addressOfStage } from "../../run/routes.ts";
+import { useSavedValues } from "../storage/use_saved_values.ts";
+import { SavedWork } from "./saved_work.ts";
+import { Tick } from "./tick.tsx";
+
+export function ExerciseList() {
+  const work = new SavedWork(useSavedValues());
+  const stages = allStages.map(({ stage }) => stage);
+  const passed = stages.filter((stage) => work.hasPassed(stage)).length;
+  // Continue after the furthest passed stage, or else with a skipped stage.
+  const furthest = stages.findLastIndex((stage) => work.hasPassed(stage));
+  const next = stages.at(furthest + 1) ??
+    stages.find((stage) => !work.hasPassed(stage));
+  return (
+    <main class="contents exercise-list">
+      <h1>Exercises</h1>
+      <p class="lead">
+        Solve each challenge yourself, in TypeScript. The lab tests your code in
+        many simulated runs and shows you the smallest run that fails.
+      </p>
+      <p class="resume">
+        {next && (
+          <a class="do" href={addressOfStage(next)}>
+            {passed === 0 ? "Start" : "Continue"}: {next.title} ({next.id})
+          </a>
+        )}
+        <span class="soft">
+          {passed} of {stages.length}{" "}
+          stages passed. Your work is saved only in this browser.
+        </span>
+      </p>
+      {exercises.map(({ id, challenge, title, stages }) => (
+        <section key={id} aria-label={title}>
+          <h2>{challenge}. {title}</h2>
+          <ol>
+            {stages.map((stage) => (
+              <li key={stage.id}>
+                <a href={addressOfStage(stage)}>{stage.id}: {stage.title}</a>
+                {work.hasPassed(stage) && (
+                  <small>
+                    <Tick /> Passed
+                  </small>
+                )}
+              </li>
+            ))}
+          </ol>
+        </section>
+      ))}
+    </main>
+  );
+}

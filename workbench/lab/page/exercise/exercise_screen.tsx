@@ -1,0 +1,224 @@
+/**
+ * The screen on which the learner solves a stage. It shows the task, the code
+ * and the result as columns, or as tabs if the window is narrow.
+ *
+ * @module
+ */
+import {
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useRef,
+  useState,
+} from "preact/hooks";
+import { type Exercise, type Stage } from "../../../../exercises/exercise.ts";
+import { nextStage } from "../../../../exercises/exercises.ts";
+import { type Catalog } from "../../run/catalog.ts";
+import { withPortableImports } from "../../run/portable_imports.ts";
+import { addressOfStage } from "../../run/routes.ts";
+import { ApiReference } from "../editor/api_reference.tsx";
+import { Editor } from "../editor/editor.tsx";
+import { markOf } from "../editor/error_mark.ts";
+import { type EditorProps } from "../editor/text_editor.ts";
+import { useSavedValues } from "../storage/use_saved_values.ts";
+import { Console } from "./console.tsx";
+import { Result } from "./result.tsx";
+import { SavedWork } from "./saved_work.ts";
+import { Task } from "./task/task.tsx";
+import { TaskFooter } from "./task/task_footer.tsx";
+import { Toolbar } from "./toolbar.tsx";
+import { useCheck } from "./use_check.ts";
+
+const tabs = ["Task", "Code", "Result"] as const;
+type Tab = typeof tabs[number];
+
+interface Props {
+  readonly catalog: Catalog;
+  readonly exercise: Exercise;
+  readonly stage: Stage;
+}
+
+/** Renders a stage. Give each stage its own `key`, so that no state is reused. */
+export function ExerciseScreen({ catalog, exercise, stage }: Props) {
+  const values = useSavedValues();
+  const work = new SavedWork(values);
+  const check = useCheck(stage);
+  const [tab, setTab] = useState<Tab>("Task");
+  const [cursor, setCursor] = useState<EditorProps["cursor"]>();
+  const [isReferenceOpen, setReferenceOpen] = useState(false);
+  const [isConsoleOpen, setConsoleOpen] = useState(false);
+  const [hintRequests, setHintRequests] = useState(0);
+
+  const file = `${exercise.id}.ts`;
+  const starter = withPortableImports(catalog.exerciseFiles[exercise.starter]);
+  // Read the saved code at the time of use, because typing can outpace
+  // rendering.
+  const currentCode = () => work.code(exercise) ?? starter;
+  const code = currentCode();
+  const setCode = (text: string) =>
+    work.setCode(exercise, text === starter ? undefined : text);
+
+  const { status, source, marker, error } = check.state;
+  const mark = useMemo(() => markOf(error, file), [error, file]);
+  const checkedCode = source?.files[file];
+  const isOutdated = checkedCode !== undefined && checkedCode !== code;
+  const isSolved = status === "passed" && !isOutdated;
+  // An ordinary effect runs after the result is painted, so a prompt reload
+  // would lose the pass.
+  useLayoutEffect(() => {
+    if (status === "passed") work.markPassed(stage);
+  }, [status]);
+
+  // The editor marks the lines that have changed since the last failed check.
+  const failedCode = useRef<string>();
+  if (status === "failed") failedCode.current = checkedCode;
+
+  const startCheck = () => {
+    check.check({ main: file, files: { [file]: currentCode() } });
+    // The API reference would cover the console.
+    setReferenceOpen(false);
+    setTab("Result");
+  };
+  useCheckShortcut(startCheck);
+
+  const showHint = () => {
+    work.openNextHint(stage);
+    setHintRequests((count) => count + 1);
+  };
+
+  return (
+    <main class="exercise" data-tab={tab} data-solved={isSolved}>
+      <nav class="exercise-tabs" aria-label="Panes">
+        {tabs.map((name) => (
+          <button
+            key={name}
+            type="button"
+            aria-pressed={name === tab}
+            onClick={() => setTab(name)}
+          >
+            {name}
+          </button>
+        ))}
+      </nav>
+      <Task
+        exercise={exercise}
+        stage={stage}
+        work={work}
+        hintRequests={hintRequests}
+        showHint={showHint}
+      />
+      <TaskFooter
+        exercise={exercise}
+        solution={catalog.exerciseFiles[exercise.solution]}
+        hasPassed={work.hasPassed(stage)}
+        showHint={showHint}
+      />
+      <section class="exercise-code" aria-label="Code">
+        <Toolbar
+          file={file}
+          code={code}
+          problem={values.problem}
+          reset={code === starter ? undefined : () => setCode(starter)}
+        />
+        <Editor
+          name={file}
+          text={code}
+          original={failedCode.current}
+          mark={isOutdated ? undefined : mark}
+          marker={isOutdated ? undefined : marker}
+          cursor={cursor}
+          isUnwrapped
+          change={setCode}
+          run={startCheck}
+        />
+        {isReferenceOpen && (
+          <section
+            class="exercise-reference"
+            aria-label="API reference"
+            tabIndex={0}
+          >
+            <ApiReference />
+          </section>
+        )}
+        <button
+          type="button"
+          class="console-toggle"
+          aria-expanded={isConsoleOpen}
+          hidden={isReferenceOpen}
+          onClick={() => setConsoleOpen(!isConsoleOpen)}
+        >
+          {isConsoleOpen ? "Hide the console" : "Show the console"}
+        </button>
+        <div class="exercise-console" hidden={isReferenceOpen}>
+          <Console check={check} />
+        </div>
+      </section>
+      <div class="exercise-actions">
+        <button
+          type="button"
+          class="link"
+          aria-expanded={isReferenceOpen}
+          onClick={() => {
+            setReferenceOpen(!isReferenceOpen);
+            setTab("Code");
+          }}
+        >
+          {isReferenceOpen ? "Hide API reference" : "API reference"}
+        </button>
+        {status === "checking"
+          ? (
+            <button type="button" class="do outlined stop" onClick={check.stop}>
+              Stop
+            </button>
+          )
+          : <span class="soft">Runs {stage.seeds} seeds (Ctrl+Enter)</span>}
+        <button
+          type="button"
+          class={isSolved ? "do outlined" : "do"}
+          onClick={startCheck}
+        >
+          Check
+        </button>
+      </div>
+      <div class="exercise-result">
+        <Result
+          stage={stage}
+          check={check}
+          hasPassed={work.hasPassed(stage)}
+          isOutdated={isOutdated}
+          showLine={(line) => {
+            setCursor({ line });
+            setTab("Code");
+          }}
+        />
+      </div>
+      {isSolved && <Next stage={stage} />}
+    </main>
+  );
+}
+
+/** Links to the next stage, or to the list after the last stage. */
+function Next({ stage }: { readonly stage: Stage }) {
+  const next = nextStage(stage.id)?.stage;
+  return (
+    <div class="exercise-next">
+      <a class="do" href={next ? addressOfStage(next) : "#exercises"}>
+        {next ? `Next: ${next.title} (${next.id})` : "Show all exercises"}
+      </a>
+    </div>
+  );
+}
+
+/** Handles Ctrl+Enter and Cmd+Enter outside the editor and the dialogs. */
+function useCheckShortcut(startCheck: () => void): void {
+  useEffect(() => {
+    const press = (event: KeyboardEvent) => {
+      if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+      if (event.defaultPrevented || document.querySelector(":modal")) return;
+      event.preventDefault();
+      startCheck();
+    };
+    addEventListener("keydown", press);
+    return () => removeEventListener("keydown", press);
+  }, [startCheck]);
+}

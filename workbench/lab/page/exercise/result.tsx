@@ -1,0 +1,114 @@
+/**
+ * The exercise screen's right column, which shows the result of a check.
+ *
+ * @module
+ */
+import { type Stage } from "../../../../exercises/exercise.ts";
+import { counted } from "../../../../checkers/findings/words.ts";
+import { SentenceText } from "../../../viewer/report/sentence.tsx";
+import { headlineOf } from "../../run/check/headline.ts";
+import { type CheckState } from "../../run/check/stage_check.ts";
+import { Performance } from "./result/performance.tsx";
+import { LineLink, RunView } from "./result/run_view.tsx";
+import { SeedDots } from "./result/seed_dots.tsx";
+import { type Check } from "./use_check.ts";
+
+export interface ResultProps {
+  readonly stage: Stage;
+  readonly check: Check;
+  /** Whether the learner has ever passed the stage. */
+  readonly hasPassed: boolean;
+  /** Whether the editor's text differs from the program that was checked. */
+  readonly isOutdated: boolean;
+  /** Moves the editor's cursor to a line. */
+  readonly showLine: (line: number) => void;
+}
+
+export function Result(
+  { stage, check, hasPassed, isOutdated, showLine }: ResultProps,
+) {
+  const { state, player } = check;
+  const { status, result, error, shown, source, marker } = state;
+  const mood = moodOf(state);
+  const headline = headlineOf(state, hasPassed);
+  // After an edit, the line number may refer to different code.
+  const lineLink = marker && !isOutdated && (
+    <LineLink marker={marker} showLine={showLine} />
+  );
+  return (
+    <section
+      class={`check-result ${mood}`}
+      aria-label="Result"
+      data-status={status}
+    >
+      <div class="scrolled">
+        <header>
+          <p class="small soft">
+            {isOutdated && status !== "idle"
+              ? "You have edited the code since this check."
+              : captionOf(stage, state)}
+          </p>
+          <h2>{headline}</h2>
+          <p class="unseen" role="status">
+            {status === "checking" ? "Checking" : headline}
+          </p>
+          <SeedDots
+            count={stage.seeds}
+            seeds={result?.seeds}
+            selected={shown?.seed}
+            show={check.show}
+          />
+        </header>
+        {status === "idle" && (
+          <p class="note">
+            Check runs your program with{" "}
+            {counted(stage.seeds, "seed")}. Each seed determines the requests,
+            delays and faults of one simulated run. If a run fails, you will see
+            the smallest run that fails in the same way.
+          </p>
+        )}
+        {error && (
+          <p class="note error" role="alert">
+            <SentenceText text={[error.message]} /> {lineLink}
+          </p>
+        )}
+        {shown?.outcome.document && source && (
+          <RunView
+            stage={stage}
+            shown={shown}
+            document={shown.outcome.document}
+            source={source}
+            result={result}
+            player={player}
+            mood={mood}
+          >
+            {lineLink}
+          </RunView>
+        )}
+        {result?.figures && (
+          <Performance
+            stage={stage}
+            figures={result.figures}
+            exceeded={result.exceeded}
+          />
+        )}
+      </div>
+    </section>
+  );
+}
+
+function moodOf({ status, result }: CheckState): string {
+  if (status === "passed") return "good";
+  return status === "failed" || result?.first !== undefined ? "bad" : "";
+}
+
+function captionOf(stage: Stage, { status, result }: CheckState): string {
+  if (status === "stopped") return "The check was stopped.";
+  if (status === "checking" && result?.status === "shrinking") {
+    return "Searching for a smaller failing run …";
+  }
+  if (status === "checking" && result?.status === "measuring") {
+    return "Measuring performance …";
+  }
+  return `Stage ${stage.id}, one run per seed`;
+}

@@ -1,0 +1,85 @@
+/**
+ * Compares a program's figures with a stage's limits and with our solution.
+ *
+ * @module
+ */
+import { type Figures, type Stage } from "../../../../../exercises/exercise.ts";
+import { counted } from "../../../../../checkers/findings/words.ts";
+import { count } from "../../../../viewer/ui/number_format.ts";
+import { benchmarkRun, latencyDefinition } from "../benchmark.ts";
+
+interface Figure {
+  readonly key: keyof Figures;
+  readonly name: string;
+  readonly format: (value: number) => string;
+}
+
+const formatTime = (ms: number): string => `${count(Math.round(ms))} ms`;
+
+const FIGURES: readonly Figure[] = [
+  {
+    key: "msgsPerOp",
+    name: "Messages per operation",
+    format: (value) => `${Number(value.toFixed(2))}`,
+  },
+  { key: "median", name: "Median latency", format: formatTime },
+  { key: "max", name: "Maximum latency", format: formatTime },
+];
+
+export function Performance({ stage, figures, exceeded }: {
+  readonly stage: Stage;
+  readonly figures: Figures;
+  readonly exceeded: readonly (keyof Figures)[];
+}) {
+  const { limits, reference } = stage.benchmark;
+  const { nodeIds, latency } = benchmarkRun(stage);
+  return (
+    <section class="performance" aria-label="Performance">
+      <h3>Performance</h3>
+      <p class="small soft">
+        {exceeded.length > 0 && "Every run was valid. "}
+        {limits === undefined &&
+          `Stage ${stage.id} has no performance limits. `}
+        These figures were measured in a separate run without faults, with{" "}
+        {counted(nodeIds.length, "node")} and{" "}
+        {latency === 0 ? "no" : `a ${latency} ms`} network delay.{" "}
+        {latencyDefinition(stage)}
+      </p>
+      {FIGURES.map(({ key, name, format }) => {
+        const limit = limits?.[key];
+        const isExceeded = exceeded.includes(key);
+        const scale = Math.max(figures[key], reference[key], limit ?? 0) || 1;
+        const percent = (value: number) => `${100 * value / scale}%`;
+        const row = (label: string, value: number, look: string) => (
+          <div class={`figure-row ${look}`}>
+            <span>{label}</span>
+            <span>{format(value)}</span>
+            <span class="track" aria-hidden="true">
+              <i style={{ width: percent(value) }} />
+              {limit !== undefined && <u style={{ left: percent(limit) }} />}
+            </span>
+          </div>
+        );
+        return (
+          <div
+            key={key}
+            class="figure"
+            data-figure={key}
+            data-exceeded={isExceeded}
+          >
+            <p>
+              <b>{name}</b>
+              {limit !== undefined && (
+                <span>
+                  {isExceeded ? "must be below" : "limit"} {format(limit)}
+                </span>
+              )}
+            </p>
+            {row("Your code", figures[key], "yours")}
+            {row("Our solution", reference[key], "ours")}
+          </div>
+        );
+      })}
+    </section>
+  );
+}

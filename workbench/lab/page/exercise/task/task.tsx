@@ -1,0 +1,159 @@
+/**
+ * The exercise screen's left column, which states the task of a stage.
+ *
+ * @module
+ */
+import { useLayoutEffect, useRef } from "preact/hooks";
+import {
+  type Exercise,
+  type Request,
+  type Stage,
+} from "../../../../../exercises/exercise.ts";
+import { addressOfStage } from "../../../run/routes.ts";
+import { renderInlineCode } from "../../inline_code.tsx";
+import { latencyDefinition } from "../benchmark.ts";
+import { type SavedWork } from "../saved_work.ts";
+import { Tick } from "../tick.tsx";
+
+interface Props {
+  readonly exercise: Exercise;
+  readonly stage: Stage;
+  readonly work: SavedWork;
+  /** The number of times that the learner has asked for a hint on this screen. */
+  readonly hintRequests: number;
+  /** Opens the next hint and scrolls to it. */
+  readonly showHint: () => void;
+}
+
+export function Task(props: Props) {
+  const { exercise, stage } = props;
+  return (
+    <section class="exercise-task" aria-label="Task" tabIndex={0}>
+      <p class="breadcrumb">
+        <span>Challenge {exercise.challenge}: {exercise.title}</span>
+        <a class="link" href="#exercises">All</a>
+      </p>
+      <Stepper {...props} />
+      <h1>{stage.title}</h1>
+      {stage.task.map((text) => <p key={text}>{renderInlineCode(text)}</p>)}
+      <Requests title="Requests to handle" requests={stage.requests} />
+      {stage.services && (
+        <Requests title="Requests you can send" requests={stage.services} />
+      )}
+      <Criterion stage={stage} />
+      <Hints {...props} />
+    </section>
+  );
+}
+
+/** Renders a link to each stage of the exercise, with its progress. */
+function Stepper({ exercise, stage: current, work }: Props) {
+  return (
+    <nav aria-label="Stages">
+      <ol class="stepper">
+        {exercise.stages.map((stage) => {
+          const hasPassed = work.hasPassed(stage);
+          const suffix = hasPassed ? ", passed" : "";
+          return (
+            <li key={stage.id} class={hasPassed ? "done" : undefined}>
+              <a
+                href={addressOfStage(stage)}
+                title={stage.title}
+                aria-label={`${stage.id}: ${stage.title}${suffix}`}
+                aria-current={stage === current ? "step" : undefined}
+              >
+                {hasPassed && <Tick />}
+                {stage.id}
+              </a>
+            </li>
+          );
+        })}
+      </ol>
+    </nav>
+  );
+}
+
+function Requests({ title, requests }: {
+  readonly title: string;
+  readonly requests: readonly Request[];
+}) {
+  return (
+    <>
+      <h2>{title}</h2>
+      <dl>
+        {requests.map(({ type, fields, description }) => (
+          <div key={type}>
+            <dt>
+              <code>
+                <b>{type}</b>
+                {fields.length > 0 && ` { ${fields.join(", ")} }`}
+              </code>
+            </dt>
+            <dd>{renderInlineCode(description)}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  );
+}
+
+function Criterion({ stage }: { readonly stage: Stage }) {
+  const { msgsPerOp, median, max } = stage.benchmark.limits ?? {};
+  return (
+    <>
+      <h2>To pass</h2>
+      <ul class="criterion">
+        <li>
+          All {stage.seeds}{" "}
+          runs, each with a different seed, are valid: the checker finds no
+          reply or behavior that violates the task.
+        </li>
+        {msgsPerOp !== undefined && (
+          <li>Nodes send fewer than {msgsPerOp} messages per operation.</li>
+        )}
+        {median !== undefined && (
+          <li>The median latency is below {median} ms.</li>
+        )}
+        {max !== undefined && <li>The maximum latency is below {max} ms.</li>}
+        {(median ?? max) !== undefined && <li>{latencyDefinition(stage)}</li>}
+      </ul>
+    </>
+  );
+}
+
+/** Renders the opened hints and a button that opens the next hint. */
+function Hints({ stage, work, hintRequests, showHint }: Props) {
+  const { hints } = stage;
+  const opened = work.openedHints(stage);
+  // Scroll to the last hint on each request, even if all hints are already
+  // open, because the hints are at the end of the column.
+  const end = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (hintRequests > 0) {
+      end.current?.scrollIntoView({ block: "nearest" });
+    }
+  }, [hintRequests]);
+  return (
+    <>
+      <h2>Hints</h2>
+      <div aria-live="polite">
+        {hints.slice(0, opened).map((hint, i) => (
+          <details key={hint} class="stage-hint" open>
+            <summary>Hint {i + 1} of {hints.length}</summary>
+            <p>{renderInlineCode(hint)}</p>
+          </details>
+        ))}
+      </div>
+      {opened < hints.length && (
+        <button
+          type="button"
+          class="next-hint"
+          onClick={showHint}
+        >
+          Show hint {opened + 1} of {hints.length}
+        </button>
+      )}
+      <div ref={end} class="task-end" />
+    </>
+  );
+}

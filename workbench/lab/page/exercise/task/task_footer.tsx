@@ -1,0 +1,85 @@
+/**
+ * The help that stays visible below the task: the next hint, the reference
+ * solution and the lesson. The solution and the lesson reveal the answer, so
+ * they open only after a confirmation.
+ *
+ * @module
+ */
+import { useState } from "preact/hooks";
+import { type Exercise } from "../../../../../exercises/exercise.ts";
+import { Editor } from "../../editor/editor.tsx";
+import { Confirmation, Dialog } from "../dialog.tsx";
+
+interface Props {
+  readonly exercise: Exercise;
+  /** The source code of the reference solution. */
+  readonly solution: string;
+  /** Whether the learner has passed the current stage. */
+  readonly hasPassed: boolean;
+  /** Opens the next hint and scrolls to it. */
+  readonly showHint: () => void;
+}
+
+type OpenDialog = "confirm solution" | "confirm lesson" | "solution";
+
+export function TaskFooter({ exercise, solution, hasPassed, showHint }: Props) {
+  const [dialog, setDialog] = useState<OpenDialog>();
+  const close = () => setDialog(undefined);
+  const scope = exercise.stages.length > 1
+    ? "every stage of this challenge"
+    : "this challenge";
+  return (
+    <footer class="task-footer">
+      <button type="button" class="link" onClick={showHint}>Hint</button>
+      <p class="soft">The links below are spoilers.</p>
+      <button
+        type="button"
+        class="link"
+        onClick={() => setDialog("confirm solution")}
+      >
+        {hasPassed
+          ? "Compare with our solution"
+          : "Show the reference solution"}
+      </button>
+      <button
+        type="button"
+        class="link"
+        onClick={() => setDialog("confirm lesson")}
+      >
+        Lesson
+      </button>
+      {dialog === "confirm solution" && (
+        <Confirmation
+          title="Show the reference solution?"
+          action="Show the solution"
+          confirm={() => setDialog("solution")}
+          close={close}
+        >
+          The solution reveals the answer to {scope}. Your code will not change.
+        </Confirmation>
+      )}
+      {dialog === "confirm lesson" && (
+        <Confirmation
+          title="Open the lesson?"
+          action="Open the lesson"
+          confirm={() => location.assign(`#lesson/${exercise.lesson}`)}
+          close={close}
+        >
+          The lesson develops the answer to {scope}. Your code will not change.
+        </Confirmation>
+      )}
+      {dialog === "solution" && (
+        <Dialog
+          title={`Reference solution: ${exercise.solution}`}
+          isWide
+          close={close}
+        >
+          <Editor name={exercise.solution} text={solution} isUnwrapped />
+          <footer>
+            <button type="button" class="do" onClick={close}>Close</button>
+          </footer>
+        </Dialog>
+      )}
+    </footer>
+  );
+}

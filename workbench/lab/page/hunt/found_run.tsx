@@ -1,0 +1,81 @@
+/**
+ * A compact view of one run from a hunt (a search over many seeds), with its
+ * verdict and its cluster.
+ *
+ * @module
+ */
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { CauseText } from "../../../viewer/report/cause.tsx";
+import { Player } from "../../../viewer/playback/player.ts";
+import { Picture } from "../../../viewer/pictures/picture.tsx";
+import { SentenceText } from "../../../viewer/report/sentence.tsx";
+import { type RunDocument } from "../../../analysis/run/document.ts";
+import { headlineWithoutFindings } from "../../../viewer/report/summary.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { opensAt } from "../../run/playback.ts";
+import { JobFailed, type ProgramSource } from "../../run/protocol.ts";
+import { play } from "../cluster/play.ts";
+import { JobCancelled, Runner } from "../worker.ts";
+
+/**
+ * Simulates a run again to obtain the data needed to display it. Returns
+ * `undefined` until the simulation finishes.
+ */
+export function useRun(
+  run: SimulatedRun,
+  source: ProgramSource,
+): RunDocument | undefined {
+  const [done, setDone] = useState<
+    { readonly key: string; readonly document?: RunDocument }
+  >();
+  const key = JSON.stringify(run);
+  const runner = useMemo(() => new Runner(), []);
+  useEffect(() => () => runner.close(), [runner]);
+  useEffect(() => {
+    runner.run({ run, source, want: "document" }).then(
+      ({ document }) => setDone({ key, document }),
+      (error) => {
+        // The hunt has already reported the error.
+        if (error instanceof JobCancelled || error instanceof JobFailed) return;
+        throw error;
+      },
+    );
+  }, [key, source, runner]);
+  return done?.key === key ? done.document : undefined;
+}
+
+export function FoundRun({ document }: { readonly document: RunDocument }) {
+  const player = useMemo(() => new Player(), []);
+  const [finding] = document.findings;
+  const subject = finding?.subject?.value;
+  useEffect(() => {
+    play(player, document, opensAt(document));
+    return () => player.pause();
+  }, [player, document]);
+  return (
+    <Picture
+      run={document}
+      player={player}
+      subject={subject}
+      label="Playback of the cluster in this run."
+    />
+  );
+}
+
+/** Renders the headline and the cause of a run's first finding. */
+export function Outcome({ document }: { readonly document: RunDocument }) {
+  const [finding] = document.findings;
+  if (finding === undefined) {
+    return document.forgiven
+      ? <p>{headlineWithoutFindings(document)}.</p>
+      : <p>The checker found no problems.</p>;
+  }
+  return (
+    <>
+      <p class="headline" data-finding={finding.type}>
+        <SentenceText text={finding.headline} />
+      </p>
+      {finding.cause && <CauseText cause={finding.cause} isInLab />}
+    </>
+  );
+}

@@ -1,0 +1,464 @@
+/**
+ * The hunt screen, which runs a program with many seeds, shows each verdict and shrinks failing runs.
+ *
+ * @module
+ */
+import { basename } from "pathe";
+import { type ComponentChildren } from "preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { describeFaultStep } from "../../run/fault_actions.ts";
+import { type Hunter } from "../../run/failure_search.ts";
+import { firstPlan } from "../../run/routes.ts";
+import {
+  isSamePlan,
+  type Plan,
+  planFor,
+  programOf,
+  runOf,
+  unedited,
+} from "../../run/plan.ts";
+import { type ProgramSource } from "../../run/protocol.ts";
+import { describeFaultSettings } from "../../run/run_summary.ts";
+import {
+  firstHeadline,
+  isSameRun,
+  kindsOf,
+  Search,
+  verdictLabel,
+} from "../../run/search.ts";
+import { FoundRun, Outcome, useRun } from "./found_run.tsx";
+import { ShrinkPanel } from "./shrinking.tsx";
+import { SeedGrid } from "./seed_grid.tsx";
+import { useHunter } from "./use_failure_search.ts";
+
+/**
+ * The maximum number of runs in a hunt. Each run is drawn as a square in a
+ * grid.
+ */
+const MAX_RUNS = 10_000;
+/** The default number of runs. */
+const DEFAULT_RUNS = 200;
+/** How many runs are listed for each kind of failure. */
+const RUNS_PER_KIND = 8;
+
+export interface HuntProps {
+  readonly hunter: Hunter;
+  /** The current plan: the settings, program edits and injected faults. */
+  readonly plan: Plan;
+  readonly source: ProgramSource;
+  /**
+   * Shows a run in the lab.
+   *
+   * @param from if given, the run is opened only if `from` is still the current
+   * plan
+   */
+  readonly open: (run: SimulatedRun, from?: Plan) => void;
+  readonly change: (how: (plan: Plan) => Plan) => void;
+  readonly openSettings: () => void;
+}
+
+export function Hunt(props: HuntProps) {
+  const { hunter, plan, source, open } = props;
+  useHunter(hunter);
+  const { search, shrinking } = hunter;
+  const run = baseOf(plan, hunter);
+  // Start the default hunt immediately, so that a new user sees an example.
+  useEffect(() => {
+    if (hunter.search !== undefined) return;
+    if (!isSamePlan(plan, firstPlan("hunt"))) return;
+    hunter.hunt(source, { run, count: DEFAULT_RUNS, stopsAtFirst: false });
+  }, []);
+  // Until the first hunt starts, the grid displays an empty search as a
+  // placeholder.
+  const waiting = useMemo(
+    () => new Search({ run, count: DEFAULT_RUNS, stopsAtFirst: false }),
+    [],
+  );
+  const at = hunter.chosen ?? search?.failures[0];
+  const showsShrinking = shrinking !== undefined &&
+    (!shrinking.isOver || at === search?.indexOf(shrinking.from));
+  return (
+    <main class="screen hunt">
+      <HuntForm {...props} run={run} />
+      <section class="cluster" aria-label="Results by seed">
+        <SeedGrid
+          hunter={hunter}
+          search={search ?? waiting}
+          open={(at) => hunter.choose(at)}
+        />
+        {search && (
+          <div class="opened">
+            {at !== undefined && search.verdicts[at] && (
+              <SelectedRun {...props} search={search} at={at}>
+                {showsShrinking && (
+                  <ShrinkPanel
+                    hunter={hunter}
+                    plan={plan}
+                    open={open}
+                    shrinking={shrinking}
+                  />
+                )}
+                <Kinds
+                  search={search}
+                  open={(at) =>
+                    hunter.choose(at)}
+                />
+              </SelectedRun>
+            )}
+          </div>
+        )}
+      </section>
+    </main>
+  );
+}
+
+function HuntForm(
+  { hunter, plan, source, run, change, openSettings }: HuntProps & {
+    readonly run: SimulatedRun;
+  },
+) {
+  const { search } = hunter;
+  const [count, setCount] = useState(`${search?.count ?? DEFAULT_RUNS}`);
+  const [stopsAtFirst, setStopsAtFirst] = useState(false);
+  const [wantsFuzzing, setWantsFuzzing] = useState(false);
+  const isOver = search?.isOver ?? true;
+  const path = programOf(plan.run);
+  const steps = run.scriptOfFaults?.steps ?? [];
+  // The fuzzer injects its own faults, so it cannot keep the user's.
+  const canFuzz = steps.length === 0;
+  const isFuzzing = wantsFuzzing && canFuzz;
+  return (
+    <form
+      class="narrative"
+      onSubmit={(event) => {
+        event.preventDefault();
+        const seed = search && isSameRun(search.run, run) &&
+            hunter.source === source
+          ? nextBaseSeed(run.seed)
+          : run.seed;
+        const seeded = { ...run, seed };
+        hunter.hunt(source, {
+          run: seeded,
+          count: Number(count),
+          stopsAtFirst,
+          isFuzzing,
+        });
+      }}
+    >
+      <div class="first">
+        <h1>Search for rare bugs</h1>
+        {search && <Tally search={search} number={hunter.searches} />}
+      </div>
+      <div class="rest">
+        <p>
+          A hunt runs the same program {count}{"  "}
+          times, each time with a different seed. The seed determines when
+          requests arrive and which messages are lost.
+        </p>
+        <dl class="asked">
+          <dt>Program</dt>
+          <dd>
+            {basename(path)}
+            {Object.hasOwn(plan.edits, path) && (
+              <>
+                <span class="by-hand">, with your changes.</span>{" "}
+                <button
+                  type="button"
+                  class="link"
+                  onClick={() => change(unedited)}
+                >
+                  Undo my changes
+                </button>
+              </>
+            )}
+          </dd>
+          <dt>Faults</dt>
+          <dd>
+            <button type="button" class="dial" onClick={openSettings}>
+              {describeFaultSettings(run)}
+            </button>
+          </dd>
+          {steps.length > 0 && (
+            <>
+              <dt>In every run</dt>
+              <dd>
+                <ul class="by-hand" aria-label="Faults you injected">
+                  {steps.map((fault, i) => (
+                    <li key={i} data-fault={fault.do}>
+                      You {describeFaultStep(fault)} at{" "}
+                      {(fault.at / 1000).toFixed(2)} s.
+                    </li>
+                  ))}
+                </ul>
+                <button
+                  type="button"
+                  class="link"
+                  onClick={() =>
+                    change((plan) => ({
+                      ...planFor(plan, run),
+                      steps: [],
+                      view: "hunt",
+                    }))}
+                >
+                  Undo these faults
+                </button>
+              </dd>
+            </>
+          )}
+          <dt>
+            <label for="hunt-count">Runs</label>
+          </dt>
+          <dd>
+            <input
+              id="hunt-count"
+              type="number"
+              required
+              min={1}
+              max={MAX_RUNS}
+              step={1}
+              value={count}
+              onInput={({ currentTarget: { value } }) => setCount(value)}
+            />
+          </dd>
+        </dl>
+        <label class="stop">
+          <input
+            type="checkbox"
+            checked={stopsAtFirst || isFuzzing}
+            disabled={isFuzzing}
+            onChange={({ currentTarget: { checked } }) =>
+              setStopsAtFirst(checked)}
+          />{" "}
+          Stop at the first failure
+        </label>
+        {canFuzz && (
+          <div>
+            <label class="stop">
+              <input
+                type="checkbox"
+                checked={wantsFuzzing}
+                onChange={({ currentTarget: { checked } }) =>
+                  setWantsFuzzing(checked)}
+              />{" "}
+              Fuzz: vary load and fault timing
+            </label>
+          </div>
+        )}
+        <OutdatedNotice hunter={hunter} run={run} source={source} />
+        <p class="acts">
+          <button type="submit" class="do">
+            {search === undefined ? "Hunt" : "Hunt again with new seeds"}
+          </button>
+          {!isOver && (
+            <button
+              type="button"
+              class="link"
+              onClick={() => hunter.stop()}
+            >
+              Stop
+            </button>
+          )}
+        </p>
+      </div>
+    </form>
+  );
+}
+
+/**
+ * Returns the next base seed: `a 2` follows `a`, and `a 3` follows `a 2`. A
+ * hunt appends `/1`, `/2` and so on to its base seed.
+ */
+function nextBaseSeed(seed: string): string {
+  const [, base = seed, n = "1"] = /^(.*) (\d+)$/.exec(seed) ?? [];
+  return `${base} ${Number(n) + 1}`;
+}
+
+function Tally(
+  { search, number }: { readonly search: Search; readonly number: number },
+) {
+  const { valid, invalid, unknown, count, done, isOver, error } = search;
+  const quarter = Math.floor(4 * done / count);
+  const loses = [...search.kinds.keys()].every((kind) =>
+    kind === "lost" || kind === "missing"
+  );
+  // Announce the progress to screen readers each time another 25% of the runs
+  // have finished, instead of after every run.
+  const spoken = useMemo(
+    () =>
+      isOver
+        ? `The hunt has finished: ${valid} passed, ${invalid} failed.`
+        : `${quarter * 25}% done`,
+    [search, isOver, quarter],
+  );
+  return (
+    <>
+      <div
+        class="tally"
+        data-hunt={number}
+        data-over={isOver}
+        data-valid={valid}
+        data-invalid={invalid}
+      >
+        <p>
+          <span class="big">{valid}</span>
+          <br />
+          {valid === 1 ? "run passed" : "runs passed"}
+        </p>
+        <p class={invalid > 0 ? "bad" : "soft"}>
+          <span class="big">{invalid}</span>
+          <br />
+          {invalid === 1 ? "run " : "runs "}
+          {loses ? "lost a value" : "failed"}
+        </p>
+        {unknown > 0 && (
+          <p class="soft">
+            <span class="big">{unknown}</span>
+            <br />
+            unknown
+          </p>
+        )}
+      </div>
+      <p class="unseen" role="status">{spoken}</p>
+      {error !== "" && <p class="error-message" role="alert">{error}</p>}
+    </>
+  );
+}
+
+/** Renders the details of the selected run. */
+function SelectedRun(
+  props: HuntProps & {
+    readonly search: Search;
+    readonly at: number;
+    readonly children: ComponentChildren;
+  },
+) {
+  const { hunter, search, at, open, source, children } = props;
+  const run = search.seedOf(at);
+  const document = useRun(run, hunter.source ?? source);
+  const verdict = search.verdicts[at];
+  const fails = verdict !== undefined && verdict.valid !== true;
+  return (
+    <>
+      <div class="narrative">
+        <section aria-label="Selected run">
+          <h2>
+            Run {at + 1} {fails ? "failed" : "passed"}
+          </h2>
+          <div class="outcome" data-findings={verdict?.kinds.join(" ")}>
+            {document ? <Outcome document={document} /> : (
+              <p>
+                {verdict && (firstHeadline(verdict) ?? verdictLabel(verdict))}
+              </p>
+            )}
+          </div>
+          <p>
+            <button type="button" class="do" onClick={() => open(run)}>
+              {fails ? "See how it happened" : "Open this run"}
+            </button>
+          </p>
+          {fails && (
+            <p class="soft">
+              <button
+                type="button"
+                class="link"
+                onClick={() => hunter.shrink(hunter.source ?? source, run)}
+              >
+                Shrink this run
+              </button>{" "}
+              to a minimal example of the failure
+            </p>
+          )}
+        </section>
+        {children}
+      </div>
+      {document ? <FoundRun document={document} /> : <div aria-busy />}
+    </>
+  );
+}
+
+/**
+ * Returns the base run, which a hunt repeats with different seeds. If the plan
+ * describes a run that the previous hunt tried or produced by shrinking,
+ * returns the base run of that hunt.
+ */
+function baseOf(plan: Plan, { search, shrinking }: Hunter): SimulatedRun {
+  const run: SimulatedRun = { ...runOf(plan), journalHash: undefined };
+  if (search === undefined) return run;
+  const isFound = search.indexOf(run) !== undefined ||
+    shrinking?.found.some((failure) => isSameRun(failure.run, run));
+  return isFound ? search.run : run;
+}
+
+/**
+ * Renders a notice if the program or the settings have changed since the hunt
+ * began.
+ */
+function OutdatedNotice({ hunter, run, source }: {
+  readonly hunter: Hunter;
+  readonly run: SimulatedRun;
+  readonly source: ProgramSource;
+}) {
+  const { search } = hunter;
+  if (search === undefined) return null;
+  const settingsChanged = !isSameRun(search.run, run);
+  const changed = [
+    ...(hunter.source === source ? [] : ["the program"]),
+    ...(settingsChanged ? ["the settings"] : []),
+  ];
+  if (changed.length === 0) return null;
+  return (
+    <p class="grey" data-outdated>
+      These results are out of date because {changed.join(" and ")}{" "}
+      changed. Hunt again to update them.
+    </p>
+  );
+}
+
+/**
+ * Renders the failing runs grouped by type of finding, with the most frequent
+ * type first.
+ */
+function Kinds({ search, open }: {
+  readonly search: Search;
+  readonly open: (at: number) => void;
+}) {
+  const kinds = kindsOf(search);
+  if (kinds.length === 0) return null;
+  return (
+    <details>
+      <summary>Failures by finding</summary>
+      <table class="kinds">
+        <thead>
+          <tr>
+            <th class="number">runs</th>
+            <th>finding</th>
+            <th>example runs</th>
+          </tr>
+        </thead>
+        <tbody>
+          {kinds.map(([kind, places]) => (
+            <tr key={kind}>
+              <td class="number">{places.length}</td>
+              <td>{kind}</td>
+              <td>
+                {places.slice(0, RUNS_PER_KIND).map((at) => (
+                  <button
+                    key={at}
+                    type="button"
+                    class="link"
+                    aria-label={`See run ${at + 1}`}
+                    onClick={() => open(at)}
+                  >
+                    {at + 1}
+                  </button>
+                ))}
+                {places.length > RUNS_PER_KIND && <span class="soft">…</span>}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </details>
+  );
+}

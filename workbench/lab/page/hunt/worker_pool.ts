@@ -1,0 +1,75 @@
+/**
+ * A pool of web workers that run simulations with different seeds in parallel,
+ * with one worker per core.
+ *
+ * @module
+ */
+import { inOrder } from "../../../search/seeds.ts";
+import {
+  abortedVerdict,
+  type SeedJob,
+  type Verdict,
+} from "../../../search/verdict.ts";
+import { type SeedRunnerPool } from "../../run/failure_search.ts";
+import {
+  JobFailed,
+  type Outcome,
+  type ProgramSource,
+} from "../../run/protocol.ts";
+import { RunnerQueue } from "./runner_queue.ts";
+
+/**
+ * The outcome of the run for one seed. A run that did not finish has no
+ * measurements.
+ */
+export type SeedOutcome =
+  & Pick<Outcome, "verdict">
+  & Partial<Pick<Outcome, "measured">>;
+
+/**
+ * The inactivity timeout of a run, in ms. It is longer than the timeout for a
+ * run outside the pool, because the pool's workers compete for the CPU.
+ */
+const TIMEOUT = 10_000;
+
+export class WorkerPool implements SeedRunnerPool {
+  readonly #queue = new RunnerQueue(TIMEOUT);
+  readonly size = this.#queue.size;
+
+  /** @param source the program that jobs run by default */
+  constructor(private readonly source: ProgramSource) {}
+
+  /**
+   * Runs one seed when a worker is free. A run that times out counts as a failure.
+   *
+   * @throws {JobFailed} if the program cannot run with any seed
+   * @throws {JobCancelled} if the pool was closed
+   */
+  async run(job: SeedJob): Promise<Verdict> {
+    return (await this.measure(job)).verdict;
+  }
+
+  /** Runs one seed like {@linkcode run} and also returns its measurements. */
+  async measure(
+    { run, faultPlan, want }: SeedJob,
+    source = this.source,
+  ): Promise<SeedOutcome> {
+    try {
+      return await this.#queue.run({ run, faultPlan, want, source });
+    } catch (error) {
+      if (!(error instanceof JobFailed && error.isSeedSpecific)) throw error;
+      return { verdict: abortedVerdict(error.message) };
+    }
+  }
+
+  all<J extends SeedJob>(
+    jobs: Iterable<J>,
+  ): AsyncGenerator<[job: J, verdict: Verdict]> {
+    return inOrder(jobs, (job) => this.run(job), 4 * this.size);
+  }
+
+  /** Cancels all running and queued jobs. */
+  close(): void {
+    this.#queue.close();
+  }
+}

@@ -1,0 +1,189 @@
+/**
+ * The start screen, which shows a live cluster and invites the user to break it.
+ *
+ * @module
+ */
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { say, token } from "../../../checkers/findings/sentence.ts";
+import { PlaybackControls } from "../../viewer/playback/controls.tsx";
+import { Player } from "../../viewer/playback/player.ts";
+import { Ring } from "../../viewer/ring/ring.tsx";
+import { SentenceText } from "../../viewer/report/sentence.tsx";
+import { type Target } from "../../viewer/ring/moment.ts";
+import { LiveCluster } from "../run/live_cluster.ts";
+import { liveCaption } from "../run/live_caption.ts";
+import { hasMouse } from "./has_mouse.ts";
+
+/**
+ * The playback speed, in ms of virtual time per ms of real time. At this speed,
+ * a message takes about a second to arrive.
+ */
+const SPEED = 0.5;
+/** How long the cluster runs before it is first shown, in virtual ms. */
+const WARM_UP = 12_000;
+/** How far the cluster advances when the user steps forward, in virtual ms. */
+const STEP = 300;
+/** How often the caption is updated, in ms. */
+const CAPTION_INTERVAL = 150;
+
+export function Start() {
+  const [live, setLive] = useState<LiveCluster>();
+  useEffect(() => {
+    let isUnmounted = false;
+    const cluster = new LiveCluster();
+    cluster.pass(WARM_UP).then(() => isUnmounted || setLive(cluster));
+    return () => void (isUnmounted = true);
+  }, []);
+  return live === undefined
+    ? <main class="screen start" aria-busy />
+    : <LiveScreen live={live} />;
+}
+
+function LiveScreen({ live }: { readonly live: LiveCluster }) {
+  const [, draw] = useState(0);
+  const [isTouched, touch] = useState(false);
+  const player = useMemo(() => {
+    const player = new Player();
+    let isBusy = false;
+    player.load({
+      duration: Infinity,
+      after(_, passed) {
+        if (!isBusy) {
+          isBusy = true;
+          live.pass(passed * SPEED).then(() => isBusy = false);
+        }
+        return live.now;
+      },
+    }, live.now);
+    return player;
+  }, [live]);
+  useEffect(() => {
+    if (!matchMedia("(prefers-reduced-motion: reduce)").matches) player.play();
+    const timer = setInterval(() => draw((n) => n + 1), CAPTION_INTERVAL);
+    return () => {
+      clearInterval(timer);
+      player.pause();
+    };
+  }, [player]);
+  const act = useMemo(() => (target: Target) => {
+    touch(true);
+    if (target.kind === "node") live.toggleNode(target.node);
+    else if (target.kind === "link") live.toggleLink(target.link);
+    else live.drop(target.message);
+    player.seek(live.now);
+  }, [live, player]);
+  const describeClick = useMemo(
+    () => (target: Target) => describeAction(live, target),
+    [
+      live,
+    ],
+  );
+  const now = useMemo(() => () => live.moment(), [live]);
+  const step = useMemo(() => (time: number, direction: -1 | 1) => {
+    if (direction < 0) return time;
+    live.pass(STEP).then(() => player.seek(live.now));
+    return time;
+  }, [live, player]);
+  const click = hasMouse() ? "Click" : "Tap";
+  const { state, title, next, button, mood } = liveCaption(live, click);
+  const { latest } = live;
+  // The link to the lesson appears when values go missing. Keep showing it
+  // after the cluster recovers.
+  const wasBad = useRef(false);
+  wasBad.current ||= mood === "bad";
+  return (
+    <main class="screen start">
+      <section class="narrative">
+        <div class="first" aria-live="polite">
+          <h1 data-state={state}>{title}</h1>
+          <p class="next">
+            {next}
+            {button === "compare" && (
+              <button
+                type="button"
+                class="do"
+                onClick={() => live.isGossipOn = true}
+              >
+                Turn on gossip
+              </button>
+            )}
+            {button === "learn" && (
+              <a class="do" href="#lesson/broadcast">Build it yourself</a>
+            )}
+          </p>
+          {wasBad.current && (
+            <p class="why">
+              <a href="#lesson/broadcast&claim=2">
+                Why are values lost? See lesson 3
+              </a>
+            </p>
+          )}
+        </div>
+        <p class="just rest">
+          {latest && (
+            <SentenceText
+              text={say`${latest.node} just received ${
+                token(latest.value)
+              } and is sending it to its peers.`}
+            />
+          )}
+        </p>
+        <ul class="ways rest">
+          <li>
+            <a class="do" href="#exercises">Solve the challenges</a>
+          </li>
+          <li>
+            <a href="#lesson/echo">
+              <b>Follow the lessons</b>
+              <span>See each solution built step by step</span>
+            </a>
+          </li>
+          <li>
+            <a href="#exercise/3a">
+              <b>Write your own node</b>
+              <span>Build this cluster from a starter</span>
+            </a>
+          </li>
+          <li>
+            <a href="#hunt">
+              <b>Hunt for a bug</b>
+              <span>Find the one run in a hundred that fails</span>
+            </a>
+          </li>
+        </ul>
+      </section>
+      <section class={`cluster ${mood ?? ""}`} aria-label="The cluster">
+        <Ring
+          now={now}
+          watch={player.watch.bind(player)}
+          label={`Five nodes and the messages between them. ${title}.`}
+          describeClick={describeClick}
+          act={act}
+          invite={isTouched
+            ? undefined
+            : { node: "n1", label: `${click.toLowerCase()} me` }}
+          mood={mood}
+        />
+        <PlaybackControls shape={live.shape()} player={player} step={step} />
+        <p class="terms">
+          The ring around a node shows its values.{" "}
+          <span class="part all">Green: on every node.</span>{" "}
+          <span class="part has">Yellow: still spreading.</span>{" "}
+          <span class="part lacks">Red line: missing.</span>
+        </p>
+      </section>
+    </main>
+  );
+}
+
+/** Returns a label for the effect of clicking a target. */
+function describeAction(live: LiveCluster, target: Target): string {
+  if (target.kind === "message") return "drop it";
+  if (target.kind === "node") {
+    const isDown = live.down.includes(target.node);
+    return `${isDown ? "restart" : "kill"} ${target.node}`;
+  }
+  const [a, b] = target.link;
+  const isCut = live.cuts.some((link) => link.includes(a) && link.includes(b));
+  return `${isCut ? "heal" : "cut"} ${a} – ${b}`;
+}

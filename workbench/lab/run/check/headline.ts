@@ -1,0 +1,41 @@
+/**
+ * Summarizes the state of a check in a few words.
+ *
+ * @module
+ */
+import { counted } from "../../../../checkers/findings/words.ts";
+import { type CheckState } from "./stage_check.ts";
+
+/**
+ * Returns the headline of a check's result.
+ *
+ * @param hasPassed whether the learner has ever passed the stage
+ */
+export function headlineOf(
+  { status, result, error }: CheckState,
+  hasPassed: boolean,
+): string {
+  if (status === "idle") {
+    return hasPassed ? "You passed this stage earlier" : "Not checked yet";
+  }
+  const seeds = result?.seeds ?? [];
+  const failed = seeds.filter(({ status }) => status === "failed").length;
+  const passed = seeds.filter(({ status }) => status === "passed").length;
+  if (failed > 0) {
+    return `${failed} of ${counted(failed + passed, "run")} failed`;
+  }
+  if (error !== undefined) return "A run could not finish";
+  if (result?.first !== undefined) return "A benchmark run failed";
+  if (result !== undefined && result.exceeded.length > 0) {
+    return `${counted(result.exceeded.length, "limit")} exceeded`;
+  }
+  // Before the end, "6 of 100 runs passed" would suggest that 94 runs failed.
+  if (status === "checking") {
+    return passed > 0 ? `Checking … ${passed} passed` : "Checking …";
+  }
+  if (passed === 0) return "No run finished";
+  if (status === "stopped") {
+    return `Stopped after ${counted(passed, "run")} passed`;
+  }
+  return `${passed} of ${counted(seeds.length, "run")} passed`;
+}

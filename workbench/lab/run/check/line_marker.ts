@@ -1,0 +1,78 @@
+/**
+ * Chooses the line of the learner's program that a failure points to.
+ *
+ * @module
+ */
+import { type Finding } from "../../../../checkers/findings/finding.ts";
+import { JournalView } from "../../../analysis/causes/journal_view.ts";
+import { operationsOf } from "../../../analysis/causes/steps.ts";
+import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type Failure, type Outcome } from "../protocol.ts";
+
+/** A line of the learner's program that a failure points to. */
+export interface LineMarker {
+  /** The line number, starting at 1. */
+  readonly line: number;
+  /** A few words to show beside the line, such as `5 dropped`. */
+  readonly label: string;
+}
+
+/**
+ * The anomalies that consist of the content of replies. For other anomalies,
+ * such as a lost value, a reply only reveals a mistake that was made elsewhere.
+ */
+const REPLY_LABELS: ReadonlyMap<string, string> = new Map([
+  ["wrong", "wrong reply"],
+  ["duplicated", "duplicate"],
+]);
+
+/**
+ * Returns the marker for a run's first finding, or undefined if the evidence
+ * does not point to exactly one line.
+ *
+ * @param main the path of the learner's program
+ */
+export function markerOf(
+  { document, sendLines = new Map(), thrown }: Outcome,
+  main: string,
+): LineMarker | undefined {
+  const finding = document?.findings.at(0);
+  if (document === undefined || finding === undefined) return undefined;
+  const mark = (messages: readonly number[], label?: string) => {
+    const [line, ...others] = new Set(messages.map((id) => sendLines.get(id)));
+    const isProven = line !== undefined && others.length === 0;
+    return isProven && label !== undefined ? { line, label } : undefined;
+  };
+  const dropped = droppedIn(finding);
+  return errorMarker(finding.location, main) ??
+    mark(dropped, `${dropped.length} dropped`) ??
+    mark(repliesIn(document, finding), REPLY_LABELS.get(finding.type)) ??
+    errorMarker(thrown, main);
+}
+
+/** Returns the marker for an error, if its location is in the main module. */
+export function errorMarker(
+  { file, line }: Omit<Failure, "message"> = {},
+  main: string,
+): LineMarker | undefined {
+  return file === main && line !== undefined
+    ? { line, label: "error" }
+    : undefined;
+}
+
+/** Returns the IDs of the messages whose loss is part of the proven cause. */
+function droppedIn({ cause }: Finding): number[] {
+  const ids = (cause?.facts ?? []).flatMap((fact) =>
+    fact.kind === "dropped" ? [fact.message] : []
+  );
+  return [...new Set(ids)];
+}
+
+/** Returns the IDs of the replies to a finding's operations. */
+function repliesIn(document: RunDocument, finding: Finding): number[] {
+  const journal = JournalView.of(document);
+  return operationsOf(document, finding)
+    .flatMap((operation) => journal.clientRequest(operation) ?? [])
+    .flatMap((request) => journal.repliesTo(request))
+    .map(({ id }) => id);
+}

@@ -1,0 +1,251 @@
+/**
+ * Checks a learner's program against a stage in the page, and replays the run
+ * that the learner sees.
+ *
+ * @module
+ */
+import { type Stage } from "../../../../exercises/exercise.ts";
+import { messageOf } from "../../../../lib/errors.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { checkStage, stageRun } from "../../../search/exercises/check_stage.ts";
+import { type StageResult } from "../../../search/exercises/stage_result.ts";
+import { inOrder, type Seeds } from "../../../search/seeds.ts";
+import { type SeedJob } from "../../../search/verdict.ts";
+import {
+  type Failure,
+  type Job,
+  JobFailed,
+  type Outcome,
+  type ProgramSource,
+} from "../protocol.ts";
+import { errorMarker, type LineMarker, markerOf } from "./line_marker.ts";
+
+/** The workers that perform a check's jobs. */
+export interface Workers {
+  /** The number of jobs that run in parallel. */
+  readonly size: number;
+  /** Runs a job. `signal` cancels the job unless it has already started. */
+  run(job: Job, signal?: AbortSignal): Promise<Outcome>;
+  /** Cancels all running and queued jobs. */
+  cancel(): void;
+}
+
+/** The run that the result and the console display. */
+export interface ShownRun {
+  /** The reason why this run is displayed. */
+  readonly role: "first" | "smallest" | "chosen" | "sample" | "fixed";
+  /** The stage's seed from which the run derives. */
+  readonly seed: string;
+  readonly run: SimulatedRun;
+  readonly outcome: Outcome;
+}
+
+/** The state of the latest check. */
+export interface CheckState {
+  readonly status: "idle" | "checking" | "stopped" | "passed" | "failed";
+  /** The program that was checked. */
+  readonly source?: ProgramSource;
+  readonly result?: StageResult;
+  /** The reason why the program could not be loaded or run to its end. */
+  readonly error?: Failure;
+  readonly shown?: ShownRun;
+  /** The line to mark. It applies only while the editor contains `source`. */
+  readonly marker?: LineMarker;
+}
+
+/** The number of messages that the nodes may send in even the smallest run. */
+const MIN_MESSAGE_LIMIT = 300_000;
+/**
+ * The number of messages that the nodes may send per operation and pair of
+ * nodes. Flooding with acknowledgments needs two.
+ */
+const MESSAGES_PER_PAIR = 8;
+/**
+ * The number of messages above which a failing run ends the check, because the
+ * remaining seeds and shrinking would take minutes.
+ */
+const LARGE_FAILURE = 50_000;
+/** The number of jobs per worker that are queued ahead of their results. */
+const LOOKAHEAD = 4;
+
+const messageLimit = ({ nodeIds, rate, timeLimit }: SimulatedRun): number =>
+  Math.max(
+    MIN_MESSAGE_LIMIT,
+    MESSAGES_PER_PAIR * nodeIds.length ** 2 * rate * timeLimit,
+  );
+
+const failureOf = (error: unknown): Failure =>
+  error instanceof JobFailed ? error.failure : { message: messageOf(error) };
+
+export class StageCheck {
+  state: CheckState = { status: "idle" };
+  readonly #watchers = new Set<() => void>();
+  #checking = new AbortController();
+  #replaying = new AbortController();
+  /** Whether the learner has chosen a seed since the check began. */
+  #hasChosen = false;
+  /** The first seed that failed in an earlier check. */
+  #failedBefore: string | undefined;
+
+  constructor(
+    private readonly stage: Stage,
+    private readonly workers: Workers,
+  ) {}
+
+  /** Subscribes to changes and returns a function that unsubscribes. */
+  watch(listener: () => void): () => void {
+    this.#watchers.add(listener);
+    return () => this.#watchers.delete(listener);
+  }
+
+  /** Checks a program, replacing any check in progress. */
+  async check(source: ProgramSource): Promise<void> {
+    this.stop();
+    this.#checking = new AbortController();
+    const { signal } = this.#checking;
+    this.#hasChosen = false;
+    this.#failedBefore =
+      this.state.result?.seeds.find(({ status }) => status === "failed")
+        ?.seed ??
+        this.#failedBefore;
+    this.state = { status: "checking", source };
+    this.#update({});
+    let result: StageResult | undefined;
+    try {
+      result = await checkStage(this.stage, {
+        program: source.main,
+        runner: this.#seeds(source),
+        signal,
+        onProgress: (progress) => signal.aborted || this.#progress(progress),
+      });
+    } catch (error) {
+      if (signal.aborted) return;
+      this.#cancel();
+      result = this.state.result;
+      // A failing run that is already known is more useful than this error.
+      if (result?.first === undefined) return this.#fail(error);
+      return await this.#finish(result);
+    }
+    if (!signal.aborted) await this.#finish(result);
+  }
+
+  /** Stops the check and keeps its results so far. */
+  stop(): void {
+    this.#cancel();
+    if (this.state.status === "checking") this.#update({ status: "stopped" });
+  }
+
+  /** Displays a seed's run. The first failing seed shows its smallest run. */
+  async show(seed: string): Promise<void> {
+    const { result, status, shown } = this.state;
+    const showsSmallest = status !== "checking" &&
+      seed === result?.first?.run.seed && shown?.role !== "smallest";
+    this.#hasChosen = true;
+    if (showsSmallest) await this.#replayFailure(result);
+    else await this.#replay("chosen", seed);
+  }
+
+  #cancel(): void {
+    this.#checking.abort();
+    this.#replaying.abort();
+    this.workers.cancel();
+  }
+
+  #progress(result: StageResult): void {
+    const { first } = result;
+    const isNew = first !== undefined && !this.state.result?.first;
+    this.#update({ result });
+    if (!isNew) return;
+    if (first.verdict.messages > LARGE_FAILURE) {
+      this.#cancel();
+      this.#finish(result);
+    } else if (!this.#hasChosen) {
+      this.#replay("first", first.run.seed, first.run);
+    }
+  }
+
+  async #finish(result: StageResult): Promise<void> {
+    const status = result.status === "passed" ? "passed" : "failed";
+    this.#update({ status, result });
+    if (this.#hasChosen) return;
+    if (result.first !== undefined) await this.#replayFailure(result);
+    else if (this.#failedBefore) {
+      await this.#replay("fixed", this.#failedBefore);
+    } else await this.#replay("sample", result.seeds[0].seed);
+  }
+
+  #fail(error: unknown): void {
+    const failure = failureOf(error);
+    const { status, source } = this.state;
+    this.#update({
+      status: status === "checking" ? "failed" : status,
+      error: failure,
+      shown: undefined,
+      marker: source && errorMarker(failure, source.main),
+    });
+  }
+
+  async #replayFailure({ first, smallest }: StageResult): Promise<void> {
+    if (first === undefined) return;
+    const isShrunk = smallest !== undefined && smallest !== first;
+    const role = isShrunk ? "smallest" : "first";
+    await this.#replay(role, first.run.seed, (smallest ?? first).run);
+  }
+
+  /** Runs a seed again to record everything that the screen displays. */
+  async #replay(
+    role: ShownRun["role"],
+    seed: string,
+    derived?: SimulatedRun,
+  ): Promise<void> {
+    const { source } = this.state;
+    if (source === undefined) return;
+    const run = derived ?? stageRun(this.stage, source.main, seed);
+    this.#replaying.abort();
+    this.#replaying = new AbortController();
+    const { signal } = this.#replaying;
+    try {
+      const outcome = await this.workers.run({
+        run,
+        source,
+        want: "document",
+        wantsOrigins: true,
+        maxMessages: messageLimit(run),
+      }, signal);
+      if (signal.aborted) return;
+      this.#update({
+        shown: { role, seed, run, outcome },
+        marker: markerOf(outcome, source.main),
+        error: undefined,
+      });
+    } catch (error) {
+      if (!signal.aborted) this.#fail(error);
+    }
+  }
+
+  #seeds(source: ProgramSource): Seeds {
+    const { workers } = this;
+    return {
+      async *all<J extends SeedJob>(jobs: Iterable<J>) {
+        // The shrinker stops reading at the first failure, which makes the
+        // jobs that are still queued unnecessary.
+        const reading = new AbortController();
+        const verdictOf = async ({ run, want, wantsFigures }: J) => {
+          const maxMessages = messageLimit(run);
+          const job = { run, want, wantsFigures, source, maxMessages };
+          return (await workers.run(job, reading.signal)).verdict;
+        };
+        try {
+          yield* inOrder(jobs, verdictOf, LOOKAHEAD * workers.size);
+        } finally {
+          reading.abort();
+        }
+      },
+    };
+  }
+
+  #update(changes: Partial<CheckState>): void {
+    this.state = { ...this.state, ...changes };
+    for (const listener of this.#watchers) listener();
+  }
+}

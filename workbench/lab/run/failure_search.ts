@@ -1,0 +1,195 @@
+/**
+ * Runs a program with many seeds to find failing runs, and shrinks those runs
+ * to smaller examples. This module is independent of the web workers and the
+ * user interface.
+ *
+ * @module
+ */
+import { messageOf } from "../../../lib/errors.ts";
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { type Seeds } from "../../search/seeds.ts";
+import {
+  type Failure,
+  Shrinker,
+  UNKNOWN_IS_NOT_SHRUNK,
+} from "../../search/shrinker.ts";
+import { type SeedJob, shortHash, type Verdict } from "../../search/verdict.ts";
+import { fuzz } from "./fuzzing.ts";
+import { type ProgramSource } from "./protocol.ts";
+import { Search, type SearchOptions } from "./search.ts";
+import { type Shrinking } from "./shrinking.ts";
+
+/** A pool that runs seeds in parallel, such as {@linkcode WorkerPool}. */
+export interface SeedRunnerPool extends Seeds {
+  /** The number of seeds that run concurrently. */
+  readonly size: number;
+  /**
+   * Runs one seed. Rejects if the program cannot run or the pool was closed.
+   */
+  run(job: SeedJob): Promise<Verdict>;
+  /** Cancels all jobs. */
+  close(): void;
+}
+
+export class Hunter {
+  /** The latest search. */
+  search: Search | undefined;
+  /** The number of searches so far. */
+  searches = 0;
+  /** The program that the latest search ran. */
+  source: ProgramSource | undefined;
+  /** The index of the selected seed. */
+  chosen: number | undefined;
+  /** The state of the latest attempt to shrink a run. */
+  shrinking: Shrinking | undefined;
+  #searchPool: SeedRunnerPool | undefined;
+  #shrinkPool: SeedRunnerPool | undefined;
+  readonly #watchers = new Set<() => void>();
+
+  /** @param now returns the real time, in ms */
+  constructor(
+    private readonly runsOf: (source: ProgramSource) => SeedRunnerPool,
+    private readonly now = () => performance.now(),
+  ) {}
+
+  /**
+   * Calls `changed` after every change. Returns a function that unsubscribes.
+   */
+  watch(changed: () => void): () => void {
+    this.#watchers.add(changed);
+    return () => this.#watchers.delete(changed);
+  }
+
+  choose(at: number | undefined): void {
+    this.chosen = at;
+    this.#notify();
+  }
+
+  /** Starts a new search, replacing any search in progress. */
+  async hunt(source: ProgramSource, options: SearchOptions): Promise<void> {
+    this.stop();
+    this.stopShrinking();
+    const runs = this.#searchPool = this.runsOf(source);
+    const search = this.search = new Search(options);
+    this.searches++;
+    this.source = source;
+    this.chosen = undefined;
+    this.shrinking = undefined;
+    this.#notify();
+    const begun = this.now();
+    const lane = async () => {
+      for (let at = search.begin(); at !== undefined; at = search.begin()) {
+        this.#notify();
+        const verdict = await runs.run({ run: search.seedOf(at) });
+        if (search.isOver) return;
+        search.end(at, verdict);
+        search.took = this.now() - begun;
+      }
+    };
+    try {
+      if (options.isFuzzing) {
+        await fuzz(search, runs, () => {
+          search.took = this.now() - begun;
+          this.#notify();
+        });
+      } else {
+        await Promise.all(Array.from({ length: runs.size }, lane));
+      }
+    } catch (error) {
+      // Stopping the search cancels its jobs, which then reject. Ignore those
+      // errors.
+      if (!search.isOver) search.error = messageOf(error);
+    }
+    search.isOver = true;
+    search.running.clear();
+    runs.close();
+    this.#notify();
+  }
+
+  /** Stops the search and keeps its results. */
+  stop(): void {
+    if (this.search) this.search.isOver = true;
+    this.#searchPool?.close();
+  }
+
+  /**
+   * Shrinks a failing run.
+   *
+   * @returns the smallest failing run, or `undefined` if the run is not invalid or
+   * shrinking is interrupted
+   */
+  async shrink(
+    source: ProgramSource,
+    from: SimulatedRun,
+  ): Promise<Failure | undefined> {
+    this.stopShrinking();
+    const runs = this.#shrinkPool = this.runsOf(source);
+    const found: Failure[] = [];
+    let count = 0;
+    const publish = (more: Partial<Shrinking> = {}) => {
+      if (this.#shrinkPool !== runs) return;
+      const isOver = false;
+      this.shrinking = {
+        from,
+        found: [...found],
+        runs: count,
+        isOver,
+        ...more,
+      };
+      this.#notify();
+    };
+    const seeds: Seeds = {
+      async *all(jobs) {
+        for await (const result of runs.all(jobs)) {
+          count++;
+          publish();
+          yield result;
+        }
+      },
+    };
+    publish();
+    try {
+      // Confirm that the run still fails, because the program may have changed
+      // since the failure was found.
+      const verdict = await runs.run({ run: from });
+      if (verdict.valid !== false) {
+        const error = verdict.valid === true
+          ? "This run now passes, so there is nothing to shrink."
+          : UNKNOWN_IS_NOT_SHRUNK;
+        publish({ isOver: true, error });
+        return undefined;
+      }
+      found.push({ run: from, verdict });
+      publish();
+      const shrinker = new Shrinker(seeds, found[0], (smaller) => {
+        found.push(smaller);
+        publish();
+      });
+      await shrinker.shrink();
+      const { smallest } = shrinker;
+      const last = await runs.run({ run: smallest.run, want: "hash" });
+      publish({ isOver: true, hash: shortHash(last) });
+      return this.#shrinkPool === runs ? smallest : undefined;
+    } catch (error) {
+      publish({ isOver: true, error: messageOf(error) });
+      return undefined;
+    } finally {
+      runs.close();
+    }
+  }
+
+  /** Stops shrinking and keeps the smaller failing runs found so far. */
+  stopShrinking(): void {
+    const runs = this.#shrinkPool;
+    this.#shrinkPool = undefined;
+    runs?.close();
+    const { shrinking } = this;
+    if (shrinking === undefined || shrinking.isOver) return;
+    this.shrinking = { ...shrinking, isOver: true };
+    this.#notify();
+  }
+
+  #notify(): void {
+    for (const changed of [...this.#watchers]) changed();
+  }
+}

@@ -1,0 +1,63 @@
+/**
+ * Runs a hunt with the fuzzer. The faults in the settings become the claims.
+ *
+ * @module
+ */
+import { Fuzzer } from "../../search/fuzz/fuzzer.ts";
+import {
+  defaultSearchSpace,
+  type SearchSpace,
+} from "../../search/fuzz/search_space.ts";
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { type SeedRunner } from "../../search/seeds.ts";
+import { STEPS_FILE } from "./plan.ts";
+import { type Search } from "./search.ts";
+
+/** The largest run, in requests. The page must be able to draw every run. */
+const MAX_REQUESTS = 512;
+
+function searchSpaceOf(run: SimulatedRun): SearchSpace {
+  const base: SimulatedRun = {
+    ...run,
+    keepOps: undefined,
+    keepFaults: undefined,
+    // These requirements are tied to the faults of the original settings.
+    recoversWithin: undefined,
+    failoverWithin: undefined,
+    availability: run.availability === "total" ? "total" : undefined,
+  };
+  // A lesson's program may be written for one cluster size or topology.
+  return {
+    ...defaultSearchSpace(base, Object.keys(run.own)),
+    fixed: ["nodeIds"],
+    maxRequests: MAX_REQUESTS,
+  };
+}
+
+/**
+ * Adds runs to a search until one fails or the search is stopped or full.
+ *
+ * @param onRun called after each run
+ */
+export async function fuzz(
+  search: Search,
+  runner: Pick<SeedRunner, "size" | "run">,
+  onRun: () => void,
+): Promise<void> {
+  const mayStart = (number: number) => !search.isOver && number <= search.count;
+  for await (
+    const { job, verdict } of new Fuzzer(searchSpaceOf(search.run)).run(
+      runner,
+      mayStart,
+    )
+  ) {
+    if (search.isOver) return;
+    const { adversary, ...rest } = verdict;
+    const steps = adversary?.steps ?? [];
+    const scriptOfFaults = steps.length > 0
+      ? { file: STEPS_FILE, steps }
+      : undefined;
+    search.addFuzzed({ ...job.run, scriptOfFaults }, rest);
+    onRun();
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * Chooses the caption that describes the current state of the demo cluster on
+ * the start screen.
+ *
+ * @module
+ */
+import { counted } from "../../../checkers/findings/words.ts";
+import {
+  list,
+  plain,
+  type Sentence,
+} from "../../../checkers/findings/sentence.ts";
+import { type LiveCluster } from "./live_cluster.ts";
+
+export interface LiveCaption {
+  /** The condition of the cluster that the caption describes. */
+  readonly state:
+    | "healthy"
+    | "down"
+    | "partitioned"
+    | "catching-up"
+    | "forgotten"
+    | "missing"
+    | "converged";
+  readonly title: string;
+  /** A hint about what to do next. */
+  readonly next: string;
+  /**
+   * The button that replaces the hint: "compare" turns on gossip and "learn"
+   * opens the lesson.
+   */
+  readonly button?: "compare" | "learn";
+  readonly mood?: "good" | "bad";
+}
+
+const toText = (sentence: Sentence): string => plain(sentence);
+
+/**
+ * Returns the caption for the cluster's current state.
+ *
+ * @param click the verb to use in hints: `Click`, or `Tap` on a device without
+ * a mouse
+ */
+export function liveCaption(live: LiveCluster, click: string): LiveCaption {
+  const { down, cuts, lacking, isGossipOn } = live;
+  const [[node, count] = ["", 0]] = lacking;
+  const sum = lacking.reduce((sum, [, count]) => sum + count, 0);
+  const mood = sum > 0 ? "bad" : undefined;
+  if (down.length > 0) {
+    const isOne = down.length === 1;
+    return {
+      state: "down",
+      title: `${toText(list(down))} ${isOne ? "is" : "are"} down. ` +
+        `Messages sent to ${isOne ? "it" : "them"} are lost`,
+      next: `${click} ${isOne ? "it" : "them"} again to restart ${
+        isOne ? "it" : "them"
+      }.`,
+      mood,
+    };
+  }
+  if (cuts.length > 0) {
+    return {
+      state: "partitioned",
+      title: `${toText(list(cuts[0]))} cannot reach each other`,
+      next: `${click} the link again to heal it.`,
+      mood,
+    };
+  }
+  const values = counted(sum, "value");
+  if (sum > 0 && isGossipOn) {
+    return {
+      state: "catching-up",
+      title: `${node} is asking its peers for the values it missed`,
+      next: `${values} left to recover.`,
+      mood,
+    };
+  }
+  if (sum > 0) {
+    return {
+      state: live.hasForgotten(node) ? "forgotten" : "missing",
+      title: live.hasForgotten(node)
+        ? `${node} has restarted, but it lost all its values`
+        : count === 1
+        ? `${node} missed a value, and no node will resend it`
+        : `${node} missed ${count} values, and no node will resend them`,
+      next: "",
+      button: "compare",
+      mood,
+    };
+  }
+  if (isGossipOn) {
+    return {
+      state: "converged",
+      title: "Every node has caught up through gossip",
+      next: "",
+      button: "learn",
+      mood: "good",
+    };
+  }
+  return {
+    state: "healthy",
+    title: "Five nodes share every value they receive",
+    next: `${click} a node to kill it.`,
+  };
+}

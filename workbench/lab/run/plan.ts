@@ -1,0 +1,215 @@
+/**
+ * A plan describes what the lab runs: the settings, the edited programs and the
+ * manual faults (faults that the user injected). The URL encodes the whole
+ * plan, so anyone who opens the URL gets the same run.
+ *
+ * @module
+ */
+import { relative } from "pathe";
+import {
+  type Claim,
+  claimArguments,
+  type Step,
+} from "../../../lessons/lesson.ts";
+import { parseRun, wordsFor } from "../../cluster/run/run_flags.ts";
+import {
+  type FaultStep,
+  formatFaultScript,
+  parseFaultScript,
+} from "../../cluster/nemeses/fault_script.ts";
+import { pipeBytes } from "../../analysis/run/streams.ts";
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { isSameRun } from "./search.ts";
+
+/** A run with the user's edits and manual faults. */
+export interface Plan {
+  /** The settings, without the manual faults. */
+  readonly run: SimulatedRun;
+  /** The manual faults, in time order. */
+  readonly steps: readonly FaultStep[];
+  /** The source code of the edited programs, by path. */
+  readonly edits: Readonly<Record<string, string>>;
+  readonly view: View;
+  /** The open lesson step, such as `broadcast/1_tell_all`. */
+  readonly lesson?: string;
+  /** The exercise stage whose check produced the run, such as `3c`. */
+  readonly stage?: string;
+}
+
+/** The way that a run is displayed. `story` is the run's report. */
+export type View = "play" | "story" | "hunt" | "compare";
+
+/** Returns the path of a run's program, relative to the project root. */
+export const programOf = (run: SimulatedRun): string =>
+  relative("", run.program);
+
+/**
+ * The name of the file in which the user saves a plan's manual faults, for use
+ * on the command line.
+ */
+export const STEPS_FILE = "faults.jsonl";
+
+/** Returns a plan's run, including its manual faults. */
+export const runOf = ({ run, steps }: Plan): SimulatedRun =>
+  steps.length === 0
+    ? run
+    : { ...run, scriptOfFaults: { file: STEPS_FILE, steps } };
+
+/**
+ * Returns the plan for a run that was derived from `plan`, for example by
+ * changing the seed. The new plan keeps the edits of `plan` and takes its
+ * manual faults from the run's fault script.
+ */
+export const planFor = (plan: Plan, run: SimulatedRun): Plan => ({
+  ...plan,
+  run: { ...run, scriptOfFaults: undefined, journalHash: undefined },
+  steps: run.scriptOfFaults?.steps ?? [],
+  view: "play",
+});
+
+/**
+ * Returns whether two plans run the same programs with the same settings and
+ * faults.
+ */
+export const isSamePlan = (a: Plan, b: Plan): boolean =>
+  isSameRun(runOf(a), runOf(b)) &&
+  JSON.stringify(a.edits) === JSON.stringify(b.edits);
+
+/** Returns a copy of the plan with an additional manual fault. */
+export const withStep = (plan: Plan, step: FaultStep): Plan => ({
+  ...plan,
+  steps: [...plan.steps, step].sort((a, b) => a.at - b.at),
+});
+
+/** Returns a copy of the plan without the edits to its main program. */
+export function unedited(plan: Plan): Plan {
+  const { [programOf(plan.run)]: _, ...edits } = plan.edits;
+  return { ...plan, edits };
+}
+
+/** Creates a plan from the command-line arguments of `simulate`. */
+export const planOf = (words: readonly string[]): Plan => ({
+  run: parseRun(words),
+  steps: [],
+  edits: {},
+  view: "play",
+});
+
+/** Creates the plan for a claim, which is one of a lesson's example runs. */
+export const planForClaim = (
+  step: Step,
+  claim: Claim,
+  lesson?: string,
+): Plan => ({
+  // A browser cannot read the fault script's file, so pass its steps directly.
+  ...planOf(claimArguments(step, { ...claim, faults: undefined })),
+  steps: claim.faults?.steps ?? [],
+  lesson,
+});
+
+/**
+ * Returns a copy of the plan with some flags overridden. `flags` maps flag names, without dashes, to values. An empty value, or "false" for a switch, clears the flag.
+ *
+ * @throws {UsageError} if a flag or value is invalid
+ */
+export function withFlags(plan: Plan, flags: URLSearchParams): Plan {
+  const words = wordsFor(plan.run);
+  const end = words.indexOf("--");
+  const [current, rest] = end < 0
+    ? [words, []]
+    : [words.slice(0, end), words.slice(end)];
+  const overrides = [...flags].flatMap(([name, value]) =>
+    value === "true" ? [`--${name}`] : [`--${name}=${value}`]
+  );
+  // If a flag appears twice, the last value wins.
+  return { ...plan, run: parseRun([...current, ...overrides, ...rest]) };
+}
+
+const views: readonly View[] = ["play", "story", "hunt", "compare"];
+const [STEPS, CODE, LESSON] = ["steps", "code", "lesson"];
+const STAGE = "stage";
+
+/** Encodes a plan as a URL hash. */
+export async function addressOf(plan: Plan): Promise<string> {
+  const { run, steps, edits, view, lesson, stage } = plan;
+  const parts = [wordsFor(run).map(encodeURIComponent).join("+")];
+  if (lesson !== undefined) parts.push(`${LESSON}=${lesson}`);
+  if (stage !== undefined) parts.push(`${STAGE}=${stage}`);
+  if (steps.length > 0) {
+    parts.push(`${STEPS}=${await deflated(formatFaultScript(steps))}`);
+  }
+  if (Object.keys(edits).length > 0) {
+    parts.push(`${CODE}=${await deflated(JSON.stringify(edits))}`);
+  }
+  return `#${view}/${parts.join("&")}`;
+}
+
+/**
+ * Decodes a plan from a URL hash.
+ *
+ * @returns `undefined` if the hash does not contain a plan
+ * @throws {Error} if the hash is truncated or damaged
+ */
+export async function planIn(hash: string): Promise<Plan | undefined> {
+  const slash = hash.indexOf("/");
+  const view = views.find((name) => hash.slice(1, slash) === name);
+  if (view === undefined) return undefined;
+  const [words, ...parts] = hash.slice(slash + 1).split("&");
+  const given = new Map(parts.map((part): [string, string] => {
+    const [name, value = ""] = part.split(/=(.*)/s);
+    return [name, value];
+  }));
+  const steps = given.get(STEPS);
+  const code = given.get(CODE);
+  const stage = given.get(STAGE);
+  if (words === "") return undefined;
+  return {
+    run: parseRun(words.split("+").map(decodeURIComponent)),
+    steps: steps === undefined ? [] : parseFaultScript(await inflated(steps)),
+    edits: code === undefined ? {} : editsIn(JSON.parse(await inflated(code))),
+    view,
+    lesson: given.get(LESSON),
+    ...stage !== undefined && { stage },
+  };
+}
+
+/**
+ * Returns the entries of `value` whose values are strings. The edits must be
+ * validated because they come from a URL, which is untrusted input.
+ */
+function editsIn(value: unknown): Record<string, string> {
+  if (typeof value !== "object" || value === null) return {};
+  return Object.fromEntries(
+    Object.entries(value).filter((entry): entry is [string, string] =>
+      typeof entry[1] === "string"
+    ),
+  );
+}
+
+async function deflated(text: string): Promise<string> {
+  const bytes = await pipeBytes(
+    new CompressionStream("deflate"),
+    new TextEncoder().encode(text),
+  );
+  const binary = Array.from(bytes, (byte) => String.fromCharCode(byte)).join(
+    "",
+  );
+  return btoa(binary).replaceAll("+", "-").replaceAll("/", "_")
+    .replace(/=+$/, "");
+}
+
+/** Reverses {@linkcode deflated}. Throws if the text is damaged. */
+async function inflated(text: string): Promise<string> {
+  try {
+    const binary = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
+    const bytes = await pipeBytes(
+      new DecompressionStream("deflate"),
+      Uint8Array.from(binary, (character) => character.charCodeAt(0)),
+    );
+    return new TextDecoder().decode(bytes);
+  } catch {
+    throw new Error(
+      "it is damaged or truncated. Check that you copied all of it.",
+    );
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * Adjusts a run's settings when the user selects another program, workload, challenge or fault, so that the combination still makes sense.
+ *
+ * @module
+ */
+import { resolve } from "pathe";
+import { camel } from "../../flags/flags.ts";
+import { lessons } from "../../../lessons/lessons.ts";
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { parseRun } from "../../cluster/run/run_flags.ts";
+import { knownWorkload } from "../../cluster/workloads/by_name.ts";
+import {
+  type Challenge,
+  runArguments,
+} from "../../cluster/workloads/challenges.ts";
+import { planForClaim, programOf } from "./plan.ts";
+
+/**
+ * A program's path, relative to the project root, and its current source code.
+ */
+export interface ProgramFile {
+  readonly path: string;
+  readonly text: string;
+}
+
+/**
+ * Returns the workload that a program serves. The name comes from the program's
+ * `serve()` call or, failing that, from the lesson that uses the program.
+ */
+export function workloadOf({ path, text }: ProgramFile): string | undefined {
+  const [, served = ""] = /\bserve\(\s*["'`]([\w-]+)["'`]/.exec(text) ?? [];
+  if (knownWorkload(served) !== undefined) return served;
+  const step = lessons.flatMap(({ steps }) => steps)
+    .find(({ program }) => program === path);
+  return step && planForClaim(step, step.claims[0]).run.workload;
+}
+
+/** Switches a run to another workload, with that workload's default flags. */
+export function withWorkload(
+  run: SimulatedRun,
+  workload: string,
+): SimulatedRun {
+  const flags = knownWorkload(workload)?.flags ?? {};
+  return {
+    ...run,
+    workload,
+    own: Object.fromEntries(
+      Object.entries(flags).map((
+        [flag, definition],
+      ) => [camel(flag), definition.default]),
+    ),
+  };
+}
+
+/**
+ * Sets a run's fault kinds. The first fault can take up to twice the fault
+ * interval to occur. If the run could end before then, the interval is reduced
+ * to a quarter of the time limit.
+ */
+export function withFaults(
+  run: SimulatedRun,
+  nemesis: SimulatedRun["nemesis"],
+): SimulatedRun {
+  const { nemesisInterval, timeLimit } = run;
+  const mayMiss = nemesis.length > 0 && 2 * nemesisInterval > timeLimit;
+  return {
+    ...run,
+    nemesis,
+    nemesisInterval: mayMiss ? timeLimit / 4 : nemesisInterval,
+  };
+}
+
+/**
+ * Switches a run to another program and its workload, and clears the program's
+ * arguments.
+ */
+export function withProgram(
+  run: SimulatedRun,
+  program: ProgramFile,
+): SimulatedRun {
+  const workload = workloadOf(program) ?? run.workload;
+  const same = workload === run.workload ? run : withWorkload(run, workload);
+  return { ...same, program: resolve(program.path), args: [] };
+}
+
+/**
+ * Switches a run to the short version of a challenge, keeping the run's seed.
+ * The current program is kept if it serves the challenge's workload. Otherwise,
+ * the run uses the project's solution to the challenge.
+ */
+export function withChallenge(
+  run: SimulatedRun,
+  challenge: Challenge,
+  text: string,
+): SimulatedRun {
+  const path = programOf(run);
+  const challengeRun = parseRun([
+    ...runArguments(challenge, "short"),
+    "--program",
+    challenge.script,
+    "--seed",
+    run.seed,
+  ]);
+  const served = workloadOf({ path, text }) ?? challengeRun.workload;
+  return served === challengeRun.workload
+    ? { ...challengeRun, program: run.program, args: run.args }
+    : challengeRun;
+}

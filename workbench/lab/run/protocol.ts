@@ -1,0 +1,143 @@
+/**
+ * The messages between the page and its workers. The page requests one run at a time, and the worker reports its progress and then the outcome.
+ *
+ * @module
+ */
+import { type RunDocument } from "../../analysis/run/document.ts";
+import { type Measured } from "../../store/figures.ts";
+import { type FaultPlan } from "../../cluster/adversary/fault_plan.ts";
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { type Verdict } from "../../search/verdict.ts";
+
+/** A program, as source files or as a compiled WebAssembly module. */
+export interface ProgramSource {
+  /** Path of the module whose default export is the node's program. */
+  readonly main: string;
+  /**
+   * The source code of every module outside the library, keyed by its path
+   * relative to the project root.
+   */
+  readonly files: Readonly<Record<string, string>>;
+  /** The WebAssembly modules, by file name. */
+  readonly compiled?: Readonly<Record<string, WebAssembly.Module>>;
+}
+
+/** A run for a worker to perform. */
+export interface Job {
+  readonly run: SimulatedRun;
+  /** A plan for faults that are chosen while the run is in progress. */
+  readonly faultPlan?: FaultPlan;
+  readonly source: ProgramSource;
+  /**
+   * The output to return in addition to the verdict: the data that the page
+   * needs to display the run (`document`), a hash of the message journal, or a
+   * human-readable trace.
+   */
+  readonly want?: "document" | "hash" | "trace";
+  /** Whether to add the run's performance figures to the verdict. */
+  readonly wantsFigures?: true;
+  /**
+   * Whether to find the source line of each message, and the node and time of
+   * each unhandled rejection. This is slow, but it does not change the run.
+   */
+  readonly wantsOrigins?: true;
+  /** The number of messages after which the worker abandons the run. */
+  readonly maxMessages?: number;
+  /**
+   * The virtual time, in ms, after which the worker reports each message just
+   * before delivering it. If the program hangs, the last report identifies the
+   * message that it was handling.
+   */
+  readonly reportDeliveriesFrom?: number;
+}
+
+/** A message from the page to a worker. */
+export interface Request {
+  readonly id: number;
+  readonly job: Job;
+}
+
+/** An error in a program, with its location if known. */
+export interface Failure {
+  /** The message to show to the user. */
+  readonly message: string;
+  readonly file?: string;
+  /** The line number, starting at 1. */
+  readonly line?: number;
+  /** The column number, starting at 1. */
+  readonly column?: number;
+}
+
+/**
+ * The error for a job that cannot be completed. Its message is shown to the
+ * user.
+ */
+export class JobFailed extends Error {
+  override readonly name = "JobFailed";
+  constructor(
+    readonly failure: Failure,
+    /**
+     * Whether the failure may depend on the job's seed, as when a run hangs.
+     */
+    readonly isSeedSpecific = false,
+  ) {
+    super(failure.message);
+  }
+}
+
+/** The result of a job. */
+export interface Outcome {
+  readonly verdict: Verdict;
+  /**
+   * The data that the page needs to display the run, if the job requested it.
+   */
+  readonly document?: RunDocument;
+  readonly measured: Measured;
+  /** The first {@linkcode MAX_LOG} lines that the nodes logged. */
+  readonly log: readonly LogLine[];
+  /**
+   * The line of the main module that sent each message, by journal ID, if the
+   * job requested it. Messages whose line is unknown are absent.
+   */
+  readonly sendLines?: ReadonlyMap<number, number>;
+  /** The first error that the program threw. */
+  readonly thrown?: Failure;
+  /** The real time that the run took, in ms. */
+  readonly took: number;
+}
+
+/** A line that a node logged. */
+export interface LogLine {
+  /** The node's ID, or `program` if the node is unknown. */
+  readonly node: string;
+  /** The virtual time, in ms. */
+  readonly time: number;
+  readonly text: string;
+  /** Whether the line reports an error. */
+  readonly isError?: true;
+}
+
+export const MAX_LOG = 1000;
+
+/** A message from a worker to the page. */
+export type Answer =
+  | { readonly kind: "ready" }
+  /** The run has reached the virtual time `time`, in ms. */
+  | { readonly id: number; readonly kind: "progress"; readonly time: number }
+  /**
+   * The run has ended and its history is being checked, so the page's timeout
+   * for detecting a hung program no longer applies.
+   */
+  | { readonly id: number; readonly kind: "judging"; readonly time: number }
+  /**
+   * A message is about to be delivered to a node. See {@linkcode Job.reportDeliveriesFrom}.
+   */
+  | {
+    readonly id: number;
+    readonly kind: "next";
+    readonly time: number;
+    readonly node: string;
+    readonly what: string;
+  }
+  | { readonly id: number; readonly kind: "done"; readonly outcome: Outcome }
+  | { readonly id: number; readonly kind: "failed"; readonly failure: Failure };

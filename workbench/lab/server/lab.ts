@@ -1,0 +1,147 @@
+/**
+ * The `lab` command, which serves the lab and the stored runs to a browser.
+ *
+ * @module
+ */
+import { existsSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { messageOf } from "../../../lib/errors.ts";
+import { calledAs } from "../../flags/called_as.ts";
+import { number, toggle, UsageError } from "../../flags/flags.ts";
+import { type CommandModule } from "../../flags/command_module.ts";
+import { Arguments, type Command } from "../../flags/arguments.ts";
+import { RunError } from "../../cluster/nodes/node_host.ts";
+import { bundle, isBundled } from "../../bundles/bundle.ts";
+import { authorOf } from "../../store/run_folder.ts";
+import { openInBrowser } from "./browser.ts";
+import { listen, type Listening } from "./listen.ts";
+import { createLabHandler, type Handler } from "./server.ts";
+
+const MAX_PORT = 65535;
+const PORT_RANGE = `a port number from 0 to ${MAX_PORT}`;
+
+const flags = {
+  "port": number("natural", {
+    value: "N",
+    help: "port to listen on (localhost only); 0 picks a free port",
+    default: 8400,
+  }, PORT_RANGE),
+  "no-open": toggle("print the address without opening a browser"),
+};
+
+const syntax: Command = {
+  name: "lab",
+  synopsis: "[STORE FOLDER] [--port N] [--no-open]",
+  description:
+    "Serves the lessons, live clusters and stored runs to a browser.",
+  flags,
+  takesPositionals: true,
+};
+
+export const command: CommandModule = { syntax, run: labCommand };
+
+/**
+ * Parses the command's arguments. Throws a `UsageError` if they are invalid.
+ */
+function parseLabOptions(args: readonly string[]) {
+  const given = new Arguments(args, syntax);
+  const { port, noOpen } = given.values(flags);
+  const [folder, extra] = given.words;
+  if (extra !== undefined) {
+    throw new UsageError(`lab takes at most one folder, but also got ${extra}`);
+  }
+  if (port > MAX_PORT) {
+    throw new UsageError(`--port requires ${PORT_RANGE}, got "${port}"`);
+  }
+  return { folder, port, noOpen };
+}
+
+/** The bundles that the lab serves. */
+const pages = ["runs", "app", "editor", "worker"] as const;
+
+/**
+ * Serves the lab until `signal` is aborted.
+ *
+ * @throws {UsageError} if the store does not exist
+ * @throws {RunError} if the port is in use
+ */
+export async function labCommand(
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
+  const { folder, port, noOpen } = parseLabOptions(args);
+  const store = resolve(folder ?? "store");
+  if (folder !== undefined) checkStore(folder);
+  makePages(console.error);
+  signal.throwIfAborted(); // stderr may have been closed
+  let handler: Handler | undefined;
+  const server = await listenOn(port, signal, (request) => {
+    handler ??= createLabHandler(store, server.port);
+    return handler(request);
+  });
+  const address = `http://127.0.0.1:${server.port}/`;
+  console.log(
+    `The lab: ${address}playground/\nAll runs: ${address}\nPress Ctrl-C to stop.`,
+  );
+  // The address has already been printed, so the lab is usable even if no
+  // browser opens.
+  if (!noOpen) await openInBrowser(`${address}playground/`);
+  await server.finished;
+  return 0;
+}
+
+/**
+ * Builds the JavaScript bundles before the first request arrives. Prints a
+ * notice if any bundle is not cached, because building takes a few seconds.
+ */
+export function makePages(
+  print: (line: string) => void,
+  maker = { isBundled, bundle },
+): void {
+  if (!pages.every(maker.isBundled)) {
+    print(
+      "Building the lab's pages. This takes a few seconds the first time …",
+    );
+  }
+  for (const page of pages) maker.bundle(page);
+}
+
+/**
+ * Starts the server. Throws a `RunError` if the port is in use or the process
+ * is not allowed to listen on it.
+ */
+async function listenOn(
+  port: number,
+  signal: AbortSignal,
+  handle: Handler,
+): Promise<Listening> {
+  try {
+    return await listen(port, signal, handle);
+  } catch (error) {
+    const isTaken = error instanceof Error && "code" in error &&
+      error.code === "EADDRINUSE";
+    const reason = isTaken
+      ? "it is already in use, possibly by another lab"
+      : messageOf(error);
+    throw new RunError(
+      `Cannot listen on port ${port}: ${reason}. Choose another port with ` +
+        `${calledAs("lab")} --port N, or use --port 0 for any free port.`,
+    );
+  }
+}
+
+/**
+ * Throws a `UsageError` if the folder does not exist, or if it is the folder of
+ * a single run rather than a store of runs.
+ */
+function checkStore(folder: string): void {
+  if (!existsSync(folder) || !statSync(folder).isDirectory()) {
+    throw new UsageError(`there is no folder ${folder}`);
+  }
+  if (authorOf(folder) !== undefined) {
+    throw new UsageError(
+      `${folder} is a single run, but the lab requires a folder of runs, such as store. ` +
+        `To view this run, use ${calledAs("workbench report")} ${folder}`,
+    );
+  }
+}

@@ -1,0 +1,325 @@
+/**
+ * Lists the runs in a store, newest first, and caches their summaries.
+ *
+ * @module
+ */
+import { statSync } from "node:fs";
+import { lstat, readdir, readFile } from "node:fs/promises";
+import { basename } from "node:path";
+import { messageOf } from "../../../lib/errors.ts";
+import { type ListedRun } from "../../analysis/run/listing.ts";
+import { describeConstantFaults } from "../../viewer/report/summary.ts";
+import { forgivenIn } from "../../store/figures.ts";
+import { type Finding } from "../../../checkers/findings/finding.ts";
+import {
+  type Described,
+  findingsOf,
+} from "../../../checkers/findings/from_prose.ts";
+import { plain, type Sentence } from "../../../checkers/findings/sentence.ts";
+import { truncate } from "../../../checkers/util/truncate.ts";
+import { type Validity } from "../../../checkers/result.ts";
+import { readJepsenResults, readJepsenSetup } from "../../store/jepsen_run.ts";
+import {
+  findFailedChecks,
+  formatFailedCheck,
+  msgsPerOp,
+  stableLatencies,
+} from "../../store/maelstrom_results.ts";
+import { numberOf, validityOf } from "../../store/read_edn.ts";
+import { authorOf, dateOf, isInProgress } from "../../store/run_folder.ts";
+
+/**
+ * The time that one call to `list` may spend reading runs, in ms. The remaining
+ * runs are read by later calls.
+ */
+const BUDGET = 300;
+
+/**
+ * The maximum size of a results.json file that the list reads, in bytes. If the
+ * file is larger, the results can be viewed only in the run's report.
+ */
+const MAX_RESULTS = 50 << 20;
+
+interface CacheEntry {
+  /**
+   * The sizes and modification times of the files that the summary came from.
+   */
+  readonly mark: string;
+  readonly run: ListedRun;
+}
+
+/** The runs in a folder such as `store/`. */
+export class Runs {
+  readonly #cache = new Map<string, CacheEntry>();
+
+  /** @param store the absolute path of the folder, which need not exist */
+  constructor(readonly store: string) {}
+
+  /**
+   * Returns the runs, newest first. Runs that could not be read within the time
+   * budget have the state `unread`.
+   *
+   * @param budget the maximum time to spend reading uncached runs, in ms
+   */
+  async list(budget = BUDGET): Promise<ListedRun[]> {
+    const ids = (await this.#ids()).toSorted(byDate);
+    const runs: ListedRun[] = [];
+    let spent = 0;
+    for (const id of ids) {
+      const mark = fingerprintOf(`${this.store}/${id}`);
+      let run = this.#cached(id, mark);
+      if (run === undefined && spent < budget) {
+        const begin = performance.now();
+        run = await this.#read(id, mark);
+        spent += performance.now() - begin;
+      } else if (run === undefined) {
+        run = { ...nameOf(id), author: "workbench", state: "unread" };
+      }
+      if (run !== undefined) runs.push(run);
+    }
+    const gone = new Set(this.#cache.keys()).difference(new Set(ids));
+    for (const id of gone) this.#cache.delete(id);
+    return runs;
+  }
+
+  /** Returns the run with this ID, or `undefined` if there is none. */
+  async find(id: string): Promise<ListedRun | undefined> {
+    const ids = await this.#ids();
+    if (!ids.includes(id)) return undefined;
+    const mark = fingerprintOf(`${this.store}/${id}`);
+    return this.#cached(id, mark) ?? await this.#read(id, mark);
+  }
+
+  /**
+   * Returns the IDs of the runs, which are the `workload/name` paths of the
+   * folders two levels below the store. Symbolic links are not followed.
+   */
+  async #ids(): Promise<string[]> {
+    const workloads = await foldersIn(this.store);
+    const ids = await Promise.all(workloads.map(async (workload) => {
+      const names = await foldersIn(`${this.store}/${workload}`);
+      return names.map((name) => `${workload}/${name}`);
+    }));
+    return ids.flat();
+  }
+
+  /** Returns a run's cached summary, if it is still current. */
+  #cached(id: string, mark: string): ListedRun | undefined {
+    const known = this.#cache.get(id);
+    return known?.mark === mark && known.run.state !== "under way"
+      ? known.run
+      : undefined;
+  }
+
+  async #read(id: string, mark: string): Promise<ListedRun | undefined> {
+    const run = await readRun(`${this.store}/${id}`, id);
+    if (run !== undefined) this.#cache.set(id, { mark, run });
+    return run;
+  }
+}
+
+/** Orders runs by the date in their folder names, newest first. */
+function byDate(a: string, b: string): number {
+  const [x, y] = [a, b].map((id) => dateOf(basename(id)) ?? "");
+  return x === y ? (a < b ? 1 : -1) : x < y ? 1 : -1;
+}
+
+async function foldersIn(path: string): Promise<string[]> {
+  try {
+    const entries = await readdir(path, { withFileTypes: true });
+    return entries.filter((entry) => entry.isDirectory()).map(({ name }) =>
+      name
+    );
+  } catch {
+    return []; // The folder does not exist or has just been removed.
+  }
+}
+
+/**
+ * Returns a fingerprint that changes when a run's result files or folder are
+ * modified. The function is synchronous because, with thousands of runs, the
+ * overhead of promises would exceed the cost of the system calls.
+ */
+function fingerprintOf(folder: string): string {
+  const found = ["results.json", "results.edn", ""].map((name) =>
+    statSync(`${folder}/${name}`, { throwIfNoEntry: false })
+  );
+  return found.map((stats) => `${stats?.mtimeMs}/${stats?.size}`).join();
+}
+
+const nameOf = (id: string) => ({
+  id,
+  workload: id.split("/")[0],
+  date: dateOf(basename(id)),
+});
+
+/** Reads a run's summary. Returns `undefined` if the folder is not a run. */
+async function readRun(
+  folder: string,
+  id: string,
+): Promise<ListedRun | undefined> {
+  const name = nameOf(id);
+  try {
+    const author = authorOf(folder);
+    if (author === undefined) {
+      return name.date === undefined ? undefined : {
+        ...name,
+        author: "workbench",
+        state: isInProgress(folder) ? "under way" : "damaged",
+        told: "The run's folder contains no recognized files.",
+      };
+    }
+    return author === "workbench"
+      ? { ...name, ...await readWorkbenchRun(folder) }
+      : { ...name, ...readJepsenRun(folder) };
+  } catch (error) {
+    const told = messageOf(error);
+    return { ...name, author: "workbench", state: "damaged", told };
+  }
+}
+
+type RunSummary = Omit<ListedRun, "id" | "date" | "workload"> & {
+  readonly workload?: string;
+};
+
+async function readWorkbenchRun(folder: string): Promise<RunSummary> {
+  const author = "workbench";
+  const results = await lstat(`${folder}/results.json`).catch(() => undefined);
+  if (results === undefined) {
+    return isInProgress(folder)
+      ? { author, state: "under way", told: "The run is still in progress." }
+      : {
+        author,
+        state: "damaged",
+        told: "The run did not finish, so it has no results.json.",
+      };
+  }
+  if (results.size > MAX_RESULTS) {
+    throw new RangeError(
+      `The run's results.json is too large to list (${results.size >> 20} MB).`,
+    );
+  }
+  const result = await readObject(folder, "results.json");
+  const options = await readObject(folder, "test.json");
+  const latencies = objectOf(result.latencies);
+  const workload = objectOf(result.workload);
+  const quantiles = workload.stableLatencies === undefined
+    ? latencies
+    : objectOf(workload.stableLatencies);
+  const { nodeIds, nemesis, seed, bin, program = bin } = options;
+
+  return {
+    author,
+    state: "judged",
+    valid: validity(result.valid),
+    workload: text(options.workload),
+    nodes: Array.isArray(nodeIds) ? nodeIds.length : undefined,
+    nemesis: Array.isArray(nemesis) ? nemesis.join(", ") : undefined,
+    faults: Array.isArray(nemesis) ? nemesis.map(String) : undefined,
+    mishaps: describeConstantFaults({
+      pLoss: numberOf(options.pLoss),
+      pDuplicate: numberOf(options.pDuplicate),
+      clockSkew: numberOf(options.clockSkew),
+    }),
+    forgiven: forgivenIn(workload),
+    seed: text(seed),
+    msgsPerOp: numberOf(objectOf(objectOf(result.net).servers).msgsPerOp),
+    median: numberOf(quantiles["0.5"]),
+    max: numberOf(quantiles["1"]),
+    ...summarize(findingsOf(describedOf(result))),
+    program: typeof program === "string" ? basename(program) : undefined,
+  };
+}
+
+/**
+ * Returns the headline of the first finding, both as a structured `Sentence`
+ * and as plain text.
+ */
+function summarize(
+  [first, ...others]: readonly Pick<Finding, "headline">[],
+): Pick<ListedRun, "headline" | "told"> {
+  const headline = sentenceOf(first?.headline);
+  if (headline === undefined) return { headline, told: undefined };
+  const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+  return { headline, told: plain(headline) + more };
+}
+
+/**
+ * Returns the result fields that describe problems, skipping fields that are
+ * not lists.
+ */
+function describedOf(result: Readonly<Record<string, unknown>>): Described {
+  const listOf = (value: unknown) => Array.isArray(value) ? value : undefined;
+  return {
+    findings: listOf(result.findings),
+    explanation: listOf(result.explanation),
+    stories: listOf(result.stories),
+  };
+}
+
+/** Validates a headline, because a stored file may contain anything. */
+function sentenceOf(value: unknown): Sentence | undefined {
+  if (!Array.isArray(value)) return undefined;
+  return value.map((part) =>
+    typeof part === "string" ? part : { value: objectOf(part).value }
+  );
+}
+
+/**
+ * Reads a JSON object. If that fails, the error names the file and the problem.
+ */
+async function readObject(
+  folder: string,
+  name: string,
+): Promise<Readonly<Record<string, unknown>>> {
+  try {
+    const value: unknown = JSON.parse(
+      await readFile(`${folder}/${name}`, "utf8"),
+    );
+    if (typeof value === "object" && value !== null) return objectOf(value);
+    throw new TypeError("expected a JSON object");
+  } catch (error) {
+    throw new TypeError(
+      `Cannot read the run's ${name}: ${messageOf(error)}`,
+    );
+  }
+}
+
+function readJepsenRun(folder: string): RunSummary {
+  const { workload, nodes } = readJepsenSetup(folder);
+  const about = { author: "jepsen", workload } as const;
+  const results = readJepsenResults(folder);
+  if (results === undefined) {
+    const told = "The run was not checked, so it has no results.edn.";
+    return { ...about, state: "damaged", told };
+  }
+  const stable = stableLatencies(results);
+  return {
+    ...about,
+    state: "judged",
+    valid: validityOf(results["valid?"]),
+    nodes: nodes.length > 0 ? nodes.length : undefined,
+    msgsPerOp: msgsPerOp(results),
+    median: numberOf(stable["0.5"]),
+    max: numberOf(stable["1"]),
+    ...summarize(
+      findFailedChecks(results).map((complaint) => ({
+        headline: [oneLine(formatFailedCheck(complaint))],
+      })),
+    ),
+  };
+}
+
+/** The maximum length of the headline of a Maelstrom run, in characters. */
+const MAX_HEADLINE = 200;
+
+const oneLine = (text: string): string =>
+  truncate(text.replaceAll(/\s+/g, " "), MAX_HEADLINE);
+
+const objectOf = (value: unknown): Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null ? { ...value } : {};
+
+const text = (value: unknown) => typeof value === "string" ? value : undefined;
+
+const validity = (value: unknown): Validity =>
+  typeof value === "boolean" ? value : "unknown";

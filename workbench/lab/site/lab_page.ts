@@ -1,0 +1,164 @@
+/**
+ * Builds the lab's HTML page, which embeds the worker's code, the programs and the lessons.
+ *
+ * @module
+ */
+import { VIEWER_STYLE_SHEETS } from "../../viewer/report/style_sheets.ts";
+import { readdirSync, readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { lessons } from "../../../lessons/lessons.ts";
+import { exercises } from "../../../exercises/exercises.ts";
+import { type Catalog } from "../run/catalog.ts";
+import { calledAs } from "../../flags/called_as.ts";
+import { bundle, escapeInlineScript } from "../../bundles/bundle.ts";
+import { glossaryIn, withGlossary } from "./glossary.ts";
+import { lessonHtml } from "./lesson_html.ts";
+import { programsIn, ReadFiles } from "./program_files.ts";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+
+/**
+ * Returns the Content Security Policy of the page and its workers. The only URL
+ * that scripts may fetch is the server's list of programs. The page runs
+ * untrusted programs, and the browser enforces this policy even if a program
+ * bypasses the worker's own checks (see workbench/lab/worker/guard.ts).
+ */
+export const playgroundPolicy = (host: PlaygroundHost): string =>
+  [
+    "default-src 'none'",
+    "script-src 'self' blob: 'wasm-unsafe-eval'",
+    "worker-src blob:",
+    "style-src 'self'",
+    // Browsers add style attributes when the user types in editable content.
+    "style-src-attr 'unsafe-inline'",
+    "img-src data:",
+    `connect-src ${host === "files" ? "'none'" : host.programs}`,
+    "base-uri 'none'",
+    "form-action 'none'",
+  ].join("; ");
+
+/**
+ * Returns the contents of the lab's files, keyed by file name. All of the files
+ * must be served from the same folder.
+ */
+export const playgroundFiles = (
+  host: PlaygroundHost,
+): Readonly<Record<string, string>> => ({
+  "index.html": playgroundPage(host),
+  "app.js": bundle("app"),
+  "editor.js": bundle("editor"),
+  "app.css": playgroundStyle(),
+});
+
+/**
+ * The page's host: a static file server, or the lab's server, which also lists
+ * the user's programs.
+ */
+export type PlaygroundHost = "files" | {
+  /**
+   * The URL of the list of programs. It must be absolute because a Content
+   * Security Policy cannot contain relative URLs.
+   */
+  readonly programs: string;
+};
+
+export function playgroundPage(host: PlaygroundHost): string {
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta http-equiv="Content-Security-Policy" content="${playgroundPolicy(host)}">
+<meta name="host" content="${host === "files" ? host : "lab"}">
+<meta name="simulate" content="${
+    host === "files"
+      ? "./run.sh workbench simulate"
+      : calledAs("workbench simulate")
+  }">
+<link rel="icon" href="data:,">
+<link rel="stylesheet" href="app.css">
+<title>Gossip Glomers: the lab</title>
+</head>
+<body>
+<div id="page"><p class="loading">Loading the lab …</p></div>
+<noscript>The lab requires JavaScript, because it runs clusters in this page.</noscript>
+<script type="text/plain" id="worker">${
+    escapeInlineScript(bundle("worker"))
+  }</script>
+<script type="application/json" id="catalog">${
+    JSON.stringify(catalog()).replaceAll("<", "\\u003c")
+  }</script>
+<script type="module" src="app.js"></script>
+</body>
+</html>
+`;
+}
+
+const styles = [
+  ...VIEWER_STYLE_SHEETS,
+  "workbench/lab/page/lab.css",
+  "workbench/lab/page/exercise/exercise.css",
+  "workbench/lab/page/exercise/result/result.css",
+];
+
+export const playgroundStyle = (): string =>
+  styles.map((path) => readFileSync(`${root}${path}`, "utf8")).join("\n");
+
+/**
+ * Returns the source code of the solutions, starters and lesson programs, and
+ * the HTML of the lesson pages.
+ */
+export function catalog(): Catalog {
+  const pages = filesIn("lessons").filter((path) => /\/\d\w*\.md$/.test(path));
+  const glossary = glossaryIn(files.read(`${root}docs/glossary.md`));
+  return {
+    programs: read(programs()),
+    exerciseFiles: read(
+      exercises.flatMap(({ starter, solution }) => [starter, solution]),
+    ),
+    pages: Object.fromEntries(
+      Object.entries(read(pages)).map(([path, text]) => [
+        path,
+        withGlossary(lessonHtml(text), glossary),
+      ]),
+    ),
+  };
+}
+
+/**
+ * Returns the paths of the solutions, the lessons' programs, and the modules
+ * that those programs share.
+ */
+const programs = (): string[] => [
+  ...readdirSync(root).filter((name) =>
+    name.endsWith(".ts") && name !== "glomers.ts"
+  ),
+  ...filesIn("lessons").filter((path) =>
+    path.endsWith(".ts") &&
+    files.read(root + path).includes('/lib/maelstrom.ts";')
+  ),
+  ...lessons.flatMap(({ steps, exercise }) => [...steps, exercise])
+    .map(({ program }) => program),
+];
+
+const files = new ReadFiles();
+
+/**
+ * Returns the current source of the programs in {@linkcode catalog} and in
+ * `mine/`.
+ */
+export const currentPrograms = (): Catalog["programs"] =>
+  read([
+    ...programs(),
+    ...programsIn(`${root}mine`).map((path) => path.slice(root.length)),
+  ]);
+
+const filesIn = (folder: string): string[] =>
+  readdirSync(root + folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => `${entry.parentPath}/${entry.name}`.slice(root.length));
+
+const read = (paths: readonly string[]): Record<string, string> =>
+  Object.fromEntries(
+    paths.toSorted().map((path) => [path, files.read(root + path)]),
+  );

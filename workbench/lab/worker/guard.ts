@@ -1,0 +1,61 @@
+/**
+ * Prevents a program that runs in a worker from accessing the machine, the page
+ * and the network. This guard catches only accidental access. Protection
+ * against malicious programs comes from the page's Content Security Policy.
+ *
+ * @module
+ */
+import { installVirtualGlobals } from "../../cluster/globals/virtual_globals.ts";
+import {
+  type Functions,
+  guardFunctions,
+  guardValues,
+  guardWeb,
+  MESSAGES,
+  navigatorPrototype,
+  subtleCrypto,
+  type Values,
+} from "../../search/web_guard.ts";
+
+export { caught, start } from "../../search/web_guard.ts";
+
+const functions: Functions = [
+  ...subtleCrypto(undefined),
+  [
+    globalThis,
+    "",
+    "XMLHttpRequest WebTransport WebSocketStream postMessage",
+    MESSAGES,
+  ],
+  [
+    globalThis,
+    "",
+    "importScripts Notification requestAnimationFrame createImageBitmap FontFace " +
+    "webkitRequestFileSystem webkitRequestFileSystemSync " +
+    "webkitResolveLocalFileSystemURL webkitResolveLocalFileSystemSyncURL",
+    undefined,
+  ],
+];
+
+const values: Values = [
+  [globalThis, "", "fonts", undefined],
+  [
+    navigatorPrototype,
+    "navigator.",
+    "appVersion connection deviceMemory hid mediaCapabilities onLine " +
+    "permissions platform serial serviceWorker storage storageBuckets usb " +
+    "userAgent userAgentData",
+    undefined,
+  ],
+];
+
+/**
+ * Installs the virtual globals and the guard. Call this once, after the worker
+ * has saved references to the globals that it needs, because both replace them.
+ */
+export function install(): void {
+  installVirtualGlobals();
+  guardWeb();
+  guardFunctions(functions);
+  guardValues(values);
+}

@@ -1,0 +1,213 @@
+/**
+ * Performs one job for the page: loads the program, runs it in virtual time and returns the outcome.
+ *
+ * @module
+ */
+import { plain } from "../../../checkers/findings/sentence.ts";
+import { reported } from "../../../checkers/findings/stories.ts";
+import { sha256 } from "@noble/hashes/sha2";
+import { bytesToHex } from "@noble/hashes/utils";
+import {
+  journalLine,
+  type JournalSink,
+} from "../../cluster/network/journal.ts";
+import { LiveDocument, measured } from "../../store/live_document.ts";
+import { trace } from "../../store/trace.ts";
+import { type Verdict, verdictOf } from "../../search/verdict.ts";
+import {
+  simulateLoaded,
+  type Simulation,
+} from "../../cluster/run/simulation.ts";
+import { RunError } from "../../cluster/nodes/node_host.ts";
+import { isModulePath } from "../../cluster/user_file.ts";
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { type Workload } from "../../cluster/workloads/workload.ts";
+import { workloadSpecs } from "../../cluster/workloads/mod.ts";
+import { figuresOfRun } from "../../search/run_figures.ts";
+import {
+  type Failure,
+  type Job,
+  MAX_LOG,
+  type Outcome,
+} from "../run/protocol.ts";
+import { compiledIn } from "./compiled.ts";
+import * as guard from "./guard.ts";
+import { loadSource, withProgramPaths } from "./program.ts";
+import { RunLog } from "./run_log.ts";
+import { SendLines } from "./send_lines.ts";
+import { StartupErrors } from "./startup_errors.ts";
+import { StormDetector } from "./storm_detector.ts";
+import { afterUncaughtReports, listenForUncaught } from "./uncaught.ts";
+
+// Save a reference to the real clock before the guard (see guard.ts) replaces
+// it.
+const clock = performance.now.bind(performance);
+
+/** Callbacks that receive the progress of a run. */
+export interface Listener {
+  /** Called periodically with the virtual time, in ms. */
+  progressed(time: number): void;
+  /** Called when the run has ended and checking begins. */
+  judging(time: number): void;
+  /**
+   * Called before a message is delivered to a node. `what` is the message's
+   * text.
+   */
+  delivering(time: number, node: string, what: string): void;
+}
+
+/** The interval between progress reports, in ms. */
+const PROGRESS = 100;
+
+/**
+ * Runs a job.
+ *
+ * @throws {ProgramError} if the program cannot be loaded, is refused at startup
+ * or sends more messages than the job allows
+ * @throws {RunError} if the lab does not support the run's settings
+ */
+export async function perform(job: Job, listener: Listener): Promise<Outcome> {
+  const isDisplayed = job.want === "document" || job.wantsOrigins;
+  const log = new RunLog({ ignoresConsole: !isDisplayed });
+  const outcome = await performOnce(job, listener, log);
+  if (!job.wantsOrigins || !log.hasUncaught) return outcome;
+  // The browser reports an unhandled rejection long after the event that caused
+  // it. To find that event, repeat the run and wait for reports after each one.
+  const exactLog = new RunLog({ waitsForUncaught: true });
+  const { run, source, maxMessages } = job;
+  await performOnce({ run, source, maxMessages }, listener, exactLog);
+  return { ...outcome, log: exactLog.lines };
+}
+
+async function performOnce(
+  job: Job,
+  listener: Listener,
+  log: RunLog,
+): Promise<Outcome> {
+  const {
+    run,
+    source,
+    want,
+    reportDeliveriesFrom: reportDeliveriesFrom = Infinity,
+  } = job;
+  const workload = workloadOf(run);
+  // The guard is never turned off again, because a program's callbacks can
+  // still fire after its run has ended.
+  guard.start();
+  log.captureConsole();
+  const startup = new StartupErrors();
+  const program = compiledIn(source) ??
+    startup.watch(await loadSource(source));
+  const document = want === "document" ? new LiveDocument() : undefined;
+  const sha = want === "hash" ? sha256.create() : undefined;
+  const sendLines = job.wantsOrigins && new SendLines(source);
+  const storm = new StormDetector(job.maxMessages ?? Infinity, source.main);
+  const encoder = new TextEncoder();
+  const begun = clock();
+  let lastReport = begun;
+  let time = 0;
+  const onMessage: JournalSink = (event) => {
+    document?.onMessage(event);
+    sha?.update(encoder.encode(journalLine(event)));
+    sendLines?.onMessage(event);
+    storm.onMessage(event);
+    time = event.time;
+    log.advance(time);
+    const { type, packet } = event;
+    if (type === "recv" && time >= reportDeliveriesFrom) {
+      listener.delivering(time, packet.dest, packet.line);
+    }
+    if (clock() - lastReport < PROGRESS) return;
+    lastReport = clock();
+    listener.progressed(time);
+  };
+  const uncaught: string[] = [];
+  const stopListening = listenForUncaught((text) => {
+    log.addUncaught(text);
+    if (uncaught.length < MAX_LOG) uncaught.push(text);
+  });
+  let simulation: Simulation;
+  try {
+    simulation = await simulateLoaded(workload, run, program, {
+      faultPlan: job.faultPlan,
+      keepJournal: want === "trace",
+      onMessage,
+      onLogRecord: document?.onLogRecord,
+      onEnd: () => listener.judging(time),
+      onEvent: () => storm.check(),
+      onNodeRun: (node, now) => log.enter(node, now),
+      betweenEvents: log.betweenEvents,
+      log: (node, text) => log.add(node, text),
+      mapPaths: withProgramPaths,
+      async uncaught() {
+        await afterUncaughtReports();
+        return uncaught;
+      },
+    });
+  } catch (error) {
+    throw startup.locate(error);
+  } finally {
+    stopListening();
+  }
+  if (simulation.valid !== true) {
+    const { explanation } = simulation;
+    const reportedTexts = [
+      ...explanation,
+      ...log.lines.map(({ text }) => text),
+    ];
+    simulation = {
+      ...simulation,
+      ...reported([...simulation.findings, ...guard.caught(reportedTexts)]),
+    };
+  }
+  const took = clock() - begun;
+  const verdict: Verdict = {
+    ...verdictOf(simulation),
+    // The page can open any run, so it needs the steps of valid runs too.
+    adversary: simulation.adversary,
+    figures: job.wantsFigures && figuresOfRun(simulation),
+    hash: sha && bytesToHex(sha.digest()),
+    trace: want === "trace"
+      ? trace(simulation.history, simulation.journal)
+      : undefined,
+  };
+  return {
+    verdict,
+    document: document?.finish(run, simulation),
+    measured: measured(simulation),
+    log: log.lines,
+    sendLines: sendLines?.byMessage,
+    thrown: thrownIn(simulation),
+    took,
+  };
+}
+
+/**
+ * Returns the error that a program threw, so that the editor can highlight its
+ * location.
+ */
+function thrownIn({ findings, logged = [] }: Simulation): Failure | undefined {
+  const thrown = findings.find(({ type, called }) =>
+    called === "crash" || type === "caught-error"
+  );
+  if (thrown !== undefined) {
+    return { message: plain(thrown.headline), ...thrown.location };
+  }
+  const exception = logged.find(({ location }) => location !== undefined);
+  return exception && { message: exception.text, ...exception.location };
+}
+
+/**
+ * Returns the run's workload. Throws a `RunError` if the run needs a custom
+ * module, which the page cannot load.
+ */
+function workloadOf(
+  { workload, nemesis, latencyDist }: SimulatedRun,
+): Workload {
+  const customFile = [workload, latencyDist, ...nemesis].find(isModulePath);
+  if (customFile === undefined) return workloadSpecs[workload];
+  throw new RunError(
+    `${customFile} is a custom module, which only the command line can load. The lab ` +
+      "supports the workloads, faults and latency distributions listed in its settings.",
+  );
+}

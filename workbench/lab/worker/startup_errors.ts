@@ -1,0 +1,65 @@
+/**
+ * Locates the errors for which the simulator refuses to start a program. The
+ * simulator reports only the text of such an error.
+ *
+ * @module
+ */
+import { messageOf } from "../../../lib/errors.ts";
+import { type Program } from "../../../lib/maelstrom.ts";
+import { type LoadedProgram } from "../../cluster/loader/loaded_program.ts";
+import { ProgramError } from "../../cluster/loader/program_error.ts";
+import { placeIn } from "./program.ts";
+
+/** The error that a program threw while it started a node in one run. */
+export class StartupErrors {
+  #thrown: Error | undefined;
+
+  /** Wraps a program to record the errors of its modules and its function. */
+  watch(loaded: LoadedProgram): LoadedProgram {
+    const watched = (program: Program): Program => (node) => {
+      try {
+        return program(node);
+      } catch (error) {
+        this.#rethrow(error);
+      }
+    };
+    return {
+      ...loaded,
+      instantiate: (scope) => {
+        try {
+          const program = loaded.instantiate(scope);
+          return program instanceof Promise
+            ? program.then(watched, (error) => this.#rethrow(error))
+            : watched(program);
+        } catch (error) {
+          this.#rethrow(error);
+        }
+      },
+    };
+  }
+
+  /**
+   * Makes the error point to the program's own code. Error reports show only
+   * the top stack frame, which could otherwise be inside the library.
+   */
+  #rethrow(error: unknown): never {
+    if (error instanceof Error) {
+      this.#thrown ??= error;
+      const place = placeIn(error.stack ?? "");
+      if (place !== undefined) {
+        error.stack =
+          `${error}\n    at ${place.file}:${place.line}:${place.column}`;
+      }
+    }
+    throw error;
+  }
+
+  /** Adds the program's line to a run's error, if the startup error caused it. */
+  locate(error: unknown): unknown {
+    const message = messageOf(error);
+    const thrown = this.#thrown;
+    if (thrown === undefined || !message.includes(thrown.message)) return error;
+    if (thrown instanceof ProgramError) return thrown;
+    return new ProgramError(message, placeIn(thrown.stack ?? ""));
+  }
+}

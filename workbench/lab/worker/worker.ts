@@ -1,0 +1,40 @@
+/**
+ * The worker's entry point, which performs the page's jobs one at a time.
+ *
+ * @module
+ */
+import "../global.ts";
+import "../../bundles/older_engines.ts";
+import { messageOf } from "../../../lib/errors.ts";
+import { type Answer, type Failure, type Request } from "../run/protocol.ts";
+import { install } from "./guard.ts";
+import { perform } from "./perform.ts";
+import { ProgramError } from "../../cluster/loader/program_error.ts";
+
+// Save a reference to postMessage before the guard (see guard.ts) blocks access
+// to it.
+const post: (answer: Answer) => void = postMessage.bind(globalThis);
+
+addEventListener("message", async ({ data }: MessageEvent<Request>) => {
+  const { id, job } = data;
+  try {
+    const outcome = await perform(job, {
+      progressed: (time) => post({ id, kind: "progress", time }),
+      judging: (time) => post({ id, kind: "judging", time }),
+      delivering: (time, node, what) =>
+        post({ id, kind: "next", time, node, what }),
+    });
+    post({ id, kind: "done", outcome });
+  } catch (error) {
+    post({ id, kind: "failed", failure: failureOf(error) });
+  }
+});
+
+const failureOf = (error: unknown): Failure => ({
+  message: messageOf(error),
+  ...error instanceof ProgramError && error.position,
+});
+
+install();
+
+post({ kind: "ready" });

@@ -1,0 +1,161 @@
+/**
+ * Checks a program against a stage of an exercise. The lab also imports this
+ * module, so the module must work in a browser.
+ *
+ * @module
+ */
+import { type Stage } from "../../../exercises/exercise.ts";
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { parseRun } from "../../cluster/run/run_flags.ts";
+import { type RunFigures } from "../run_figures.ts";
+import { type Seeds } from "../seeds.ts";
+import { type Failure } from "../shrinker.ts";
+import { shrinkWithinBudget } from "./bounded_shrink.ts";
+import { exceededLimits, worstFigures } from "./stage_figures.ts";
+import { type StageResult } from "./stage_result.ts";
+
+/**
+ * The maximum number of seeds for an executable. A run under the tracer takes
+ * about a second, and the typical wrong answers fail within this many seeds.
+ */
+export const MAX_TRACED_SEEDS = 25;
+
+/** The program to check, and how to run it. */
+export interface CheckOptions {
+  /** The path of the node program. */
+  readonly program: string;
+  /** Whether the program runs under the tracer. */
+  readonly isExecutable?: boolean;
+  readonly runner: Seeds;
+  /** Called whenever the result changes, including the final change. */
+  readonly onProgress?: (result: StageResult) => void;
+  readonly signal?: AbortSignal;
+  /** Whether to skip the remaining seeds once a seed has failed. */
+  readonly stopAtFirstFailure?: boolean;
+}
+
+/** Returns the number of seeds that the check of a stage runs. */
+export function seedCount({ seeds }: Stage, isExecutable = false): number {
+  return isExecutable ? Math.min(seeds, MAX_TRACED_SEEDS) : seeds;
+}
+
+/** Returns the run of a stage with one seed. */
+export function stageRun(
+  stage: Stage,
+  program: string,
+  seed: string,
+): SimulatedRun {
+  return runWith(stage.flags, program, seed);
+}
+
+/**
+ * Runs the seeds of a stage and shrinks the first failure. If every seed is
+ * valid, measures the program and applies the stage's limits. A run with an
+ * unknown verdict counts as a failure.
+ *
+ * @throws the signal's reason if the check is aborted, or the runner's error
+ */
+export function checkStage(
+  stage: Stage,
+  options: CheckOptions,
+): Promise<StageResult> {
+  return new StageCheck(stage, options).run();
+}
+
+function runWith(flags: string, program: string, seed: string): SimulatedRun {
+  return parseRun([...flags.split(" "), "--program", program, "--seed", seed]);
+}
+
+/** Returns the seeds `1`, `2`, and so on. */
+function numberedSeeds(count: number): string[] {
+  return Array.from({ length: count }, (_, index) => `${index + 1}`);
+}
+
+/** One check of a program, from the first seed to the result. */
+class StageCheck {
+  #result: StageResult;
+
+  constructor(
+    private readonly stage: Stage,
+    private readonly options: CheckOptions,
+  ) {
+    const seeds = numberedSeeds(seedCount(stage, options.isExecutable));
+    this.#result = {
+      status: "running",
+      seeds: seeds.map((seed) => ({ seed, status: "pending" })),
+      exceeded: [],
+    };
+  }
+
+  async run(): Promise<StageResult> {
+    this.#update({});
+    await this.#runSeeds();
+    if (this.#result.first === undefined) await this.#measure();
+    const { first } = this.#result;
+    if (first !== undefined) await this.#shrink(first);
+    const hasPassed = first === undefined && this.#result.exceeded.length === 0;
+    this.#update({ status: hasPassed ? "passed" : "failed" });
+    return this.#result;
+  }
+
+  async #runSeeds(): Promise<void> {
+    const { runner, stopAtFirstFailure } = this.options;
+    const jobs = this.#result.seeds.map(({ seed }, index) => ({
+      index,
+      run: this.#runOf(this.stage.flags, seed),
+    }));
+    for await (const [{ index, run }, verdict] of runner.all(jobs)) {
+      const isValid = verdict.valid === true;
+      const isFirstFailure = !isValid && this.#result.first === undefined;
+      this.#update({
+        seeds: this.#result.seeds.with(index, {
+          seed: run.seed,
+          status: isValid ? "passed" : "failed",
+        }),
+        ...isFirstFailure && { first: { run, verdict } },
+      });
+      if (!isValid && stopAtFirstFailure) return;
+    }
+  }
+
+  async #measure(): Promise<void> {
+    this.#update({ status: "measuring" });
+    const { flags, seeds, limits } = this.stage.benchmark;
+    const jobs = numberedSeeds(seeds).map((seed) => ({
+      run: this.#runOf(flags, `benchmark-${seed}`),
+      wantsFigures: true as const,
+    }));
+    const measured: RunFigures[] = [];
+    for await (const [{ run }, verdict] of this.options.runner.all(jobs)) {
+      if (verdict.valid !== true) {
+        return this.#update({ first: { run, verdict } });
+      }
+      if (verdict.figures === undefined) {
+        throw new Error(`the run with seed ${run.seed} returned no figures`);
+      }
+      measured.push(verdict.figures);
+    }
+    const figures = worstFigures(measured);
+    this.#update({ figures, exceeded: exceededLimits(figures, limits) });
+  }
+
+  async #shrink(first: Failure): Promise<void> {
+    this.#update({ status: "shrinking", smallest: first });
+    await shrinkWithinBudget(first, {
+      runner: this.options.runner,
+      signal: this.options.signal,
+      onSmaller: (smallest) => this.#update({ smallest }),
+    });
+  }
+
+  #runOf(flags: string, seed: string): SimulatedRun {
+    const run = runWith(flags, this.options.program, seed);
+    return this.options.isExecutable ? { ...run, isExecutable: true } : run;
+  }
+
+  #update(change: Partial<StageResult>): void {
+    this.options.signal?.throwIfAborted();
+    this.#result = { ...this.#result, ...change };
+    this.options.onProgress?.(this.#result);
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * Replaces the random partitions of a stage with a fault script. A check in
+ * real time has only one run, in which random partitions may be too short to
+ * reveal a bug.
+ *
+ * @module
+ */
+import { type FaultStep } from "../../cluster/nemeses/fault_script.ts";
+import { type RunOptions } from "../../cluster/run_options.ts";
+
+/**
+ * The time before the first partition, in ms. It includes the start of the
+ * nodes, and lets requests succeed on nodes that wait for their peers.
+ */
+const WARM_UP = 5000;
+
+/** The time for which all nodes are connected between two partitions, in ms. */
+const RECONNECTION = 2000;
+
+/** The seed, which is fixed so that every check has the same kinds of request. */
+const SEED = "worst-case";
+
+/**
+ * Returns a run in which partitions last for the whole of the original time
+ * limit, or the same run if it has no partitions. A run that requires failover
+ * isolates each node in turn, and any other run isolates all nodes at once.
+ */
+export function withWorstCase<Run extends RunOptions>(run: Run): Run {
+  const { nemesis, nodeIds, timeLimit, failoverWithin } = run;
+  if (!nemesis.includes("partition")) return run;
+  const steps = failoverWithin === undefined
+    ? isolateAll(nodeIds)
+    : isolateInTurn(nodeIds, timeLimit * 1000);
+  return {
+    ...run,
+    seed: SEED,
+    nemesis: nemesis.filter((name) => name !== "partition"),
+    timeLimit: WARM_UP / 1000 + timeLimit,
+    scriptOfFaults: { file: "faults.jsonl", steps },
+  };
+}
+
+/** Cuts every link. The links heal when the clients stop sending requests. */
+function isolateAll(nodeIds: readonly string[]): FaultStep[] {
+  return nodeIds.flatMap((node, index) =>
+    nodeIds.slice(index + 1).map((peer): FaultStep => ({
+      at: WARM_UP,
+      do: "cut",
+      link: [node, peer],
+    }))
+  );
+}
+
+/** Isolates one node after another, so that any fixed leader is isolated once. */
+function isolateInTurn(
+  nodeIds: readonly string[],
+  duration: number,
+): FaultStep[] {
+  const turn = duration / nodeIds.length;
+  return nodeIds.flatMap((node, index) => {
+    const start = WARM_UP + index * turn;
+    return nodeIds.filter((peer) => peer !== node).flatMap((
+      peer,
+    ): FaultStep[] => [
+      { at: start, do: "cut", link: [node, peer] },
+      { at: start + turn - RECONNECTION, do: "heal", link: [node, peer] },
+    ]);
+  });
+}

@@ -1,0 +1,173 @@
+/**
+ * The flags that define the fuzzer's search space. The lab also imports this
+ * module, so the module must work in a browser.
+ *
+ * @module
+ */
+import { camel, type Flag, type Flags, UsageError } from "../../flags/flags.ts";
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { Arguments } from "../../flags/arguments.ts";
+import {
+  maelstromRunFlags,
+  nodeFlags,
+  program,
+  simulatedRun,
+  virtualTimeFlags,
+  withWorkload,
+  workbenchRunFlags,
+  workload,
+} from "../../cluster/run/run_flags.ts";
+import { knownWorkload } from "../../cluster/workloads/by_name.ts";
+import {
+  type ChosenSetting,
+  defaultSearchSpace,
+  type SearchSpace,
+} from "./search_space.ts";
+import { varyFlag } from "./variations.ts";
+
+/** Returns a flag of `simulate` with a description that suits `fuzz`. */
+function described<T>(flag: Flag<T>, help: string): Flag<T> {
+  return { ...flag, help };
+}
+
+/** Returns a flag whose value the fuzzer chooses unless the flag is given. */
+function chosen<T>(flag: Flag<T>): Flag<T> {
+  return { ...flag, defaultText: "chosen for each run" };
+}
+
+/** The flags that state what the node claims to tolerate and to guarantee. */
+const claimFlags = {
+  "nemesis": described(
+    maelstromRunFlags.nemesis,
+    "faults that the node tolerates, separated by commas: any of " +
+      "`partition,kill,pause,one-way,membership`, or files with custom faults",
+  ),
+  "p-loss": described(
+    workbenchRunFlags["p-loss"],
+    "highest rate of random message loss that the node tolerates; any rate " +
+      "above 0 also permits dropping chosen messages",
+  ),
+  "p-duplicate": described(
+    workbenchRunFlags["p-duplicate"],
+    "highest rate of random duplication that the node tolerates; any rate " +
+      "above 0 also permits duplicating chosen messages",
+  ),
+  "clock-skew": described(
+    virtualTimeFlags["clock-skew"],
+    "largest jump of a clock that the node tolerates, in ms",
+  ),
+  "disk": workbenchRunFlags.disk,
+  "wipe": described(
+    workbenchRunFlags.wipe,
+    "the node tolerates losing its disk when it is killed; requires `--disk`",
+  ),
+  "p-corrupt": described(
+    virtualTimeFlags["p-corrupt"],
+    "highest probability that a kill flips one bit on the node's disk",
+  ),
+  "disk-size": virtualTimeFlags["disk-size"],
+  "recovers-within": described(
+    workbenchRunFlags["recovers-within"],
+    "require every node to serve its clients within S seconds of the last " +
+      "fault, in runs with a fast network and fast disks",
+  ),
+  "availability": {
+    ...maelstromRunFlags.availability,
+    value: "total",
+    help: "require every operation to succeed, in runs with a fast network " +
+      "and fast disks",
+  },
+};
+
+/** The flags that fix a setting which the fuzzer would otherwise choose. */
+const settingFlags = {
+  "node-count": chosen(described(nodeFlags["node-count"], "number of nodes")),
+  "concurrency": chosen(nodeFlags.concurrency),
+  "time-limit": chosen(
+    described(
+      maelstromRunFlags["time-limit"],
+      "length of each run, in simulated seconds",
+    ),
+  ),
+  "rate": chosen(maelstromRunFlags.rate),
+  "latency": chosen(
+    described(
+      maelstromRunFlags.latency,
+      "mean latency between servers, in ms; if it is given, no message is held back",
+    ),
+  ),
+  "latency-dist": chosen(maelstromRunFlags["latency-dist"]),
+  "delivery": chosen(workbenchRunFlags.delivery),
+  "down-queue": chosen(workbenchRunFlags["down-queue"]),
+  "disk-latency": chosen(virtualTimeFlags["disk-latency"]),
+  "p-crash": chosen(virtualTimeFlags["p-crash"]),
+} satisfies Flags;
+
+/** The flags of a search space, except those for the workload and the program. */
+export const searchSpaceFlags = {
+  ...claimFlags,
+  "vary": varyFlag,
+  ...settingFlags,
+  "env": workbenchRunFlags.env,
+  "seed": described(
+    workbenchRunFlags.seed,
+    "seed of the search; the same seed tries the same runs in the same order",
+  ),
+};
+
+/**
+ * Builds a search space from its flags.
+ *
+ * @param base the run that the flags would describe for `simulate`
+ * @throws {UsageError}
+ */
+export function searchSpaceOf(
+  given: Arguments,
+  base: SimulatedRun,
+): SearchSpace {
+  if (typeof base.availability === "number") {
+    throw new UsageError(
+      "fuzz accepts only --availability total, because the fraction of " +
+        "operations that succeed depends on the faults that it chooses",
+    );
+  }
+  const { vary, concurrency } = given.values(searchSpaceFlags);
+  for (const { name } of vary) {
+    if (!base.args.some((word) => word.split("=")[0] === `--${name}`)) continue;
+    throw new UsageError(
+      `--${name} is both varied and passed to the node after --; remove one of them`,
+    );
+  }
+  const isPerNode = given.has("concurrency") && concurrency.each;
+  const fixed = Object.keys(settingFlags)
+    .filter((name) => given.has(name) && !(name === "concurrency" && isPerNode))
+    .map((name) =>
+      name === "node-count" ? "nodeIds" : camel(name) as ChosenSetting
+    );
+  const givenWorkloadFlags = Object.keys(
+    knownWorkload(base.workload)?.flags ?? {},
+  )
+    .filter((name) => given.has(name)).map(camel);
+  return {
+    ...defaultSearchSpace(base, givenWorkloadFlags),
+    fixed,
+    clientsPerNode: isPerNode ? concurrency.clients : undefined,
+    variations: vary,
+  };
+}
+
+/**
+ * Parses the flags of a search space for a program that is given as source code.
+ *
+ * @throws {UsageError}
+ */
+export function parseSearchSpace(words: readonly string[]): SearchSpace {
+  const command = {
+    name: "workbench fuzz",
+    synopsis: "",
+    flags: { ...workload, ...program, ...searchSpaceFlags },
+    takesNodeArguments: true,
+  };
+  const given = new Arguments(words, withWorkload(command, words));
+  return searchSpaceOf(given, simulatedRun(given));
+}

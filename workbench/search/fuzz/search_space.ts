@@ -1,0 +1,78 @@
+/**
+ * The runs among which the fuzzer may choose.
+ *
+ * @module
+ */
+import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { knownWorkload } from "../../cluster/workloads/by_name.ts";
+import { type Variation } from "./variations.ts";
+
+/** The settings that the fuzzer chooses unless the user has fixed them. */
+export type ChosenSetting =
+  | "nodeIds"
+  | "concurrency"
+  | "timeLimit"
+  | "rate"
+  | "latency"
+  | "latencyDist"
+  | "delivery"
+  | "downQueue"
+  | "diskLatency"
+  | "pCrash";
+
+/** A program, the faults that it claims to tolerate, and any fixed settings. */
+export interface SearchSpace {
+  /**
+   * The run from which all other runs derive. Its nemeses, loss, duplication,
+   * clock skew and disk faults are upper bounds.
+   */
+  readonly base: SimulatedRun;
+  /** The settings that keep their values from `base`. */
+  readonly fixed: readonly ChosenSetting[];
+  /** The number of clients per node, if the user has fixed it. */
+  readonly clientsPerNode: number | undefined;
+  /** The values to choose among for workload flags, by camel-case name. */
+  readonly workloadVariations: Readonly<Record<string, readonly unknown[]>>;
+  /** The node's own options that vary between runs. */
+  readonly variations: readonly Variation[];
+  /** The largest number of requests in a run that the fuzzer sizes. */
+  readonly maxRequests: number;
+}
+
+/** The largest number of requests in a run, unless the workload has its own limit. */
+const MAX_REQUESTS = 8192;
+
+/**
+ * Returns the search space in which the fuzzer chooses every setting.
+ *
+ * @param fixedWorkloadFlags the workload flags that keep their values, in camel case
+ */
+export function defaultSearchSpace(
+  base: SimulatedRun,
+  fixedWorkloadFlags: readonly string[] = [],
+): SearchSpace {
+  const { variations = {}, maxFuzzRequests = MAX_REQUESTS } =
+    knownWorkload(base.workload) ?? {};
+  const varied = Object.entries(variations)
+    .flatMap(([name, values]) =>
+      values && !fixedWorkloadFlags.includes(name) ? [[name, values]] : []
+    );
+  return {
+    base,
+    fixed: [],
+    clientsPerNode: undefined,
+    workloadVariations: Object.fromEntries(varied),
+    variations: [],
+    maxRequests: maxFuzzRequests,
+  };
+}
+
+/** Checks whether a run has the settings that the user has fixed. */
+export function hasFixedSettings(
+  { base, fixed, clientsPerNode }: SearchSpace,
+  run: SimulatedRun,
+): boolean {
+  const isSame = (name: ChosenSetting) => `${run[name]}` === `${base[name]}`;
+  return fixed.every(isSame) && (clientsPerNode === undefined ||
+    run.concurrency === clientsPerNode * run.nodeIds.length);
+}

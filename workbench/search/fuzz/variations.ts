@@ -1,0 +1,111 @@
+/**
+ * Parses and draws the values of `--vary`, which varies a node's own options.
+ *
+ * @module
+ */
+import { type Flag, list, UsageError } from "../../flags/flags.ts";
+import { type Random } from "../../cluster/clock/random.ts";
+
+/** An option of the node, without its dashes, and the values that it may take. */
+export type Variation =
+  & { readonly name: string }
+  & (
+    | { readonly kind: "range"; readonly min: number; readonly max: number }
+    | { readonly kind: "list"; readonly values: readonly string[] }
+    | { readonly kind: "switch" }
+  );
+
+const NUMBER = /^-?\d+(\.\d+)?$/;
+
+/** A likely mistake for a range, such as `10-100`. */
+const DASHED_RANGE = /^\d+-\d+$/;
+
+/** The probability that a value is drawn from the two ends of its range. */
+const END_CHANCE = 0.2;
+
+/** @throws {UsageError} if the text is not a variation */
+export function parseVariation(text: string): Variation {
+  const refuse = (problem: string): never => {
+    throw new UsageError(
+      `--vary "${text}": ${problem}. Use a range such as timeout=100..1000, ` +
+        "a list such as mode=push,pull, or the name of a switch",
+    );
+  };
+  const [, name, values] = /^-{0,2}(\w[\w.-]*)(?:=(.*))?$/s.exec(text) ?? [];
+  if (name === undefined) {
+    return refuse("the option's name is missing or invalid");
+  }
+  if (values === undefined) return { name, kind: "switch" };
+  if (DASHED_RANGE.test(values)) {
+    return refuse("a range is written with two dots");
+  }
+  const ends = values.split("..").map((end) => end.trim());
+  if (ends.length === 1 || values.includes(",")) {
+    const items = list(values);
+    if (items.length === 0) return refuse("the values are missing");
+    if (items.some((item) => item.includes("..") || DASHED_RANGE.test(item))) {
+      return refuse("a list cannot contain a range");
+    }
+    return { name, kind: "list", values: items };
+  }
+  if (ends.length > 2 || !ends.every((end) => NUMBER.test(end))) {
+    return refuse("a range must consist of two numbers");
+  }
+  const [min, max] = ends.map(Number);
+  if (min > max) return refuse("the range ends before it begins");
+  return { name, kind: "range", min, max };
+}
+
+/** Formats a variation so that {@linkcode parseVariation} returns it. */
+export function formatVariation(variation: Variation): string {
+  switch (variation.kind) {
+    case "range":
+      return `${variation.name}=${variation.min}..${variation.max}`;
+    case "list":
+      return `${variation.name}=${variation.values.join()}`;
+    case "switch":
+      return variation.name;
+  }
+}
+
+/** `--vary`, which may be repeated. */
+export const varyFlag: Flag<readonly Variation[]> = {
+  value: "OPTION=VALUES",
+  help: "vary an option of the node over a range (`timeout=100..1000`) or a " +
+    "list (`mode=push,pull`), or turn a switch on and off (`eager`); may be " +
+    "repeated",
+  default: [],
+  defaultText: "none",
+  read: (text, _, earlier) => [...earlier, parseVariation(text)],
+  write: (variations) => variations.map(formatVariation).join(" "),
+  writeEach: (variations) => variations.map(formatVariation),
+};
+
+/** Draws the node's arguments for a variation. */
+export function drawArguments(variation: Variation, random: Random): string[] {
+  const option = `--${variation.name}`;
+  switch (variation.kind) {
+    case "range":
+      return [option, `${drawFromRange(variation.min, variation.max, random)}`];
+    case "list":
+      return [option, random.pick(variation.values)];
+    case "switch":
+      return random.chance(1 / 2) ? [option] : [];
+  }
+}
+
+/**
+ * Draws a number such that each order of magnitude in the range is about equally
+ * likely. The number is an integer if both ends are.
+ */
+function drawFromRange(min: number, max: number, random: Random): number {
+  if (random.chance(END_CHANCE)) return random.pick([min, max]);
+  const isInteger = Number.isInteger(min) && Number.isInteger(max);
+  // A logarithmic scale needs a positive lower end.
+  const shift = min > 0 ? 0 : (max - min) / 1000 - min;
+  const value = min === max
+    ? min
+    : random.logUniform(min + shift, max + shift) - shift;
+  const rounded = isInteger ? Math.round(value) : Number(value.toPrecision(3));
+  return Math.min(max, Math.max(min, rounded));
+}

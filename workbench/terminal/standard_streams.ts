@@ -1,0 +1,110 @@
+/**
+ * Writes to the stdout and stderr of a command, and detects a closed pipe.
+ *
+ * Unix tools exit when the reader of their output closes the pipe. Deno and
+ * Node.js ignore SIGPIPE, and their `console` methods ignore write errors, so a
+ * command must detect failed writes itself in order to exit as Unix tools do.
+ *
+ * @module
+ */
+import { writeSync } from "node:fs";
+import process from "node:process";
+import { format } from "node:util";
+import { messageOf } from "../../lib/errors.ts";
+import { print, setPrinter, type Stream } from "./print.ts";
+
+/** The exit code that a shell reports after SIGPIPE: 128 + 13. */
+const EXIT_CLOSED_PIPE = 141;
+/** The exit code after any other write error, such as a full disk. */
+const EXIT_WRITE_ERROR = 2;
+
+/** Error codes that mean the reader of a pipe, socket or terminal is gone. */
+const CLOSED: readonly unknown[] = ["EPIPE", "ECONNRESET", "EIO"];
+
+const DESCRIPTORS: Readonly<Record<Stream, number>> = { stdout: 1, stderr: 2 };
+
+/** The maximum size of an atomic write to a pipe on Linux, in bytes. */
+const PIPE_BUF = 4096;
+/** Delay before a write to a full non-blocking pipe is retried, in ms. */
+const RETRY_DELAY = 1;
+
+const encoder = new TextEncoder();
+
+let hasFailed = false;
+let onFailure: (exitCode: number) => void = (code) => process.exit(code);
+
+/**
+ * Sets the handler that is called when a write first fails. The handler must
+ * end the process with the given exit code. The default handler exits
+ * immediately.
+ */
+export function onOutputFailure(handler: (exitCode: number) => void): void {
+  onFailure = handler;
+}
+
+/** A function that performs a write, after it has prepared the terminal. */
+export type OutputGuard = (write: () => void) => void;
+
+let outputGuard: OutputGuard | undefined;
+
+/** Sets or removes the guard through which every printed line passes. */
+export function setOutputGuard(guard: OutputGuard | undefined): void {
+  outputGuard = guard;
+}
+
+/**
+ * Routes everything that this process prints through {@linkcode writeTrusted}.
+ * It also makes `console` escape control characters, because a user's workload
+ * or checker may print untrusted text from a node.
+ */
+export function guardOutput(): void {
+  setPrinter((stream, text) => {
+    const write = () => writeTrusted(stream, `${text}\n`);
+    if (outputGuard === undefined) write();
+    else outputGuard(write);
+  });
+  const printTo = (stream: Stream) => (...values: unknown[]): void =>
+    print(stream, format(...values));
+  console.log = console.info = console.debug = printTo("stdout");
+  console.error = console.warn = printTo("stderr");
+}
+
+/**
+ * Writes text synchronously, without escaping control characters. Once a write
+ * has failed, all further output to stdout and stderr is discarded.
+ */
+export function writeTrusted(stream: Stream, text: string): void {
+  if (hasFailed) return;
+  try {
+    writeAll(DESCRIPTORS[stream], encoder.encode(text));
+  } catch (error) {
+    const isClosed = CLOSED.includes(codeOf(error));
+    if (!isClosed && stream === "stdout") {
+      writeTrusted("stderr", `Cannot write to stdout: ${messageOf(error)}\n`);
+    }
+    hasFailed = true;
+    onFailure(isClosed ? EXIT_CLOSED_PIPE : EXIT_WRITE_ERROR);
+  }
+}
+
+function writeAll(descriptor: number, bytes: Uint8Array): void {
+  let written = 0;
+  while (written < bytes.length) {
+    try {
+      const piece = bytes.subarray(written, written + PIPE_BUF);
+      written += writeSync(descriptor, piece);
+    } catch (error) {
+      if (codeOf(error) !== "EAGAIN") throw error;
+      sleep(RETRY_DELAY);
+    }
+  }
+}
+
+/** Blocks this thread. */
+function sleep(ms: number): void {
+  const cell = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
+  Atomics.wait(new Int32Array(cell), 0, 0, ms);
+}
+
+const codeOf = (error: unknown): unknown =>
+  error instanceof Error && "code" in error ? error.code : undefined;

@@ -1,0 +1,62 @@
+/** Places labels on a canvas so that they do not overlap. @module */
+import { countLeading } from "../../../checkers/util/count_leading.ts";
+
+export interface Box {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+/** The row height of the spatial index, in pixels. */
+const ROW = 32;
+
+/** Tracks the boxes of the labels placed so far. */
+export class Labels {
+  readonly #rows = new Map<number, Box[]>();
+
+  /**
+   * Reserves and returns the first candidate box that overlaps no existing
+   * label. Returns undefined if every candidate overlaps a label.
+   */
+  place(places: readonly Box[]): Box | undefined {
+    const free = places.find((box) =>
+      rowsOf(box).every((row) =>
+        this.#rows.get(row)?.every((other) => !overlap(box, other)) ?? true
+      )
+    );
+    if (free === undefined) return undefined;
+    for (const row of rowsOf(free)) {
+      this.#rows.getOrInsertComputed(row, () => []).push(free);
+    }
+    return free;
+  }
+}
+
+function rowsOf({ y, height }: Box): number[] {
+  const first = Math.floor(y / ROW);
+  const count = Math.floor((y + height) / ROW) - first + 1;
+  return Array.from({ length: count }, (_, i) => first + i);
+}
+
+const overlap = (a: Box, b: Box) =>
+  a.x < b.x + b.width && b.x < a.x + a.width &&
+  a.y < b.y + b.height && b.y < a.y + a.height;
+
+/**
+ * Truncates text with an ellipsis to fit a width. Returns undefined if no
+ * character fits.
+ */
+export function truncateToWidth(
+  text: string,
+  width: number,
+  widthOf: (text: string) => number,
+): string | undefined {
+  if (widthOf(text) <= width) return text;
+  const cut = (length: number) => `${text.slice(0, length)}…`;
+  const maxLength = countLeading(
+    text.length,
+    (i) => widthOf(cut(i + 1)) <= width,
+  );
+  return maxLength === 0 ? undefined : cut(maxLength);
+}

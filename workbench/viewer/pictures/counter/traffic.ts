@@ -1,0 +1,100 @@
+/** The links and messages among the nodes and stores of a counter. @module */
+import {
+  JournalView,
+  type Message,
+} from "../../../analysis/causes/journal_view.ts";
+import { Flights, medianLatency } from "../../ring/flights.ts";
+import {
+  type LinkNow,
+  MAX_DETAILED_NODES,
+  type MessageNow,
+  type Moment,
+} from "../../ring/moment.ts";
+import { Recorded } from "../../ring/recorded.ts";
+import { linkKey, States } from "../../ring/state.ts";
+import { payloadOf, tokenText } from "../../ring/token_text.ts";
+import { type RunDocument } from "../../../analysis/run/document.ts";
+import { isClient } from "../../../analysis/run/recording.ts";
+import { keyText } from "../parts/value_text.ts";
+
+type Link = LinkNow["between"];
+
+/** The minimum time for which a message is visible, relative to the latency. */
+const LINGER = 0.9;
+
+export class Traffic {
+  /** The usual time for which a message is shown in flight, in ms. */
+  readonly flight: number;
+  /** The links that are always drawn, by {@linkcode linkKey}. */
+  readonly #links = new Map<string, Link>();
+
+  constructor(private readonly run: RunDocument) {
+    this.flight = medianLatency(run.messages) || Recorded.of(run).flight;
+    const isCrowd = run.nodes.length > MAX_DETAILED_NODES;
+    for (const { from, to } of JournalView.of(run).serverMessages()) {
+      if (from === to || isCrowd && !run.services.includes(to)) continue;
+      this.#links.getOrInsert(
+        linkKey(from, to),
+        from < to ? [from, to] : [to, from],
+      );
+    }
+  }
+
+  /**
+   * Returns the cluster with only the links that carry messages in this run. In
+   * a large cluster, a link between two nodes appears only while it is in use.
+   *
+   * @param marked the position of a message to highlight
+   */
+  at(time: number, hasCaptions: boolean, marked?: number): Moment {
+    const { run } = this;
+    const state = States.of(run).at(time);
+    const journal = JournalView.of(run).messages;
+    const flights = run.messages === undefined
+      ? []
+      : Flights.of(run.messages).at(time, LINGER * this.flight);
+    const used = new Map(this.#links);
+    const messages = flights.flatMap((flight): MessageNow[] => {
+      const message = journal[flight.message];
+      const { from, to, position } = message;
+      if (isClient(from) || isClient(to) || from === to) return [];
+      used.getOrInsert(linkKey(from, to), [from, to]);
+      const { caption, ...label } = this.#labelOf(message);
+      return [{
+        id: position,
+        from,
+        to,
+        share: flight.share,
+        lost: flight.isLost ? flight.lost : undefined,
+        isMarked: position === marked,
+        caption: hasCaptions ? caption : undefined,
+        ...label,
+      }];
+    });
+    const links = [...used].map(([key, between]): LinkNow => {
+      const cut = state.cuts.get(key);
+      return { between, cut: cut && (cut.byHand ? "manual" : "random") };
+    });
+    const nodes = run.nodes.map((name) => {
+      const { is = "up", byHand = false } = state.nodes.get(name) ?? {};
+      return { name, is, byHand };
+    });
+    return { nodes, services: run.services, links, messages };
+  }
+
+  #labelOf(
+    { from, to, type, text, body }: Message,
+  ): Pick<MessageNow, "token" | "caption" | "isQuestion"> {
+    const { services } = this.run;
+    const token = tokenText(payloadOf(text));
+    if (services.includes(from)) {
+      if (type === "error") return { token: "error", isQuestion: true };
+      return token === undefined ? {} : { token, caption: keyText(type) };
+    }
+    if (!services.includes(to)) return { token };
+    const key = body.key === undefined ? "" : keyText(body.key);
+    return token === undefined
+      ? { token: keyText(type), isQuestion: true, caption: key }
+      : { token, caption: `${keyText(type)} ${key}` };
+  }
+}

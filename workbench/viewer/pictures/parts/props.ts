@@ -1,0 +1,14 @@
+/** The properties that a workload's picture receives. @module */
+import { type Finding } from "../../../../checkers/findings/finding.ts";
+import { type Player } from "../../playback/player.ts";
+import { type RingProps } from "../../ring/ring.tsx";
+import { type RunDocument } from "../../../analysis/run/document.ts";
+
+export interface WorkloadPictureProps {
+  readonly run: RunDocument;
+  readonly player: Player;
+  /** The finding that the picture illustrates. */
+  readonly finding?: Finding;
+  /** The ring as it would be shown without the workload's picture. */
+  readonly ring: RingProps;
+}

@@ -1,0 +1,23 @@
+/** Looks up events in a list that is sorted by time. @module */
+import { countLeading } from "../../../../checkers/util/count_leading.ts";
+import { ROUNDING } from "../../../analysis/run/document.ts";
+
+export interface Timed {
+  /** The time since the start of the run, in ms. */
+  readonly time: number;
+}
+
+export const byTime = (a: Timed, b: Timed): number => a.time - b.time;
+
+/** Returns the number of events that have occurred by `time`. */
+export function countUntil(events: readonly Timed[], time: number): number {
+  return countLeading(events.length, (i) => events[i].time <= time + ROUNDING);
+}
+
+/** Returns the last event that has occurred by `time`. */
+export function latestAt<T extends Timed>(
+  events: readonly T[] | undefined,
+  time: number,
+): T | undefined {
+  return events?.[countUntil(events, time) - 1];
+}

@@ -1,0 +1,83 @@
+/**
+ * The timeline of a finding. Clicking a step moves the playhead, and the step at
+ * the playhead is highlighted.
+ *
+ * @module
+ */
+import { useCallback, useRef } from "preact/hooks";
+import { type Step } from "../../../checkers/findings/finding.ts";
+import { plain } from "../../../checkers/findings/sentence.ts";
+import { moment } from "../ui/scale.ts";
+import { type Player } from "../playback/player.ts";
+import { usePlayhead } from "../playback/playhead_now.ts";
+import { SentenceText } from "./sentence.tsx";
+
+/**
+ * The tolerance in ms for comparing times, which is needed because histories
+ * and journals round times differently.
+ */
+const ROUNDING = 0.01;
+
+export interface ShownStep extends Step {
+  /**
+   * The time at which the event is easiest to see, such as while its message is
+   * in flight.
+   */
+  readonly playhead: number;
+}
+
+export function Steps({ steps, player, choose }: {
+  readonly steps: readonly ShownStep[];
+  readonly player: Player;
+  /** Called with the step that was clicked. */
+  readonly choose?: (step: Step) => void;
+}) {
+  /**
+   * The step that was last clicked. If several steps have the same time, this
+   * step is the one that is highlighted.
+   */
+  const clickedStep = useRef<ShownStep>();
+  const at = useCallback(({ time }: Player) => {
+    const clicked = clickedStep.current;
+    if (clicked?.playhead === time && steps.includes(clicked)) {
+      return steps.indexOf(clicked);
+    }
+    const exact = steps.findIndex(({ playhead }) => playhead === time);
+    if (exact >= 0) return exact;
+    return steps.findLastIndex(({ playhead }) => playhead <= time + ROUNDING);
+  }, [steps]);
+  const now = usePlayhead(player, at);
+  return (
+    <>
+      <ol class="story">
+        {steps.map((step, i) => (
+          <li
+            key={i}
+            data-at={step.at}
+            data-operation={step.operation}
+            data-message={step.message}
+            aria-current={i === now ? "step" : undefined}
+          >
+            <button
+              type="button"
+              onClick={() => {
+                clickedStep.current = step;
+                player.show(step.playhead);
+                choose?.(step);
+              }}
+            >
+              <span class="when">{moment(step.at)}</span>
+              <span>
+                <SentenceText text={step.text} />
+              </span>
+            </button>
+          </li>
+        ))}
+      </ol>
+      <p class="unseen" role="status">
+        {now >= 0 && !player.isPlaying &&
+          `${moment(steps[now].at)}: ${plain(steps[now].text)}`}
+      </p>
+    </>
+  );
+}

@@ -1,0 +1,25 @@
+/**
+ * The verdict of a run as HTML attributes, for tools that inspect a page.
+ *
+ * @module
+ */
+import { type Validity } from "../../../checkers/result.ts";
+import { lostValues } from "../../analysis/causes/value_findings.ts";
+import { type RunDocument } from "../../analysis/run/document.ts";
+
+export type VerdictName = "valid" | "invalid" | "unknown";
+
+function verdictName(valid: Validity): VerdictName {
+  if (valid === "unknown") return valid;
+  return valid ? "valid" : "invalid";
+}
+
+/** Returns the verdict, the types of the findings and the number of lost values. */
+export function verdictAttributes(run: RunDocument): Record<string, string> {
+  const types = new Set(run.findings.map(({ type }) => type));
+  return {
+    "data-verdict": verdictName(run.valid),
+    "data-findings": [...types].join(" "),
+    "data-lost": `${lostValues(run).length}`,
+  };
+}

@@ -1,0 +1,68 @@
+/**
+ * A table of the messages sent in the visible time range.
+ *
+ * @module
+ */
+import { truncate } from "../../../checkers/util/truncate.ts";
+import { fateLabel, fates } from "../../analysis/run/document.ts";
+import { lowerBound } from "../diagram/operations/spans.ts";
+import { type TabProps } from "../report/actions.ts";
+import { duration } from "../ui/number_format.ts";
+import { Paged } from "./paged.tsx";
+
+const MAX_BODY_LENGTH = 160;
+
+export function MessageTable(
+  { run: { messages }, view: { start, end }, actions }: TabProps,
+) {
+  if (messages === undefined) {
+    return <p class="grey">Messages were not recorded in this run.</p>;
+  }
+  const { sent, ended, from, to, type, fate, names, types, bodies } = messages;
+  const before = lowerBound(sent, start);
+  const total = lowerBound(sent, end, true) - before;
+  return (
+    <Paged total={total} what="messages sent in the visible time range">
+      {(first, last) => (
+        <table>
+          <caption class="unseen">Messages</caption>
+          <thead>
+            <tr>
+              {["sent", "from", "to", "type", "outcome", "body"]
+                .map((name) => <th key={name} scope="col">{name}</th>)}
+            </tr>
+          </thead>
+          <tbody>
+            {Array.from({ length: last - first }, (_, row) => {
+              const at = before + first + row;
+              const took = ended[at] - sent[at];
+              return (
+                <tr key={at}>
+                  <td class="number">{(sent[at] / 1000).toFixed(4)} s</td>
+                  <td>{names[from[at]]}</td>
+                  <td>{names[to[at]]}</td>
+                  <td>
+                    <button
+                      type="button"
+                      class="link"
+                      onClick={() => actions.show({ kind: "message", at })}
+                    >
+                      {types[type[at]] || "no type"}
+                    </button>
+                  </td>
+                  <td>
+                    {fateLabel(fates[fate[at]])}
+                    {!Number.isNaN(took) && `, after ${duration(took)}`}
+                  </td>
+                  <td>
+                    <code>{truncate(bodies[at], MAX_BODY_LENGTH)}</code>
+                  </td>
+                </tr>
+              );
+            })}
+          </tbody>
+        </table>
+      )}
+    </Paged>
+  );
+}

@@ -1,0 +1,154 @@
+/**
+ * Computes the range of sums that each read of a `g-counter` or `pn-counter`
+ * could have returned.
+ *
+ * @module
+ */
+import { acceptableSums } from "../../../checkers/counters/counter.ts";
+import {
+  type Operation,
+  type RunDocument,
+} from "../../analysis/run/document.ts";
+import { eventsOf } from "../../analysis/run/events.ts";
+
+/** A read and the range of sums that were possible when it was performed. */
+export interface SumRead {
+  /** The index of the read in `run.operations`. */
+  readonly operation: number;
+  readonly node: string;
+  readonly start: number;
+  readonly end: number;
+  /** The sum that was read, or undefined if it is not an integer. */
+  readonly sum: number | undefined;
+  /**
+   * The bounds of the possible sums. A possible sum includes every add that was
+   * acknowledged before the read began, and may include any add that was
+   * invoked before the read ended.
+   */
+  readonly lowest: number;
+  readonly highest: number;
+  readonly isFinal: boolean;
+  /**
+   * The assessment of the read. `behind` means that the read is stale, which is
+   * allowed for any read except a final read. `wrong` means that no order or
+   * delay of adds explains the sum, or that a final read returned an incorrect
+   * total.
+   */
+  readonly verdict: "possible" | "behind" | "wrong";
+  /**
+   * The signed distance from the possible range, or 0 if the sum is within it.
+   */
+  readonly off: number;
+}
+
+/** The totals of the positive and the negative deltas. */
+interface Sums {
+  up: number;
+  down: number;
+}
+
+/** Returns the successful reads in order of completion. */
+export function readsOfSums(run: RunDocument): SumRead[] {
+  const acknowledged: Sums = { up: 0, down: 0 };
+  const invoked: Sums = { up: 0, down: 0 };
+  const atStart = new Map<Operation, Sums>();
+  const reads: SumRead[] = [];
+  const isAcceptable = acceptableBy(run);
+  for (const { operation, at, isEnd } of eventsOf(run)) {
+    const { f, type, result, value, start, end = start, node = "" } = operation;
+    if (f === "add") {
+      const delta = integer(value) ?? 0;
+      // Failed adds are not counted, because they had no effect.
+      if (!isEnd && type !== "fail") addDelta(invoked, delta);
+      if (isEnd && type === "ok") addDelta(acknowledged, delta);
+    } else if (f === "read" && !isEnd) {
+      atStart.set(operation, { ...acknowledged });
+    } else if (f === "read" && type === "ok") {
+      const sure = atStart.get(operation) ?? acknowledged;
+      const lowest = sure.up + invoked.down;
+      const highest = invoked.up + sure.down;
+      const sum = integer(result);
+      const off = sum === undefined
+        ? 0
+        : sum < lowest
+        ? sum - lowest
+        : Math.max(0, sum - highest);
+      const isExplained = sum !== undefined && invoked.down <= sum &&
+        sum <= invoked.up;
+      const isFinal = operation.final === true;
+      reads.push({
+        operation: at,
+        node,
+        start,
+        end,
+        sum,
+        lowest,
+        highest,
+        off,
+        isFinal,
+        verdict: !isExplained || (isFinal && !isAcceptable(sum))
+          ? "wrong"
+          : off === 0
+          ? "possible"
+          : "behind",
+      });
+    }
+  }
+  return reads;
+}
+
+/**
+ * Returns a predicate that tests whether the checker accepts a sum for a final
+ * read.
+ */
+function acceptableBy({ operations }: RunDocument): (sum: number) => boolean {
+  let definite = 0n;
+  const maybe: bigint[] = [];
+  for (const { f, value, type } of operations) {
+    const delta = f === "add" ? integer(value) : undefined;
+    if (delta === undefined || type === "fail") continue;
+    if (type === "ok") definite += BigInt(delta);
+    else maybe.push(BigInt(delta));
+  }
+  const sums = acceptableSums(definite, maybe);
+  return (sum) => sums.some(([a, b]) => a <= sum && sum <= b);
+}
+
+function addDelta(sums: Sums, delta: number): void {
+  if (delta > 0) sums.up += delta;
+  else sums.down += delta;
+}
+
+/**
+ * Returns a value as an integer, or undefined if it is not an integer. Strings
+ * of 16 or more digits are accepted, because a `RunDocument` stores very large
+ * integers as strings.
+ */
+function integer(value: unknown): number | undefined {
+  const number = typeof value === "string" && /^-?\d{16,}$/.test(value)
+    ? Number(value)
+    : value;
+  return typeof number === "number" && Number.isInteger(number)
+    ? number
+    : undefined;
+}
+
+/** Describes how a read compares with the possible sums. */
+export function describeRead(read: SumRead): string {
+  const { sum, lowest, highest, verdict, off, isFinal } = read;
+  if (sum === undefined) return "not an integer";
+  const possible = lowest === highest ? `${lowest}` : `${lowest} to ${highest}`;
+  if (verdict === "possible") return `within the possible range (${possible})`;
+  const by = Math.abs(off);
+  const distance = off === 0
+    ? "not a possible sum of the adds"
+    : off < 0
+    ? `${by} below ${possible}`
+    : `${by} above ${possible}`;
+  if (verdict === "behind") {
+    return `${distance}, because some adds had not arrived yet`;
+  }
+  return isFinal
+    ? `${distance}, which is not allowed in a final read`
+    : `${distance}, which no delay can explain`;
+}

@@ -1,0 +1,313 @@
+/**
+ * Visualizes isolation anomalies. A dependency cycle appears as a ring with an
+ * explanation on each edge. Other anomalies appear as a chronological list of
+ * transactions.
+ *
+ * @module
+ */
+import { useMemo, useRef, useState } from "preact/hooks";
+import { counted } from "../../../../checkers/findings/words.ts";
+import { columnsOf, ringOf } from "./cycle_layout.ts";
+import { moment } from "../../ui/scale.ts";
+import {
+  kinds,
+  type MicroOperation,
+  shortened,
+  storiesOf,
+  type Story,
+  type Transaction,
+} from "./transactions.ts";
+import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type Actions, type TabProps } from "../../report/actions.ts";
+import { useSize } from "../../ui/canvas.ts";
+import { Chooser } from "../parts/chooser.tsx";
+import { clientName } from "../requests.ts";
+
+export function TransactionsPicture({ run, actions }: TabProps) {
+  const stories = useMemo(() => storiesOf(run), [run]);
+  const [at, choose] = useState(0);
+  const story = stories[at];
+  if (story === undefined) return <NoAnomalies run={run} />;
+  return (
+    <div class="with-chooser">
+      <Chooser
+        label="Examples"
+        choices={namesOf(stories).map((name) => ({ name }))}
+        at={at}
+        choose={choose}
+      />
+      <section aria-label={story.anomaly}>
+        {story.edges.length > 0
+          ? <Cycle story={story} run={run} actions={actions} />
+          : <InTime story={story} run={run} actions={actions} />}
+      </section>
+    </div>
+  );
+}
+
+function NoAnomalies({ run }: { readonly run: RunDocument }) {
+  const { operations, valid } = run;
+  const ended = operations.filter(({ type }) => type === "ok").length;
+  return (
+    <p class="grey">
+      {operations.length === 0
+        ? "No transactions were attempted."
+        : valid === true
+        ? `The ${ended} successful transactions have no cycles or other ` +
+          "anomalies that their isolation level forbids."
+        : `${ended} transactions succeeded. The findings are described above ` +
+          "and have no diagram."}
+    </p>
+  );
+}
+
+/**
+ * Returns a name for each anomaly. Repeated anomalies are numbered, as in `G1a
+ * (2)`.
+ */
+function namesOf(stories: readonly Story[]): string[] {
+  const counts = new Map<string, number>();
+  return stories.map(({ anomaly, transactions, edges }) => {
+    const count = (counts.get(anomaly) ?? 0) + 1;
+    counts.set(anomaly, count);
+    const of = counted(transactions.length, "transaction");
+    return `${anomaly}${count > 1 ? ` (${count})` : ""}: ${
+      edges.length > 0 ? `cycle of ${transactions.length}` : of
+    }`;
+  });
+}
+
+interface StoryProps {
+  readonly story: Story;
+  readonly run: RunDocument;
+  readonly actions: Actions;
+}
+
+/** The width of a transaction's box, in pixels. */
+const BOX = 250;
+/**
+ * The minimum and maximum gap between boxes, in pixels. The gap must be wide
+ * enough for an edge's explanation.
+ */
+const [MIN_GAP, GAP] = [150, 240];
+const HEAD = 26;
+const LINE = 18;
+/** The number of micro-operations shown per transaction in a ring. */
+const LINES = 6;
+
+function Cycle({ story, run, actions }: StoryProps) {
+  const { anomaly, transactions, edges } = story;
+  const container = useRef<HTMLDivElement>(null);
+  const { width } = useSize(container);
+  const columns = columnsOf(transactions.length);
+  // The width is zero until the element is laid out.
+  const gapX = width === 0 || columns < 2
+    ? GAP
+    : Math.min(GAP, Math.floor((width - columns * BOX) / (columns - 1)));
+  const ring = useMemo(() => {
+    const heights = transactions.map(({ micros }) => {
+      const { shown, omitted } = shortened(micros, LINES);
+      return HEAD + (shown.length + (omitted > 0 ? 1 : 0)) * LINE + 12;
+    });
+    return ringOf(heights, { boxWidth: BOX, gapX, gapY: 96 });
+  }, [transactions, gapX]);
+  return (
+    <>
+      <div class="caption">
+        <h2>
+          {anomaly}:{" "}
+          <span class="wrong">
+            each transaction must precede the next, and the last must precede
+            the first
+          </span>
+        </h2>
+        <p class="small grey">
+          {[...new Set(edges.map(({ kind }) => kind))].map((kind) =>
+            `${kind}: ${kinds[kind] ?? ""}`
+          ).join("; ")}. The operations that form the cycle are bold.
+        </p>
+      </div>
+      <div class="ring" ref={container}>
+        {gapX < MIN_GAP
+          ? <Chain story={story} run={run} actions={actions} />
+          : (
+            <div style={{ width: ring.width, height: ring.height }}>
+              <svg width={ring.width} height={ring.height} aria-hidden="true">
+                <defs>
+                  <marker
+                    id="head"
+                    viewBox="0 0 8 8"
+                    refX="8"
+                    refY="4"
+                    markerWidth="8"
+                    markerHeight="8"
+                    orient="auto"
+                  >
+                    <path d="M0 0L8 4L0 8z" />
+                  </marker>
+                </defs>
+                {ring.arrows.map(({ x1, y1, x2, y2 }, i) => (
+                  <line
+                    key={i}
+                    class={edges[i].kind}
+                    x1={x1}
+                    y1={y1}
+                    x2={x2}
+                    y2={y2}
+                    marker-end="url(#head)"
+                  />
+                ))}
+              </svg>
+              {ring.boxes.map(({ x, y }, i) => (
+                <div
+                  key={i}
+                  class="place"
+                  style={{ left: x, top: y, width: BOX }}
+                >
+                  <Box
+                    transaction={transactions[i]}
+                    most={LINES}
+                    run={run}
+                    actions={actions}
+                  />
+                </div>
+              ))}
+              {ring.arrows.map(({ label: { x, y, side } }, i) => (
+                <p
+                  key={i}
+                  class={`reason ${side}`}
+                  style={{ left: x, top: y, width: gapX - 28 }}
+                >
+                  <b>{edges[i].kind}</b> {edges[i].why}
+                </p>
+              ))}
+            </div>
+          )}
+      </div>
+      <details>
+        <summary>Show as a table</summary>
+        <table>
+          <thead>
+            <tr>
+              <th>before</th>
+              <th>after</th>
+              <th>edge</th>
+              <th>because</th>
+            </tr>
+          </thead>
+          <tbody>
+            {edges.map(({ from, to, kind, why }, i) => (
+              <tr key={i}>
+                <td>
+                  {transactions[from].name},{" "}
+                  {describeMicros(transactions[from])}
+                </td>
+                <td>
+                  {transactions[to].name}, {describeMicros(transactions[to])}
+                </td>
+                <td>{kind}</td>
+                <td>{why}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </details>
+    </>
+  );
+}
+
+/** Shows a cycle as a vertical list when there is no room for a ring. */
+function Chain({ story, run, actions }: StoryProps) {
+  const { transactions, edges } = story;
+  return (
+    <ol class="in-time">
+      {transactions.map((transaction, i) => (
+        <li key={i}>
+          <Box
+            transaction={transaction}
+            most={LINES}
+            run={run}
+            actions={actions}
+          />
+          <p class="small">
+            before {transactions[edges[i].to].name}: <b>{edges[i].kind}</b>{" "}
+            {edges[i].why}
+          </p>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+const describeMicros = ({ micros }: Transaction) =>
+  micros.map(({ text }) => text).join(", ");
+
+/**
+ * Lists an anomaly's transactions in chronological order. Unlike a cycle
+ * diagram, the list is plain text, so it has no accompanying data table.
+ */
+function InTime({ story, run, actions }: StoryProps) {
+  const { anomaly, why = "", transactions } = story;
+  return (
+    <>
+      <div class="caption">
+        <h2 class="wrong">{anomaly}</h2>
+        <p>{why}</p>
+      </div>
+      <ol class="in-time">
+        {transactions.map((transaction) => (
+          <li key={transaction.operation}>
+            <Box
+              transaction={transaction}
+              most={60}
+              run={run}
+              actions={actions}
+            />
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}
+
+function Box({ transaction, most, run, actions }: {
+  readonly transaction: Transaction;
+  readonly most: number;
+  readonly run: RunDocument;
+  readonly actions: Actions;
+}) {
+  const { operation, name, micros } = transaction;
+  const { shown, omitted } = shortened(micros, most);
+  const { start, end = start, node, type } = run.operations[operation];
+  return (
+    <button
+      type="button"
+      class="transaction"
+      onClick={() => actions.show({ kind: "operation", at: operation })}
+    >
+      <span class="small">
+        <b>{name}</b> {moment(end)}, {clientName(run.operations[operation])}
+        {node && `, ${node}`}
+        {type === "fail" && <span class="wrong">, failed</span>}
+        {(type === "info" || type === "open") && ", outcome unknown"}
+      </span>
+      {shown.map((micro, i) => (
+        <code key={i}>
+          {micro.isAtIssue ? <AtIssue {...micro} /> : micro.text}
+        </code>
+      ))}
+      {omitted > 0 && <code class="grey">… {omitted} more</code>}
+    </button>
+  );
+}
+
+/** Highlights a micro-operation that is part of an anomaly. */
+function AtIssue({ text, label, token }: MicroOperation) {
+  if (token === undefined) return <strong>{text}</strong>;
+  return (
+    <strong>
+      {label}
+      <span class="token">{token}</span>
+    </strong>
+  );
+}
