@@ -1,0 +1,6 @@
+/**
+ * A simulated cluster for unit tests of node programs. See docs/library.md.
+ *
+ * @module
+ */
+export * from "./cluster/testing.ts";
