@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import fc from "./support/fast_check.ts";
+import fc from "../dev/test_support/fast_check.ts";
 import broadcast from "../broadcast.ts";
 import { canonicalJson, type Node } from "../lib/maelstrom.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/store/run.ts";
 import { type Answer, TestCluster } from "../workbench/cluster/testing.ts";
-import { trials, triedOf } from "./support/tries.ts";
+import { trials, triedOf } from "../dev/test_support/tries.ts";
 
 /** Runs the workload on 25 nodes under virtual time. */
 function workload(seed: string, ...flags: string[]) {

@@ -3,8 +3,8 @@ import counter from "../counter.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/store/run.ts";
 import { TestCluster } from "../workbench/cluster/testing.ts";
-import { tries } from "./support/tries.ts";
-import { assertMentions } from "./support/mentions.ts";
+import { tries } from "../dev/test_support/tries.ts";
+import { assertMentions } from "../dev/test_support/assertions/mentions.ts";
 
 function run(seed: number, flags: string) {
   const args = ["--bin", "-", "--seed", `${seed}`, ...flags.split(" ")];

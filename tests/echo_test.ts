@@ -3,7 +3,7 @@ import echo from "../echo.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/store/run.ts";
 import { TestCluster } from "../workbench/cluster/testing.ts";
-import { loadWording } from "./support/wording.ts";
+import { loadWording } from "../dev/test_support/assertions/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { play } from "./support/golden.ts";
-import { assertFileText } from "./support/snapshot.ts";
+import { assertFileText } from "../dev/test_support/assertions/snapshot.ts";
 
 const folder = new URL("golden/", import.meta.url);
 const files = [...Deno.readDirSync(folder)].map(({ name }) => name).toSorted();

@@ -5,7 +5,7 @@ import { stringifyJson } from "../checkers/util/json.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/store/run.ts";
 import { TestCluster } from "../workbench/cluster/testing.ts";
-import { tries } from "./support/tries.ts";
+import { tries } from "../dev/test_support/tries.ts";
 
 function run(seed: number, flags: string) {
   const options = parseTestOptions([

@@ -7,7 +7,7 @@
  * Peer messages are either correct or malformed. The solutions do not tolerate
  * Byzantine faults, so well-formed but false messages are not generated.
  */
-import fc from "./support/fast_check.ts";
+import fc from "../dev/test_support/fast_check.ts";
 import assert from "node:assert/strict";
 import gSet from "../beyond/g_set.ts";
 import broadcast from "../broadcast.ts";
@@ -27,7 +27,7 @@ import txn from "../txn.ts";
 import uniqueIds from "../unique_ids.ts";
 import { copyJson, stringifyJson } from "../checkers/util/json.ts";
 import { TestCluster } from "../workbench/cluster/testing.ts";
-import { tries } from "./support/tries.ts";
+import { tries } from "../dev/test_support/tries.ts";
 
 // --------------------------------------------------------------- unusual JSON
 

@@ -11,7 +11,7 @@ import {
   TestCluster,
   type TestClusterOptions,
 } from "../workbench/cluster/testing.ts";
-import { tries } from "./support/tries.ts";
+import { tries } from "../dev/test_support/tries.ts";
 
 /** Parses reads and writes such as `r x` and `w x 1`. */
 function operations(text: string): RegisterOp[] {

@@ -1,7 +1,7 @@
 /**
  * Defines facts, which are the statements about a history or a journal that
  * support a finding. Each fact can be verified using only the recorded events.
- * The tests in `tests/evidence/` perform this verification.
+ * The tests in `dev/test_support/evidence/` perform this verification.
  *
  * @module
  */

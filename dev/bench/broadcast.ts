@@ -9,7 +9,7 @@ import broadcast from "../../broadcast.ts";
 import { type Program } from "../../lib/maelstrom.ts";
 // Sends each value directly to every node, which gives the lowest possible
 // latency.
-import direct from "../../tests/nodes/forgetful.ts";
+import direct from "../test_support/nodes/forgetful.ts";
 import { median } from "../../checkers/result.ts";
 import {
   involvesClient,

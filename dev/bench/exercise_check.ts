@@ -5,8 +5,8 @@
  */
 import { type Browser, type Page } from "playwright-core";
 import { median } from "../../checkers/result.ts";
-import { retryingBroadcast } from "../../tests/support/browser/retrying_broadcast.ts";
-import { type Site } from "../../tests/support/browser/site.ts";
+import { retryingBroadcast } from "../test_support/browser/retrying_broadcast.ts";
+import { type Site } from "../test_support/browser/site.ts";
 import { openPage } from "./page.ts";
 import { atMost, type Row } from "./row.ts";
 

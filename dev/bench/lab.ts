@@ -7,12 +7,8 @@
 import { type Browser, type Page } from "playwright-core";
 import broadcast from "../../broadcast.ts";
 import { type Job, type Outcome } from "../../workbench/lab/run/protocol.ts";
-import {
-  CHROMIUM,
-  launch,
-  skipped,
-} from "../../tests/support/browser/chromium.ts";
-import { Site } from "../../tests/support/browser/site.ts";
+import { CHROMIUM, launch, skipped } from "../test_support/browser/chromium.ts";
+import { Site } from "../test_support/browser/site.ts";
 import { median } from "../../checkers/result.ts";
 import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
 import { LiveDocument } from "../../workbench/store/live_document.ts";

@@ -8,12 +8,8 @@ import { fileURLToPath } from "node:url";
 import { type Browser, type Page } from "playwright-core";
 import { median } from "../../checkers/result.ts";
 import { readStoredRun } from "../../workbench/store/stored_run.ts";
-import {
-  CHROMIUM,
-  launch,
-  skipped,
-} from "../../tests/support/browser/chromium.ts";
-import { simulateAndStore } from "../../tests/support/browser/reports.ts";
+import { CHROMIUM, launch, skipped } from "../test_support/browser/chromium.ts";
+import { simulateAndStore } from "../test_support/browser/reports.ts";
 import echo from "../../echo.ts";
 import flood from "./nodes/flood.ts";
 import { openPage, pollPage } from "./page.ts";

@@ -9,7 +9,7 @@ import {
   RUNTIMES,
   skipReason,
   tracedRun,
-} from "../../tests/support/traced.ts";
+} from "../test_support/system/traced.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { simulate } from "../../workbench/store/run.ts";
 import { atLeast, type Row } from "./row.ts";

@@ -11,15 +11,15 @@ import {
   launch,
   open,
   skipped,
-} from "../../tests/support/browser/chromium.ts";
-import { wrongAnswer } from "../../tests/lab/page/exercise/answers.ts";
-import { write } from "../../tests/support/browser/lab.ts";
-import { simulateAndStore } from "../../tests/support/browser/reports.ts";
-import { Site } from "../../tests/support/browser/site.ts";
+} from "../test_support/browser/chromium.ts";
+import { wrongAnswer } from "../test_support/browser/answers.ts";
+import { write } from "../test_support/browser/lab.ts";
+import { simulateAndStore } from "../test_support/browser/reports.ts";
+import { Site } from "../test_support/browser/site.ts";
 import listAppend from "../../beyond/list_append.ts";
 import broadcast from "../../broadcast.ts";
-import forgetful from "../../tests/nodes/forgetful.ts";
-import { torn } from "../../tests/broken/txn_nodes.ts";
+import forgetful from "../test_support/nodes/forgetful.ts";
+import { torn } from "../test_support/broken/txn_nodes.ts";
 
 interface Picture {
   readonly program: Program;

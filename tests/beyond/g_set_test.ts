@@ -1,4 +1,4 @@
-import fc from "../support/fast_check.ts";
+import fc from "../../dev/test_support/fast_check.ts";
 import assert from "node:assert/strict";
 import gSet from "../../beyond/g_set.ts";
 import {
@@ -12,7 +12,7 @@ import {
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/store/run.ts";
 import { TestCluster } from "../../workbench/cluster/testing.ts";
-import { tries } from "../support/tries.ts";
+import { tries } from "../../dev/test_support/tries.ts";
 import { kindsOf } from "../../workbench/cluster/run/test_result.ts";
 
 function run(seed: number, flags: string, program: Program = gSet) {

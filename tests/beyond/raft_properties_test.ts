@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import linKv from "../../beyond/lin_kv.ts";
 import { runOf } from "../support/raft_runs.ts";
-import { tries } from "../support/tries.ts";
+import { tries } from "../../dev/test_support/tries.ts";
 
 const faults =
   "--time-limit 10 --rate 50 --nemesis partition,kill,pause --nemesis-interval 2 " +

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "../support/fast_check.ts";
+import fc from "../../dev/test_support/fast_check.ts";
 import {
   type Disk,
   DiskError,
@@ -8,7 +8,7 @@ import {
   json,
   string,
 } from "../../lib/maelstrom.ts";
-import { loadWording } from "../support/wording.ts";
+import { loadWording } from "../../dev/test_support/assertions/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
-import { assertMentions } from "../support/mentions.ts";
-import { loadWording } from "../support/wording.ts";
+import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
+import { loadWording } from "../../dev/test_support/assertions/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 
-const script = new URL("../nodes/durable_set.ts", import.meta.url).pathname;
+const script =
+  new URL("../../dev/test_support/nodes/durable_set.ts", import.meta.url)
+    .pathname;
 const decoder = new TextDecoder();
 
 /** A node process, which exits when its stdin is closed. */

@@ -1,5 +1,5 @@
 /** Checks that a JSON number either keeps its decimal value or is rejected. */
-import fc from "../support/fast_check.ts";
+import fc from "../../dev/test_support/fast_check.ts";
 import assert from "node:assert/strict";
 import echo from "../../echo.ts";
 import { mayBeInexact, parse, stringify } from "../../lib/json.ts";

@@ -9,8 +9,8 @@ import {
   type Node,
 } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/cluster/testing.ts";
-import { assertMentions } from "../support/mentions.ts";
-import { loadWording } from "../support/wording.ts";
+import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
+import { loadWording } from "../../dev/test_support/assertions/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 

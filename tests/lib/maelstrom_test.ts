@@ -20,15 +20,15 @@ import {
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/store/run.ts";
 import { TestCluster } from "../../workbench/cluster/testing.ts";
-import { assertMentions } from "../support/mentions.ts";
-import { loadWording } from "../support/wording.ts";
+import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
+import { loadWording } from "../../dev/test_support/assertions/wording.ts";
 
 // cspell:ignore ehco wiat żółw
 
 const wording = await loadWording(import.meta.url);
 
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
-const PROBE = path("../nodes/probe.ts");
+const PROBE = path("../../dev/test_support/nodes/probe.ts");
 const INIT = '{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,' +
   '"node_id":"n0","node_ids":["n0"]}}';
 
@@ -387,7 +387,7 @@ Deno.test({
         "--no-config",
         "--cached-only",
         "--allow-ffi",
-        path("../nodes/nonblocking.ts"),
+        path("../../dev/test_support/nodes/nonblocking.ts"),
       ],
       stdin: "piped",
       stdout: "piped",
@@ -601,8 +601,8 @@ for (
     ["kafka.ts", "--commit-interval", "--commit-interval"],
     ["txn.ts", "--interval=0", "--interval", 1, 0],
     ["unique_ids.ts", "3", 3],
-    ["tests/nodes/twice.ts", "", "echo"],
-    ["tests/nodes/unable.ts", "", "TypeError", "unable.ts:"],
+    ["dev/test_support/nodes/twice.ts", "", "echo"],
+    ["dev/test_support/nodes/unable.ts", "", "TypeError", "unable.ts:"],
   ] as const
 ) {
   Deno.test(`lib: ${script} ${line} exits with a one-line error`, async (t) => {

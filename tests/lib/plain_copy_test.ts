@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "../support/fast_check.ts";
+import fc from "../../dev/test_support/fast_check.ts";
 import { parseJson } from "../../checkers/util/json.ts";
 import { parseExact, rawJSON, stringify } from "../../lib/json.ts";
 import { plainCopy } from "../../lib/plain_copy.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "../../checkers/util/lines.ts";
-import { assertMentions } from "../support/mentions.ts";
+import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
 
 const ECHO = fileURLToPath(new URL("../../echo.ts", import.meta.url));
 

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { json, message } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/cluster/testing.ts";
-import { loadWording } from "../support/wording.ts";
+import { loadWording } from "../../dev/test_support/assertions/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 

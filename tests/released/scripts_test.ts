@@ -13,7 +13,7 @@ import {
 import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { simulate } from "../../workbench/store/run.ts";
-import { history, op } from "../support/history.ts";
+import { history, op } from "../../dev/test_support/histories/history.ts";
 import {
   checkRwRegister,
   quantiles,

@@ -8,7 +8,7 @@ import { ErrorCode } from "../../lib/maelstrom.ts";
 import { type CheckResult } from "../../checkers/result.ts";
 import { linesOf } from "../../checkers/util/lines.ts";
 import { type TestResult } from "../../workbench/cluster/run/test_result.ts";
-import { CheckFolder } from "../support/check_command.ts";
+import { CheckFolder } from "../../dev/test_support/system/check_command.ts";
 import { storedOptions } from "../../workbench/store/stored_formats.ts";
 import { readStoredRun } from "../../workbench/store/stored_run.ts";
 

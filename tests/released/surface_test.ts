@@ -9,7 +9,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { planIn, runOf } from "../../workbench/lab/run/plan.ts";
 import { workbenchCommands } from "../../workbench/cli/command_table.ts";
-import { surfaceOf } from "../support/surface.ts";
+import { surfaceOf } from "./surface.ts";
 
 // cspell:ignore fcounter qiou qvmgaaaa ukqt vkoqyk
 

@@ -7,7 +7,7 @@ import process from "node:process";
 import {
   type Isolation,
   runDatabase,
-} from "../../../tests/support/oracles/txn_database.ts";
+} from "../../../checkers/tests/oracles/txn_database.ts";
 import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
 

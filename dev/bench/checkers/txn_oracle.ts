@@ -7,11 +7,11 @@
  *
  * @module
  */
-import { compare } from "../../../tests/support/oracles/txn_comparison.ts";
+import { compare } from "../../../checkers/tests/oracles/txn_comparison.ts";
 import {
   type OracleModel,
   oracleModels,
-} from "../../../tests/support/oracles/txn_oracle.ts";
+} from "../../../checkers/tests/oracles/txn_oracle.ts";
 import { atMost, type Row } from "../row.ts";
 
 const area = "txn_oracle";

@@ -6,7 +6,7 @@
  */
 import { type CheckerBug } from "./bug.ts";
 
-const TESTS = "tests/checkers";
+const TESTS = "checkers/tests";
 
 const linearizabilityBugs: readonly CheckerBug[] = [
   {

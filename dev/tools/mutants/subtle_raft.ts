@@ -1,5 +1,5 @@
 /**
- * Raft bugs that clients rarely observe. `tests/beyond/raft_bugs_test.ts`
+ * Raft bugs that clients rarely observe. `dev/tests/tools/raft_bugs_test.ts`
  * detects each with a scenario written for it, and the fuzzing benchmark
  * searches for them without such help.
  *

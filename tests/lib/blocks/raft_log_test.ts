@@ -1,12 +1,12 @@
 /** Tests how a Raft server recovers from the files on its disk. */
 import assert from "node:assert/strict";
-import fc from "../../support/fast_check.ts";
+import fc from "../../../dev/test_support/fast_check.ts";
 import { type Disk, integer } from "../../../lib/maelstrom.ts";
 import { RaftLog } from "../../../lib/blocks/raft_log.ts";
 import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { SimulatedDisk } from "../../../workbench/cluster/disk/simulated_disk.ts";
-import { assertMentions } from "../../support/mentions.ts";
-import { loadWording } from "../../support/wording.ts";
+import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
+import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
 const wording = await loadWording(import.meta.url);
 

@@ -7,7 +7,7 @@ import {
   string,
 } from "../../../lib/maelstrom.ts";
 import { TestCluster } from "../../../workbench/cluster/testing.ts";
-import { assertMentions } from "../../support/mentions.ts";
+import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 
 const LATENCY = 10;
 const askMessage = message("ask", {}, { value: json });

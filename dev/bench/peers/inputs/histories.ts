@@ -4,7 +4,7 @@
  * @module
  */
 import { type Op } from "../../../../checkers/history.ts";
-import { runDatabase } from "../../../../tests/support/oracles/txn_database.ts";
+import { runDatabase } from "../../../../checkers/tests/oracles/txn_database.ts";
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { type Load, runClients } from "./clients.ts";
 import { collection, kafkaLogs, registers } from "./objects.ts";

@@ -1,0 +1,182 @@
+/** Verifies the examples, the recorders and the schema in docs/histories.md. */
+import assert from "node:assert/strict";
+import { checkSetFull } from "../../../checkers/sets/set_full.ts";
+import { formats } from "../../../checkers/formats/read.ts";
+import { type Op } from "../../../checkers/history.ts";
+import { CheckFolder } from "../../../dev/test_support/system/check_command.ts";
+import {
+  codeOf,
+  outputOf,
+} from "../../../dev/test_support/system/page_code.ts";
+import {
+  jsonLines,
+  readErrorOf,
+  readText,
+  refusalAt,
+} from "../../../dev/test_support/histories/histories.ts";
+
+const root = new URL("../../../", import.meta.url);
+const page = await Deno.readTextFile(new URL("docs/histories.md", root));
+
+const blocks = (language: string): string[] =>
+  [...page.matchAll(/^```(\w+)\n(.*?)^```$/gms)]
+    .flatMap(([, name, code]) => name === language ? [code] : []);
+
+Deno.test("docs: every format is listed with its example", () => {
+  for (const { name, about, example } of formats) {
+    assert.ok(page.includes(`| \`${name}\``), name);
+    assert.ok(page.includes(about), name);
+    if (typeof example === "string") {
+      assert.ok(page.includes(`\n${example}\`\`\``), name);
+    }
+  }
+});
+
+Deno.test("docs: the first example history gives the documented output", async () => {
+  using desk = new CheckFolder();
+  const name = "history.jsonl";
+  desk.write(name, codeOf("docs/histories.md", name));
+  const { code, out, err } = await desk.check(name, "--model", "register");
+  assert.equal(code, 1, err);
+  const command = `./run.sh workbench check mine/${name} --model register`;
+  assert.match(out, outputOf("docs/histories.md", command));
+});
+
+/** Runs a recorder with its clients and checks the recorded history. */
+async function record(
+  language: string,
+  extension: string,
+  command: string,
+  args: readonly string[],
+): Promise<void> {
+  const [recorder, clients, ...others] = blocks(language);
+  assert.deepEqual(others, []);
+  assert.ok((recorder.match(/^.*\S.*$/gm)?.length ?? Infinity) <= 30, "short");
+  const folder = await Deno.makeTempDir();
+  try {
+    await Deno.writeTextFile(`${folder}/recorder.${extension}`, recorder);
+    await Deno.writeTextFile(`${folder}/clients.${extension}`, clients);
+    const file = `${folder}/history.jsonl`;
+    const { code, stderr } = await new Deno.Command(command, {
+      args: [...args, `${folder}/clients.${extension}`, file],
+    }).output();
+    assert.equal(code, 0, new TextDecoder().decode(stderr));
+    const { history, format, notes } = await readText(
+      await Deno.readFile(file),
+    );
+    assert.equal(format, "jsonl");
+    assert.deepEqual(notes, []);
+    assert.ok(history.length > 600);
+    const check = (events: readonly Op[]) =>
+      checkSetFull(events, { add: "add" }).valid;
+    assert.equal(check(history), true);
+    const lost = history.map((op) =>
+      op.f === "read" && Array.isArray(op.value)
+        ? { ...op, value: op.value.filter((element) => element !== 7) }
+        : op
+    );
+    assert.equal(check(lost), false);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+}
+
+Deno.test("docs: the TypeScript recorder produces a history that can be checked", async () => {
+  await record("ts", "ts", Deno.execPath(), [
+    "run",
+    "--check",
+    "-A",
+    "--quiet",
+  ]);
+});
+
+const hasPython = await new Deno.Command("python3", {
+  args: ["--version"],
+  stdout: "null",
+  stderr: "null",
+}).output().then(({ success }) => success, () => false);
+
+Deno.test({
+  name: "docs: the Python recorder produces a history that can be checked",
+  ignore: !hasPython,
+}, async () => {
+  await record("python", "py", "python3", []);
+});
+
+interface Schema {
+  readonly type?: string;
+  readonly enum?: readonly unknown[];
+  readonly anyOf?: readonly Schema[];
+  readonly minimum?: number;
+  readonly minLength?: number;
+  readonly required?: readonly string[];
+  readonly properties?: Readonly<Record<string, Schema>>;
+}
+
+/**
+ * Validates a value against the subset of JSON Schema that the history schema
+ * uses.
+ */
+function conforms(schema: Schema, value: unknown): boolean {
+  const { type, minimum = -Infinity, minLength = 0, properties = {} } = schema;
+  if (schema.enum !== undefined) return schema.enum.includes(value);
+  if (schema.anyOf !== undefined) {
+    return schema.anyOf.some((option) => conforms(option, value));
+  }
+  if (type === "null") return value === null;
+  if (type === "integer") {
+    return Number.isInteger(value) && Number(value) >= minimum;
+  }
+  if (type === "string") {
+    return typeof value === "string" && value.length >= minLength;
+  }
+  if (type !== "object") return type === undefined || typeof value === type;
+  if (typeof value !== "object" || value === null) return false;
+  const fields = new Map<string, unknown>(Object.entries(value));
+  return (schema.required ?? []).every((name) => fields.has(name)) &&
+    [...fields].every(([name, field]) =>
+      conforms(properties[name] ?? {}, field)
+    );
+}
+
+Deno.test("docs: the schema accepts the same events as the reader", async () => {
+  const schema: Schema = JSON.parse(
+    await Deno.readTextFile(
+      new URL("checkers/formats/history.schema.json", root),
+    ),
+  );
+  const event = { type: "invoke", process: 0, f: "read" };
+  const valid = [
+    event,
+    { ...event, process: "a", value: null, time: 1.5, index: 7, more: {} },
+    { ...event, process: "nemesis", type: "info", error: [1], time: null },
+  ];
+  const invalid = [
+    3,
+    null,
+    [event],
+    {},
+    { ...event, type: "done" },
+    { ...event, process: -1 },
+    { ...event, process: 1.5 },
+    { ...event, process: "" },
+    { ...event, f: "" },
+    { ...event, f: 1 },
+    { ...event, time: "now" },
+    { ...event, index: 0.5 },
+    { type: "ok", process: 0 },
+  ];
+  for (const record of valid) {
+    assert.equal(conforms(schema, record), true, JSON.stringify(record));
+    assert.equal(await readErrorOf(jsonLines([record])), "none");
+  }
+  for (const record of invalid) {
+    assert.equal(conforms(schema, record), false, JSON.stringify(record));
+    // A valid event comes first, so that the format is detected.
+    await assert.rejects(
+      readText(jsonLines([{ ...event, process: 9 }, record])),
+      refusalAt(2),
+      JSON.stringify(record),
+    );
+  }
+});

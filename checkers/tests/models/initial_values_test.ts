@@ -1,0 +1,182 @@
+/** Tests which initial values a verdict may assume. */
+import assert from "node:assert/strict";
+import { initial } from "../../../checkers/models/initial_flag.ts";
+import { check, type CheckResult } from "../../../checkers/mod.ts";
+import { anomalyTypes } from "../../../checkers/result.ts";
+import { Random } from "../../../workbench/cluster/clock/random.ts";
+import {
+  type Event,
+  history,
+  op,
+} from "../../../dev/test_support/histories/history.ts";
+
+/** The operations of a model on one key. */
+interface Client {
+  read(key: string, value: unknown): Event[];
+  write(key: string, value: unknown): Event[];
+}
+
+function keyed(read: string, write: string): Client {
+  return {
+    read: (key, value) => op(0, read, [key, null], [key, value]),
+    write: (key, value) => op(0, write, [key, value]),
+  };
+}
+
+const transactions: Client = {
+  read: (key, value) => op(0, "txn", [["r", key, null]], [["r", key, value]]),
+  write: (key, value) => op(0, "txn", [["w", key, value]]),
+};
+
+const registers: Readonly<Record<string, Client>> = {
+  "register": keyed("read", "write"),
+  "cas-register": keyed("read", "write"),
+  "kv": keyed("get", "put"),
+  "multi-register": transactions,
+};
+
+function judged(
+  model: string,
+  events: readonly Event[][],
+  initial?: unknown,
+): CheckResult {
+  return check(history(...events.flat()), model, { initial });
+}
+
+/** Returns the flag that an unknown verdict suggests. */
+function requestedFlag(result: CheckResult): string | undefined {
+  assert.equal(result.valid, "unknown");
+  assert.deepEqual(anomalyTypes(result), ["unconfirmed-initial-value"]);
+  return /--initial (?:'[^']*'|\S+)/.exec(`${result.explanation}`)?.[0];
+}
+
+function mentionsInitial({ notes = [] }: CheckResult): boolean {
+  return notes.some((note) => note.includes("--initial"));
+}
+
+for (const [model, { read, write }] of Object.entries(registers)) {
+  Deno.test(`initial values: ${model} starts empty, or at 0 with a note`, () => {
+    const empty = judged(model, [read("a", null), write("a", 1), read("a", 1)]);
+    assert.equal(empty.valid, true);
+    assert.equal(mentionsInitial(empty), false);
+    const zeros = [read("a", 0), read("b", 0), write("a", 1)];
+    assert.equal(judged(model, zeros).valid, true);
+    assert.equal(mentionsInitial(judged(model, zeros)), true);
+    assert.equal(judged(model, zeros, null).valid, false);
+    assert.equal(mentionsInitial(judged(model, zeros, 0)), false);
+  });
+
+  Deno.test(`initial values: ${model} requires confirmation of any other initial value`, () => {
+    const sevens = [read("a", 7), read("b", 7), write("a", 7)];
+    assert.equal(requestedFlag(judged(model, sevens)), "--initial 7");
+    assert.equal(judged(model, sevens, 7).valid, true);
+    assert.equal(judged(model, sevens, 8).valid, false);
+    for (const [a, b] of [[0, null], [7, null], [7, 8], [0, 7]]) {
+      const mixed = [read("a", a), read("b", b)];
+      assert.equal(requestedFlag(judged(model, mixed)), "--initial any");
+      assert.equal(judged(model, mixed, "any").valid, true);
+    }
+  });
+
+  Deno.test(`initial values: ${model} can start as the string "any"`, () => {
+    const events = [read("a", "any")];
+    assert.equal(requestedFlag(judged(model, events)), `--initial '"any"'`);
+    const literal = initial.read('"any"', "initial", undefined);
+    assert.deepEqual(literal, { literal: "any" });
+    assert.equal(judged(model, events, literal).valid, true);
+    assert.equal(judged(model, [read("a", 7)], literal).valid, false);
+  });
+
+  Deno.test(`initial values: ${model} is invalid if no initial value explains the history`, () => {
+    for (const start of [undefined, "any"]) {
+      const stale = [read("a", 7), write("a", 1), read("a", 7)];
+      assert.equal(judged(model, stale, start).valid, false);
+      const lost = [write("a", 1), read("a", null)];
+      assert.equal(judged(model, lost, start).valid, false);
+    }
+  });
+
+  Deno.test(`initial values: appending operations never makes an invalid ${model} valid`, () => {
+    const random = new Random(`appending ${model}`);
+    for (let i = 0; i < 60; i++) {
+      const events: Event[][] = [];
+      let before: CheckResult["valid"] = true;
+      for (let length = 0; length < 6; length++) {
+        const key = random.chance(0.5) ? "a" : "b";
+        const value = [null, 0, 7][random.integer(3)];
+        events.push(
+          random.chance(0.7) ? read(key, value) : write(key, value ?? 1),
+        );
+        const { valid } = judged(model, events);
+        if (before === false) assert.equal(valid, false);
+        if (before === "unknown") assert.notEqual(valid, true);
+        before = valid;
+      }
+    }
+  });
+}
+
+Deno.test("initial values: a violation is explained with the initial value that fits the longest prefix", () => {
+  const { read, write } = registers.register;
+  const events = [read("a", 7), write("a", 1), write("a", 2), read("a", 1)];
+  const [evidence] = judged("register", events).evidence ?? [];
+  assert.deepEqual(evidence.kind === "linearization" && evidence.stuck, [6]);
+});
+
+Deno.test("initial values: the value of a failed write is not assumed to be the initial value", () => {
+  const failed = op(0, "write", 3, 3, "fail");
+  const events = [failed, op(1, "read", null, 3)];
+  assert.equal(judged("register", events).valid, false);
+  assert.equal(judged("register", events, 3).valid, true);
+});
+
+Deno.test("initial values: a key with only rejected compare-and-sets is checked", () => {
+  const refused = (from: unknown, code: number): Event[] =>
+    op(0, "cas", ["a", [from, 1]], ["a", [from, 1]], "fail", {
+      error: [code, "refused"],
+    });
+  const other = registers.register.write("b", 1);
+  assert.equal(judged("cas-register", [other, refused(7, 22)], 7).valid, false);
+  assert.equal(judged("cas-register", [other, refused(7, 20)], 7).valid, false);
+  assert.equal(judged("cas-register", [other, refused(8, 22)], 7).valid, true);
+});
+
+for (const model of ["counter", "pn-counter"]) {
+  const add = (key: string): Event[] => op(0, "add", [key, 1]);
+  const read = (key: string, value: number, final = true): Event[] =>
+    op(0, "read", [key, null], [key, value], "ok", { final });
+
+  Deno.test(`initial values: ${model} starts at 0 unless another value is confirmed`, () => {
+    const seven = [read("a", 7, false), add("a"), read("a", 8)];
+    assert.equal(requestedFlag(judged(model, seven)), "--initial 7");
+    assert.equal(judged(model, seven, 7).valid, true);
+    assert.equal(judged(model, seven, null).valid, false);
+    const mixed = [...seven, add("b"), read("b", 1)];
+    assert.equal(requestedFlag(judged(model, mixed)), "--initial any");
+    assert.equal(judged(model, mixed, "any").valid, true);
+    assert.equal(judged(model, [add("a"), read("a", 1)], null).valid, true);
+  });
+
+  Deno.test(`initial values: no initial value of ${model} excuses a lost add`, () => {
+    assert.equal(judged(model, [add("a"), read("a", 0)]).valid, false);
+    const lost = [read("a", 7, false), add("a"), read("a", 7)];
+    assert.equal(judged(model, lost).valid, false);
+  });
+}
+
+Deno.test("initial values: transactions must agree on the initial values of registers", () => {
+  const { read, write } = transactions;
+  const verdict = (events: Event[][], start?: unknown): CheckResult =>
+    judged("rw-register", [...events, write("a", 1), read("a", 1)], start);
+  assert.equal(verdict([read("a", 0), read("b", 0)]).valid, true);
+  assert.equal(verdict([read("a", 0)], null).valid, false);
+  const mixed = [read("a", 0), read("b", null)];
+  assert.equal(requestedFlag(verdict(mixed)), "--initial any");
+  assert.equal(verdict(mixed, "any").valid, true);
+  assert.equal(verdict(mixed, 0).valid, false);
+  assert.equal(requestedFlag(verdict([read("a", "")])), `--initial '""'`);
+  assert.equal(verdict([read("a", "")], "").valid, true);
+  assert.equal(verdict([read("a", 0), read("a", null)]).valid, false);
+  assert.equal(verdict([read("a", 7)]).valid, false);
+  assert.equal(verdict([read("a", 7)], 7).valid, true);
+});

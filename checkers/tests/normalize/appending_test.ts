@@ -1,0 +1,57 @@
+/**
+ * Tests that later operations cannot hide a violation, whatever their recording
+ * style.
+ */
+import assert from "node:assert/strict";
+import fc from "../../../dev/test_support/fast_check.ts";
+import {
+  anyFileStyle,
+  anyRecordFormat,
+  anyRecordStyle,
+  CLEAN_RECORD,
+  ordinaryRecordStyle,
+  plans,
+  runs,
+  verdictOn,
+} from "../../../dev/test_support/histories/recordings/cases.ts";
+import { RECORD_FORMATS } from "../../../dev/test_support/histories/recordings/files.ts";
+import {
+  generate,
+  WORKLOADS,
+} from "../../../dev/test_support/histories/recordings/generate.ts";
+import { recordsOf } from "../../../dev/test_support/histories/recordings/styles.ts";
+
+/** Models that judge only the final state, which their closing steps observe. */
+const FINAL_STATE_MODELS = ["set", "set-full", "total-queue", "pn-counter"];
+
+for (const model of Object.keys(WORKLOADS)) {
+  Deno.test(`${model}: appending never makes an invalid history valid`, () =>
+    fc.assert(
+      fc.asyncProperty(
+        fc.record({
+          plan: plans(model),
+          style: fc.oneof(fc.constant(CLEAN_RECORD), ordinaryRecordStyle),
+          laterStyle: anyRecordStyle,
+          count: fc.integer({ min: 1, max: 8 }),
+          file: anyFileStyle,
+          format: anyRecordFormat,
+        }),
+        async ({ plan, style, laterStyle, count, file, format }) => {
+          const { operations, continuation } = generate({
+            ...plan,
+            hasViolation: true,
+          });
+          const appended = FINAL_STATE_MODELS.includes(model)
+            ? continuation
+            : continuation.slice(0, count);
+          const content = RECORD_FORMATS[format]([
+            ...recordsOf(model, operations, file, () => style),
+            ...recordsOf(model, appended, file, () => laterStyle),
+          ]);
+          const { valid, report } = await verdictOn(content, model);
+          assert.notEqual(valid, true, report);
+        },
+      ),
+      runs(`appended ${model}`, 60),
+    ));
+}

@@ -1,0 +1,166 @@
+/**
+ * Tests that `map` resolves unknown names, and that `strict` never changes a
+ * verdict.
+ */
+import assert from "node:assert/strict";
+import fc from "../../../dev/test_support/fast_check.ts";
+import {
+  anyFileStyle,
+  anyRecordFormat,
+  anyRecordStyle,
+  CLEAN_FILE,
+  CLEAN_RECORD,
+  cleanRecords,
+  plans,
+  runs,
+  verdictOn,
+} from "../../../dev/test_support/histories/recordings/cases.ts";
+import { RECORD_FORMATS } from "../../../dev/test_support/histories/recordings/files.ts";
+import {
+  generate,
+  WORKLOADS,
+} from "../../../dev/test_support/histories/recordings/generate.ts";
+import {
+  type Fields,
+  recordsOf,
+  type RecordStyle,
+} from "../../../dev/test_support/histories/recordings/styles.ts";
+
+// cspell:ignore frob zork
+
+/** A change that only the user can explain, and the entry that explains it. */
+interface Obscurity {
+  readonly style: Partial<RecordStyle>;
+  readonly entry: string;
+  readonly apply: (record: Fields) => Fields;
+}
+
+function renamedField(
+  role: string,
+  style: Partial<RecordStyle>,
+  name = "zork",
+): Obscurity {
+  return {
+    style,
+    entry: `${role}=${name}`,
+    apply: ({ [role]: value, ...others }) =>
+      value === undefined ? others : { ...others, [name]: value },
+  };
+}
+
+function unknownWord(
+  field: string,
+  word: unknown,
+  entry: string,
+  style: Partial<RecordStyle>,
+): Obscurity {
+  const [, replacement] = entry.split(/[.=]/);
+  return {
+    style,
+    entry,
+    apply: (record) =>
+      record[field] === word ? { ...record, [field]: replacement } : record,
+  };
+}
+
+const FLAT = { layout: "flat" } as const;
+
+const OBSCURITIES: readonly Obscurity[] = [
+  renamedField("type", {}),
+  renamedField("f", {}),
+  renamedField("f", FLAT),
+  renamedField("process", {}),
+  renamedField("value", {}),
+  renamedField("value", FLAT),
+  // A key with an arbitrary name is indistinguishable from an unused field.
+  renamedField("key", { keys: "field" }, "row_key"),
+  renamedField("status", FLAT),
+  renamedField("start", FLAT),
+  renamedField("end", FLAT),
+  unknownWord("type", "invoke", "type.issued=invoke", {}),
+  unknownWord("type", "ok", "type.acked=ok", {}),
+  unknownWord("type", "fail", "type.nacked=fail", {}),
+  unknownWord("status", "ok", "status.acked=ok", FLAT),
+  unknownWord("status", "info", "status.limbo=info", FLAT),
+  unknownWord("status", 409, "status.418=fail", { ...FLAT, outcomes: "http" }),
+  unknownWord("error", "aborted", "error.E17=fail", { outcomes: "error" }),
+];
+
+for (const model of Object.keys(WORKLOADS)) {
+  Deno.test(`${model}: map explains a renamed field or an unknown word`, () =>
+    fc.assert(
+      fc.asyncProperty(
+        plans(model),
+        fc.nat(OBSCURITIES.length),
+        anyRecordFormat,
+        async (plan, choice, format) => {
+          const { operations } = generate(plan);
+          const [{ f }] = operations;
+          const { style, entry, apply } = OBSCURITIES.at(choice) ??
+            unknownWord("f", f, `f.frob=${f}`, {});
+          const records = cleanRecords(model, operations, style).map(apply);
+          const content = RECORD_FORMATS[format](records);
+
+          const unaided = await verdictOn(content, model);
+          assert.notEqual(unaided.valid, plan.hasViolation, unaided.report);
+          if (unaided.valid === "refused") {
+            assert.match(unaided.report, /--map/);
+          }
+          if (unaided.suggestions.length > 0) {
+            const advised = await verdictOn(content, model, {
+              map: unaided.suggestions,
+            });
+            assert.equal(advised.valid, !plan.hasViolation, unaided.report);
+          }
+          const { valid, report } = await verdictOn(content, model, {
+            map: [entry],
+          });
+          assert.equal(valid, !plan.hasViolation, `${entry}: ${report}`);
+        },
+      ),
+      runs(`map ${model}`, 60),
+    ));
+
+  Deno.test(`${model}: strict accepts the clean form`, () =>
+    fc.assert(
+      fc.asyncProperty(plans(model), anyRecordFormat, async (plan, format) => {
+        const events = cleanRecords(model, generate(plan).operations);
+        const content = RECORD_FORMATS[format](events);
+        const { valid, report } = await verdictOn(content, model, {
+          strict: true,
+        });
+        assert.equal(valid, !plan.hasViolation, report);
+      }),
+      runs(model, 20),
+    ));
+
+  // Strict refuses nearly every style that has several changes, so each case
+  // differs from the clean form in one choice.
+  Deno.test(`${model}: strict refuses a style or gives the clean verdict`, () =>
+    fc.assert(
+      fc.asyncProperty(
+        plans(model),
+        anyRecordStyle,
+        anyFileStyle,
+        fc.constantFrom(...Object.keys({ ...CLEAN_RECORD, ...CLEAN_FILE })),
+        anyRecordFormat,
+        async (plan, recordStyle, fileStyle, choice, format) => {
+          const changes: Fields = { ...recordStyle, ...fileStyle };
+          const style = {
+            ...CLEAN_RECORD,
+            ...CLEAN_FILE,
+            [choice]: changes[choice],
+          };
+          const { operations } = generate(plan);
+          const records = recordsOf(model, operations, style, () => style);
+          const content = RECORD_FORMATS[format](records);
+          const { valid, report } = await verdictOn(content, model, {
+            strict: true,
+          });
+          if (valid === "refused") return;
+          assert.equal(valid, !plan.hasViolation, report);
+        },
+      ),
+      runs(`strict ${model}`, 50),
+    ));
+}

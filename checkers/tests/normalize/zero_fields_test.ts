@@ -1,0 +1,69 @@
+/**
+ * Tests that the unset fields of a struct never hide a violation.
+ */
+import assert from "node:assert/strict";
+import { check, HistoryError, type Op } from "../../../checkers/mod.ts";
+import { ROLES } from "../../../checkers/formats/field_names.ts";
+import fc from "../../../dev/test_support/fast_check.ts";
+import {
+  CLEAN_FILE,
+  ordinaryRecordStyle,
+  plans,
+  runs,
+} from "../../../dev/test_support/histories/recordings/cases.ts";
+import {
+  generate,
+  WORKLOADS,
+} from "../../../dev/test_support/histories/recordings/generate.ts";
+import {
+  type Fields,
+  recordsOf,
+} from "../../../dev/test_support/histories/recordings/styles.ts";
+
+const NAMES = [
+  ...ROLES,
+  ...("ok applied swapped committed acquired deleted done timed_out failed " +
+    "not_found result response return args val data expected new code err " +
+    "kind op client ts latency_ms final node version rows note").split(" "),
+];
+
+const ZEROS = [false, 0, "", null, [], {}];
+
+const anyPadding: fc.Arbitrary<Fields> = fc.dictionary(
+  fc.constantFrom(...NAMES),
+  fc.constantFrom<unknown>(...ZEROS),
+  { minKeys: 1, maxKeys: 3 },
+);
+
+function isValid(records: readonly Fields[], model: string): boolean {
+  try {
+    return check(records as Op[], model).valid === true;
+  } catch (error) {
+    if (error instanceof HistoryError) return false;
+    throw error;
+  }
+}
+
+for (const model of Object.keys(WORKLOADS)) {
+  Deno.test(`${model}: zero-valued fields never make a violation valid`, () =>
+    fc.assert(
+      fc.property(
+        plans(model),
+        ordinaryRecordStyle,
+        fc.array(anyPadding, { minLength: 1, maxLength: 8 }),
+        (plan, style, paddings) => {
+          const { operations } = generate({ ...plan, hasViolation: true });
+          const records = recordsOf(model, operations, CLEAN_FILE, () => style);
+          for (const padding of paddings) {
+            const padded = records.map((record) => ({ ...padding, ...record }));
+            assert(
+              !isValid(padded, model),
+              [padding, ...padded].map((item) => JSON.stringify(item))
+                .join("\n"),
+            );
+          }
+        },
+      ),
+      runs(`zero ${model}`, 300),
+    ));
+}

@@ -1,0 +1,11 @@
+import assert from "node:assert/strict";
+import { checkAvailability } from "../../../checkers/run/availability.ts";
+import { history, op } from "../../../dev/test_support/histories/history.ts";
+
+Deno.test("availability: the required fraction of operations must succeed", () => {
+  const events = history(...op(0, "f", 1), ...op(0, "f", 1, 1, "info"));
+  assert.equal(checkAvailability(events, undefined).valid, true);
+  assert.equal(checkAvailability(events, 0.5).valid, true);
+  assert.equal(checkAvailability(events, 0.51).valid, false);
+  assert.equal(checkAvailability(events, "total").valid, false);
+});

@@ -1,0 +1,101 @@
+import assert from "node:assert/strict";
+import { type History } from "../../../checkers/history.ts";
+import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
+import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
+import { transactionHistory } from "../../../dev/test_support/histories/history.ts";
+import { randomTransactions } from "../oracles/txn_histories.ts";
+import {
+  assertVerified,
+  describeFindings,
+  findingTypes,
+} from "../../../dev/test_support/evidence/findings.ts";
+import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+const strict = { consistencyModels: ["strict-serializable"] };
+
+/** Returns a history in which every failure is a timeout. */
+function withTimeouts(text: string): History {
+  return transactionHistory(text).map((event) =>
+    event.type === "fail" ? { ...event, error: "timed out" } : event
+  );
+}
+
+Deno.test("txn findings: a timeout is blamed if recording it as info makes the history valid", (t) => {
+  const history = withTimeouts("fail: w x 1\n\nr x 1");
+  const result = checkRwRegister(history, strict);
+  assert.equal(result.findings?.[0].cause?.type, "timeout-recorded-as-failure");
+  wording.assert(t, describeFindings(result, history));
+});
+
+for (
+  const [reason, text] of Object.entries({
+    "the read came before the write": "r x 1\n\nfail: w x 1",
+    "the read is intermediate as well": "fail: w x 1, w x 2\n\nr x 1",
+  })
+) {
+  Deno.test(`txn findings: a timeout is not blamed if ${reason}`, () => {
+    const { findings = [] } = checkRwRegister(withTimeouts(text), strict);
+    assert.equal(findings[0].type, "G1a");
+    assert.equal(findings[0].cause, undefined);
+  });
+}
+
+Deno.test("txn findings: a transaction that reads its own write does not observe a failed write of the same value", () => {
+  const history = transactionHistory("fail: w x 1\n\nw x 1, r x 1\n\nw y 1");
+  assert.equal(checkRwRegister(history, strict).valid, true);
+});
+
+Deno.test("txn findings: a value whose type changed is the first finding", (t) => {
+  const history = transactionHistory("append x 5\n\nr x [5]").map((event) =>
+    event.index === 3 ? { ...event, value: [["r", "x", ["5"]]] } : event
+  );
+  const result = checkListAppend(history, strict);
+  assert.equal(result.findings?.[0].cause?.type, "changed-types");
+  wording.assert(t, describeFindings(result, history));
+});
+
+Deno.test("txn findings: the finding for a duplicated append shows the append and the read", (t) => {
+  const history = transactionHistory("append x 1\n\nr x [1 1]");
+  const result = checkListAppend(history, strict);
+  const steps = result.findings?.[0].steps.map(({ operation }) => operation);
+  assert.deepEqual(steps, [1, 3]);
+  wording.assert(t, describeFindings(result, history));
+});
+
+Deno.test("txn findings: a stale read is reported before a longer cycle", (t) => {
+  const history = transactionHistory("w x 1\n\nw x 2\n\nr x 1");
+  const result = checkRwRegister(history, strict);
+  assert.equal(findingTypes(result)[0], "stale");
+  wording.assert(t, describeFindings(result, history));
+});
+
+const RANDOM_HISTORIES = 150;
+
+for (
+  const [write, check] of [["w", checkRwRegister], [
+    "append",
+    checkListAppend,
+  ]] as const
+) {
+  Deno.test(`txn findings: every claim about a random history is supported by that history (${write})`, () => {
+    const models = [
+      "read-uncommitted",
+      "monotonic-atomic-view",
+      "read-atomic",
+      "causal",
+      "PRAM",
+      "sequential",
+      "linearizable",
+      "snapshot-isolation",
+      "strict-serializable",
+    ];
+    for (let seed = 0; seed < RANDOM_HISTORIES; seed++) {
+      const history = randomTransactions(`findings/${seed}`, write);
+      for (const model of models) {
+        assertVerified(check(history, { consistencyModels: [model] }), history);
+      }
+    }
+  });
+}

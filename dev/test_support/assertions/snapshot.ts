@@ -1,0 +1,79 @@
+/**
+ * Snapshots of wording. A test compares the text that a user would read with a
+ * file in `tests/snapshots/`, and `deno task snapshots` rewrites those files.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+
+/** The script argument that makes a test write snapshots instead of comparing. */
+export const REWRITE_FLAG = "--rewrite";
+
+const snapshotFolder = new URL("../../../tests/snapshots/", import.meta.url);
+
+const SNAPSHOT_NAME = /^[\w-][\w.-]*(\/[\w-][\w.-]*)*$/;
+
+/**
+ * Asserts that a text equals `tests/snapshots/NAME.txt`. Trailing newlines are
+ * not compared.
+ *
+ * @param name a path without extension that no other assertion uses, such as
+ * `kafka/lost_write`. Use one folder for each test file.
+ */
+export function assertSnapshot(name: string, text: string): void {
+  if (!SNAPSHOT_NAME.test(name)) {
+    throw new TypeError(
+      `Invalid snapshot name "${name}". Use letters, digits, "_", "-" and ` +
+        `".", with "/" between folders.`,
+    );
+  }
+  const file = new URL(`${name}.txt`, snapshotFolder);
+  assertFileText(file, text.replace(/\n*$/, "\n"));
+}
+
+/** Asserts that a file contains exactly a text, or writes it in rewrite mode. */
+export function assertFileText(
+  file: URL,
+  text: string,
+  rewrite: boolean = Deno.args.includes(REWRITE_FLAG),
+): void {
+  const stored = readIfExists(file);
+  if (stored === text) return;
+  if (rewrite) {
+    Deno.mkdirSync(new URL(".", file), { recursive: true });
+    Deno.writeTextFileSync(file, text);
+    console.log(`Wrote ${file.pathname}`);
+    return;
+  }
+  assertText(text, stored, file.pathname);
+}
+
+/** Asserts that a text equals the one stored in a place, and shows the diff. */
+export function assertText(
+  text: string,
+  stored: string | undefined,
+  place: string,
+): void {
+  if (stored === text) return;
+  const advice = "Run `deno task snapshots TEST_FILE` and review the diff.";
+  if (stored === undefined) {
+    assert.fail(`${place} does not exist. ${advice}\n${text}`);
+  }
+  // Without a message of its own, the assertion's error contains a line diff.
+  const { message: diff } = new assert.AssertionError({
+    actual: text,
+    expected: stored,
+    operator: "strictEqual",
+  });
+  assert.fail(`The text differs from ${place}. ${advice}\n${diff}`);
+}
+
+/** Returns the contents of a file, or `undefined` if it does not exist. */
+export function readIfExists(file: URL): string | undefined {
+  try {
+    return Deno.readTextFileSync(file);
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return undefined;
+    throw error;
+  }
+}

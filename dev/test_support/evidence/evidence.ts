@@ -1,0 +1,60 @@
+/**
+ * The events that the facts of a statement refer to.
+ *
+ * @module
+ */
+import { type Fact } from "../../../checkers/findings/facts.ts";
+import { type Op } from "../../../checkers/history.ts";
+import {
+  bothEnds,
+  type Message,
+  type Recorded,
+  TIME_TOLERANCE,
+  timeOf,
+} from "./recorded.ts";
+
+/** The facts that support a statement, and the events that they refer to. */
+export interface Evidence {
+  readonly facts: readonly Fact[];
+  /** The faults, and the invocation and completion of each operation. */
+  readonly events: readonly Op[];
+  readonly messages: readonly Message[];
+}
+
+export function collectEvidence(
+  facts: readonly Fact[],
+  recorded: Recorded,
+): Evidence {
+  const events = facts.flatMap((fact) =>
+    "operation" in fact ? bothEnds(recorded, fact.operation) : []
+  );
+  const ids = facts.flatMap((fact) => [
+    "message" in fact ? fact.message : undefined,
+    "replyTo" in fact ? fact.replyTo : undefined,
+  ]);
+  const messages = ids
+    .filter((id) => id !== undefined)
+    .flatMap((id) => recorded.messages?.get(id) ?? []);
+  const answered = messages.flatMap((message) => answeredBy(message, recorded));
+  return { facts, events: [...events, ...answered], messages };
+}
+
+/**
+ * Returns the invocation and completion of the operation that a reply answers.
+ */
+function answeredBy(reply: Message, recorded: Recorded): Op[] {
+  if (!reply.dest.startsWith("c")) return [];
+  const request = recorded.messages?.values().find(({ src, dest, body }) =>
+    src === reply.dest && dest === reply.src &&
+    body.msg_id === reply.body.in_reply_to
+  );
+  if (request === undefined) return [];
+  const invocations = recorded.history.filter((event) =>
+    event.type === "invoke" && event.node === request.dest &&
+    timeOf(event) <= request.sent[0] + TIME_TOLERANCE
+  );
+  const latest = invocations.at(-1)?.time;
+  return invocations
+    .filter(({ time }) => time === latest)
+    .flatMap(({ index }) => bothEnds(recorded, index));
+}

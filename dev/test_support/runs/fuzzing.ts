@@ -1,0 +1,33 @@
+/**
+ * Runs the fuzzer's jobs in the current thread, which needs no permissions.
+ *
+ * @module
+ */
+import { type Program } from "../../../lib/maelstrom.ts";
+import { simulate } from "../../../workbench/store/run.ts";
+import { inOrder, type SeedRunner } from "../../../workbench/search/seeds.ts";
+import {
+  type SeedJob,
+  type Verdict,
+  verdictOf,
+} from "../../../workbench/search/verdict.ts";
+
+/**
+ * Returns a runner that simulates one job at a time.
+ *
+ * @param size the number of workers that the runner claims to have
+ */
+export function sequentialRunner(
+  program: Program,
+  size: number = 1,
+): SeedRunner {
+  let previous: Promise<unknown> = Promise.resolve();
+  const run = ({ run, faultPlan, exploration }: SeedJob): Promise<Verdict> => {
+    const verdict = previous.then(async () =>
+      verdictOf(await simulate(run, program, { faultPlan, exploration }))
+    );
+    previous = Promise.allSettled([verdict]);
+    return verdict;
+  };
+  return { size, run, runAlone: run, all: (jobs) => inOrder(jobs, run, 1) };
+}

@@ -1,0 +1,51 @@
+/**
+ * Runs seeds in the test's own process, because starting worker processes takes
+ * longer than most runs.
+ *
+ * @module
+ */
+import { parseJson, stringifyJson } from "../../../checkers/util/json.ts";
+import { UnusableProgram } from "../../../workbench/search/seed_pool.ts";
+import { perform } from "../../../workbench/search/seed_worker.ts";
+import { inOrder, type SeedRunner } from "../../../workbench/search/seeds.ts";
+import {
+  type SeedJob,
+  type Verdict,
+} from "../../../workbench/search/verdict.ts";
+
+export class InProcessSeeds implements SeedRunner, AsyncDisposable {
+  readonly size = 1;
+
+  async run(job: SeedJob): Promise<Verdict> {
+    const verdict = await perform(job);
+    if ("unusable" in verdict) throw new UnusableProgram(verdict.unusable);
+    // Pass the verdict through JSON, as a worker process would.
+    return parseJson(stringifyJson(verdict)) as Verdict;
+  }
+
+  runAlone(job: SeedJob): Promise<Verdict> {
+    return this.run(job);
+  }
+
+  all<J extends SeedJob>(
+    jobs: Iterable<J>,
+  ): AsyncGenerator<[job: J, verdict: Verdict]> {
+    return inOrder(jobs, (job) => this.run(job), 1);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {}
+}
+
+/** Runs a function and returns its stdout and exit code. */
+export async function printed(
+  run: () => Promise<number> | number,
+): Promise<{ code: number; text: string }> {
+  const said: string[] = [];
+  const { log } = console;
+  console.log = (...parts: unknown[]) => said.push(parts.join(" "));
+  try {
+    return { code: await run(), text: said.join("\n") };
+  } finally {
+    console.log = log;
+  }
+}

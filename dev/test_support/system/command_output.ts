@@ -1,0 +1,65 @@
+/**
+ * Captures and normalizes the output of commands.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { UsageError } from "../../../workbench/flags/flags.ts";
+import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
+import { divert } from "../../../workbench/terminal/print.ts";
+import { printed } from "../runs/seeds.ts";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+
+/** Runs a command in this process, and returns its exit code and stdout. */
+export async function captured(
+  run: () => Promise<number> | number,
+): Promise<{ code: number; text: string }> {
+  const { error } = console;
+  console.error = () => {}; // --json sends progress messages here
+  try {
+    return await printed(run);
+  } finally {
+    console.error = error;
+    divert("stdout");
+  }
+}
+
+/** Replaces the parts of an output that depend on the machine or the time. */
+export function normalized(text: string, temporaryFolder?: string): string {
+  const portable = temporaryFolder
+    ? text.replaceAll(temporaryFolder, "TMP")
+    : text;
+  return portable
+    .replaceAll(root, "")
+    .replaceAll(/(?<!\.\/)run\.sh|deno task(?= workbench)/g, "./run.sh")
+    .replaceAll(/\d{4}-\d\d-\d\dT[\d.]+Z[\d-]*/g, "TIME")
+    .replaceAll(/, [\d.]+\/s$/gm, ", RATE/s");
+}
+
+/** Asserts that a command is rejected with exit code 2, and returns the message. */
+export async function rejection(run: () => unknown): Promise<string> {
+  try {
+    await run();
+  } catch (error) {
+    if (error instanceof UsageError || error instanceof RunError) {
+      return error.message;
+    }
+    throw error;
+  }
+  return assert.fail("The command was accepted.");
+}
+
+/** Lists each command line with the message that rejects it, for a snapshot. */
+export async function rejections(
+  commandLines: readonly string[],
+  run: (args: string[]) => unknown,
+): Promise<string> {
+  const entries: string[] = [];
+  for (const line of commandLines) {
+    const message = await rejection(() => run(line.split(" ").filter(Boolean)));
+    entries.push(`${JSON.stringify(line)}\n  ${message}`);
+  }
+  return normalized(entries.join("\n"));
+}

@@ -1,0 +1,76 @@
+/**
+ * Runs `run.sh` in an exercise project, as a learner with a clone would.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { delimiter, dirname, join } from "node:path";
+import { INSTALLATION } from "../../../workbench/bundles/installation.ts";
+import { createProject } from "../../../workbench/cli/project/create_project.ts";
+import { languages } from "../../../workbench/cli/project/languages.ts";
+import { type Project } from "../../../workbench/cli/project/project.ts";
+import { folderWith } from "./files.ts";
+
+export const RUN_SH: string = join(INSTALLATION, "run.sh");
+
+const { denoDir }: { readonly denoDir: string } = JSON.parse(
+  new TextDecoder().decode(
+    new Deno.Command(Deno.execPath(), { args: ["info", "--json"] })
+      .outputSync().stdout,
+  ),
+);
+
+/** The variables that make `run.sh` use this Deno and its cache. */
+export const ENVIRONMENT: Readonly<Record<string, string>> = {
+  DENO_DIR: denoDir,
+  PATH: [dirname(Deno.execPath()), Deno.env.get("PATH")].join(delimiter),
+  GITHUB_ACTIONS: "",
+};
+
+/** The exit code of a command, and its stdout followed by its stderr. */
+export interface Ended {
+  readonly code: number;
+  readonly text: string;
+}
+
+/** Runs a shell command, in which `$GLOMERS` is the path of `run.sh`. */
+export async function shell(line: string, cwd: string): Promise<Ended> {
+  const { code, stdout, stderr } = await new Deno.Command("sh", {
+    args: ["-ec", line],
+    cwd,
+    env: { ...ENVIRONMENT, GLOMERS: RUN_SH },
+  }).output();
+  const decoder = new TextDecoder();
+  return { code, text: decoder.decode(stdout) + decoder.decode(stderr) };
+}
+
+/** A new project in a temporary folder. */
+export class Learner implements Disposable {
+  readonly #folder = folderWith({});
+  readonly root: string = this.#folder.path;
+  readonly project: Project;
+
+  constructor(languageId: string) {
+    const language = languages.find(({ id }) => id === languageId);
+    assert.ok(language);
+    this.project = createProject(this.root, language);
+  }
+
+  /** Runs glomers in the project's folder or in a subfolder. */
+  glomers(args: string, subfolder: string = "."): Promise<Ended> {
+    return shell(`"$GLOMERS" ${args}`, join(this.root, subfolder));
+  }
+
+  write(name: string, text: string): void {
+    Deno.writeTextFileSync(join(this.root, name), text);
+  }
+
+  /** Replaces a TypeScript starter with our solution. */
+  solve(name: string): void {
+    this.write(name, Deno.readTextFileSync(join(INSTALLATION, name)));
+  }
+
+  [Symbol.dispose](): void {
+    this.#folder[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * Builds the nodes in `dev/test_support/nodes/traced/`, which the tracer simulates. Each
+ * node is built at most once per process.
+ *
+ * @module
+ */
+import { execFileSync, spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { quoted } from "../../../workbench/flags/flags.ts";
+import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
+import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
+import { onPath } from "./on_path.ts";
+
+export type RuntimeName = "Python" | "Node.js" | "Rust" | "Go" | "Java";
+
+export interface Runtime {
+  readonly name: RuntimeName;
+  /** The programs that must be on PATH. */
+  readonly tools: readonly string[];
+  /** Creates the node's executable, and any other files in the same folder. */
+  build(executable: string, folder: string): void;
+}
+
+const source = (name: string): string =>
+  fileURLToPath(new URL(`../nodes/traced/${name}`, import.meta.url));
+
+/** Runs a program and returns its output. Throws if the program fails. */
+const execute = (program: string, ...args: string[]): string =>
+  execFileSync(program, args, { encoding: "utf8" }).trim();
+
+function writeWrapper(path: string, command: readonly string[]): void {
+  const script = `#!/bin/sh\nexec ${quoted(command)} "$@"\n`;
+  Deno.writeTextFileSync(path, script, { mode: 0o755 });
+}
+
+// The interpreters report their own paths, because the program on PATH may be a
+// version manager's shim, which takes longer to start than a short run lasts.
+export const RUNTIMES: readonly Runtime[] = [
+  {
+    name: "Python",
+    tools: ["python3"],
+    build: (executable) =>
+      writeWrapper(executable, [
+        execute("python3", "-c", "import sys; print(sys.executable)"),
+        source("node.py"),
+      ]),
+  },
+  {
+    name: "Node.js",
+    tools: ["node"],
+    build: (executable) =>
+      writeWrapper(executable, [
+        execute("node", "--print", "process.execPath"),
+        source("node.mjs"),
+      ]),
+  },
+  {
+    name: "Rust",
+    tools: ["rustc"],
+    build: (executable) =>
+      execute("rustc", "--edition=2021", "-o", executable, source("node.rs")),
+  },
+  {
+    name: "Go",
+    tools: ["go"],
+    build: (executable) =>
+      execute("go", "build", "-o", executable, source("node.go")),
+  },
+  {
+    name: "Java",
+    tools: ["javac", "java"],
+    build(executable, folder) {
+      execute("javac", "-d", folder, source("Node.java"));
+      writeWrapper(executable, ["java", "-cp", folder, "Node"]);
+    },
+  },
+];
+
+/** Returns why a runtime's node cannot be simulated here, or undefined. */
+export function skipReason({ tools }: Runtime): string | undefined {
+  if (Deno.build.os !== "linux" || Deno.build.arch !== "x86_64") {
+    return "the tracer requires Linux on x86-64";
+  }
+  const missing = tools.find((tool) => onPath(tool) === undefined);
+  if (missing !== undefined) return `${missing} is not installed`;
+  // rustup's `rustc` is on PATH even if HOME has no toolchain.
+  const lacksToolchain = tools.includes("rustc") &&
+    spawnSync("rustc", ["--version"]).status !== 0;
+  return lacksToolchain ? "rustc has no toolchain" : undefined;
+}
+
+const executables = new Map<Runtime, string>();
+
+function executableOf(runtime: Runtime): string {
+  const built = executables.get(runtime);
+  if (built !== undefined) return built;
+  const folder = Deno.makeTempDirSync({ prefix: "traced-node-" });
+  addEventListener(
+    "unload",
+    () => Deno.removeSync(folder, { recursive: true }),
+  );
+  const executable = join(folder, "node");
+  runtime.build(executable, folder);
+  executables.set(runtime, executable);
+  return executable;
+}
+
+/** Returns a run of a runtime's node, given the flags of `simulate`. */
+export function tracedRun(runtime: Runtime, flags: string): SimulatedRun {
+  const args = ["--bin", executableOf(runtime), ...flags.split(" ")];
+  return { ...parseSimulateOptions(args), isExecutable: true };
+}

@@ -1,0 +1,790 @@
+/**
+ * Checks the tables, code, commands and links in the docs against the product.
+ */
+import assert from "node:assert/strict";
+import { formatFindings } from "../../checkers/findings/text.ts";
+import { modelFlags } from "../../workbench/cli/commands/check/options.ts";
+import { languages } from "../../workbench/cli/project/languages.ts";
+import {
+  ErrorCode,
+  errorName,
+  json,
+  type Program,
+  record,
+  RpcError,
+  string,
+  workloads,
+} from "../../lib/maelstrom.ts";
+import { basename } from "node:path";
+import { fileURLToPath } from "node:url";
+import { pagesWithParts } from "../../workbench/cli/commands/doc.ts";
+import {
+  parseSimulateOptions,
+  simulateSyntax,
+} from "../../workbench/cli/commands/simulate/options.ts";
+import {
+  command as testCommand,
+  parseTestOptions,
+} from "../../workbench/cli/commands/test.ts";
+import { parseLadderOptions } from "../tools/ladder.ts";
+import { parseLimitsOptions } from "../tools/limits.ts";
+import { parseMutantsOptions } from "../tools/mutants.ts";
+import { parseScenariosOptions } from "../tools/scenarios.ts";
+import { parseFuzzOptions } from "../../workbench/cli/commands/fuzz/options.ts";
+import { parseSoakOptions } from "../tools/soak.ts";
+import { acceptedNames, Arguments } from "../../workbench/flags/arguments.ts";
+import { allSyntaxes } from "./command_syntaxes.ts";
+import { workloadFlags } from "../../workbench/cluster/run/run_flags.ts";
+import { parse as parseChallenges } from "../../workbench/cli/commands/challenges/options.ts";
+import { table } from "../../workbench/cli/commands/challenges/table.ts";
+import { createServices } from "../../workbench/cluster/network/services.ts";
+import { Random } from "../../workbench/cluster/clock/random.ts";
+import { codeOf } from "../test_support/system/page_code.ts";
+import { check, readHistory } from "../../checkers/mod.ts";
+import { challenges } from "../../workbench/cluster/workloads/challenges.ts";
+import { InProcessSeeds } from "../test_support/runs/seeds.ts";
+import { shortHash } from "../../workbench/search/verdict.ts";
+import { replay, runTest, simulate } from "../../workbench/store/run.ts";
+import { mutants } from "../tools/mutants/list.ts";
+
+const root = new URL("../../", import.meta.url);
+const read = (page: string) => Deno.readTextFileSync(new URL(page, root));
+
+/** Returns a page's code blocks in one language. */
+function blocks(page: string, language: string): string[] {
+  const found = read(page).matchAll(/^```(\w+)\n(.*?)^```$/gms);
+  return [...found].filter(([, name]) => name === language)
+    .map(([, , code]) => code);
+}
+
+/** Returns the table rows on a page whose first cell matches a pattern. */
+function rows(page: string, first: RegExp): string[][] {
+  return read(page).split("\n").filter((line) => line.startsWith("|"))
+    .map((line) =>
+      line.split(/(?<!\\)\|/).slice(1, -1).map((cell) => cell.trim())
+    )
+    .filter(([cell]) => first.test(cell));
+}
+
+Deno.test("docs: the protocol's error table matches the library", () => {
+  const documented = rows("docs/protocol.md", /^\d+$/)
+    .map(([code, name, definite]) => [
+      Number(code),
+      name.replaceAll("`", ""),
+      definite === "yes",
+    ]);
+  const known = Object.values(ErrorCode).map((code) => [
+    code,
+    errorName(code),
+    new RpcError(code, "").definite,
+  ]);
+  assert.deepEqual(documented, known);
+  // The codes are from
+  // https://github.com/jepsen-io/maelstrom/blob/main/resources/errors.edn,
+  // except 40, which is from https://github.com/jepsen-io/maelstrom/pull/101.
+  const definite = [1, 10, 11, 12, 14, 20, 21, 22, 30, 40];
+  assert.deepEqual(
+    documented.flatMap(([code, , yes]) => yes ? [code] : []),
+    definite,
+  );
+  assert.equal(new RpcError(1234, "").definite, false);
+});
+
+Deno.test("docs: the protocol's requests and replies match the library", () => {
+  const known = Object.values(workloads).flatMap((rpcs) =>
+    Object.entries(rpcs).map(([type, { request, reply }]) =>
+      `\`${type} ${request.expected}\` → \`${reply.expected}\``
+    )
+  );
+  const documented = rows("docs/protocol.md", /^(`[\w-]+`)?$/)
+    .flatMap(([, request]) => request.includes("→") ? [request] : []);
+  assert.deepEqual(documented.sort(), known.sort());
+});
+
+Deno.test("docs: the services behave as the protocol page describes", () => {
+  const services = createServices(new Random(""));
+  const ask = (name: string, type: string, fields = {}) => {
+    const reply = services.get(name)?.handle({ type, ...fields }, "n0");
+    return reply?.type === "error" ? reply.code : reply?.type;
+  };
+  for (const name of ["lin-kv", "seq-kv", "lww-kv"]) {
+    const key = { key: ["any"] };
+    assert.equal(ask(name, "read", key), 20);
+    assert.equal(ask(name, "cas", { ...key, from: 1, to: 2 }), 20);
+    const create = { create_if_not_exists: true };
+    assert.equal(
+      ask(name, "cas", { key: 2, from: 0, to: 1, ...create }),
+      name === "lww-kv" ? 20 : "cas_ok",
+    );
+    assert.equal(ask(name, "write", { ...key, value: 1 }), "write_ok");
+  }
+  assert.equal(
+    ask("lin-kv", "cas", { key: ["any"], from: 1, to: 2 }),
+    "cas_ok",
+  );
+  assert.equal(ask("lin-kv", "cas", { key: ["any"], from: 1, to: 3 }), 22);
+  assert.equal(ask("lin-kv", "read", { key: ["any"] }), "read_ok");
+  assert.equal(ask("lin-tso", "ts"), "ts_ok");
+  assert.deepEqual(
+    rows("docs/protocol.md", /^`(lin|seq|lww)-\w+`$/).filter((row) =>
+      row.length === 2
+    ).map(([cell]) => cell.slice(1, -1)),
+    [...services.keys()],
+  );
+});
+
+Deno.test("docs: the generated lists of flags and workloads are up to date", async () => {
+  const found = await pagesWithParts(fileURLToPath(root));
+  assert.deepEqual(
+    found.map(({ path }) => path.split("/").at(-1)),
+    [
+      "checkers.md",
+      "models.md",
+      "findings.md",
+      "flags.md",
+      "fuzzing.md",
+      "protocol.md",
+    ],
+  );
+  const stale = found.filter(({ isStale }) => isStale).map(({ path }) => path);
+  assert.deepEqual(stale, [], "Run deno task workbench doc --update.");
+  // Every flag of `test` and `simulate` must be listed.
+  const documented = found.map(({ text }) => text).join("");
+  for (const { flags } of [testCommand.syntax, simulateSyntax]) {
+    for (const [key, { alias }] of Object.entries(flags)) {
+      const name = alias ?? key;
+      assert.match(
+        documented,
+        new RegExp(`^- \`(-\\w, )?--${name}( [^\`]+)?\`: `, "m"),
+      );
+    }
+  }
+});
+
+const hasPython = await new Deno.Command("python3", {
+  args: ["--version"],
+  stdout: "null",
+  stderr: "null",
+}).output().then(({ success }) => success, () => false);
+if (!hasPython) {
+  console.log("skipped: the node in docs/protocol.md requires python3");
+}
+
+Deno.test({
+  name: "docs: the protocol's node in Python solves 3b",
+  ignore: !hasPython,
+}, async () => {
+  const [code, ...others] = blocks("docs/protocol.md", "python");
+  assert.deepEqual(others, []);
+  assert.equal(code, read("examples/broadcast.py"));
+  const bin = await Deno.makeTempFile({ suffix: ".py" });
+  await Deno.writeTextFile(bin, code);
+  await Deno.chmod(bin, 0o755);
+  const flags = `-w broadcast --bin ${bin} --node-count 5 --rate 10 ` +
+    "--time-limit 2";
+  const { valid, explanation, storePath } = await runTest(
+    parseTestOptions(flags.split(" ")),
+  );
+  assert.equal(valid, true, explanation.join("\n"));
+  await Deno.remove(storePath, { recursive: true });
+  await Deno.remove(bin);
+});
+
+/** Imports a program from a page as if it were saved in mine/. */
+async function load(code: string): Promise<Program> {
+  const file = await Deno.makeTempFile({ suffix: ".ts" });
+  try {
+    await Deno.writeTextFile(file, code.replaceAll('"../', `"${root}`));
+    const { default: program }: { default: Program } = await import(
+      `file://${file}`
+    );
+    return program;
+  } finally {
+    await Deno.remove(file);
+  }
+}
+
+/** Simulates ten seeds of a program and returns the number of valid runs. */
+async function tenSeeds(code: string, flags: string): Promise<number> {
+  const program = await load(code);
+  let valid = 0;
+  for (let seed = 0; seed < 10; seed++) {
+    const options = parseSimulateOptions(
+      `${flags} --program - --seed docs/${seed}`.split(" "),
+    );
+    const result = await simulate(options, program);
+    if (result.valid === true) valid++;
+  }
+  return valid;
+}
+
+Deno.test("docs: the library page's store is valid on lin-kv and invalid on seq-kv", async () => {
+  const flags = "-w lin-kv --node-count 3 --rate 20 --time-limit 10 " +
+    "--nemesis-interval 2 --nemesis partition,kill";
+  const code = codeOf("docs/library.md", "my_store.ts");
+  assert.equal(await tenSeeds(code, flags), 10);
+  const stale = code.replace("node.linKv", "node.seqKv");
+  assert.ok(await tenSeeds(stale, flags) < 5);
+});
+
+Deno.test("docs: the comparison with other solutions quotes the measured results", () => {
+  const measured = read("docs/data/results.md");
+  const ours = rows("docs/results.md", /^\d\w?( with .*)?$/)
+    .map(([, , here]) => here);
+  assert.ok(ours.length >= 6);
+  for (const figures of ours) {
+    const [messages, ...times] = figures.match(/[\d.,]+/g) ?? [];
+    for (
+      const term of [
+        `${messages} msgs/op`,
+        ...times.map((ms) => `${ms} ms`),
+      ]
+    ) {
+      assert.ok(measured.includes(` ${term} `), term);
+    }
+  }
+});
+
+Deno.test("docs: the README's table has the real columns and challenge names", () => {
+  const [head, , ...runs] = blocks("README.md", "text")[0].trimEnd().split(
+    "\n",
+  );
+  assert.deepEqual(head.trim().split(/ +/), table([]).trim().split(/\s+/, 7));
+  assert.ok(runs.length > 0);
+  for (const run of runs) {
+    const [id, title] = run.split(/ {2,}/);
+    const found = challenges.find((challenge) => challenge.title === title);
+    assert.ok(found?.id.startsWith(id), run);
+  }
+});
+
+Deno.test("docs: the README's write skew is reported, and snapshot isolation allows it", async () => {
+  const text = read("examples/doctors.jsonl");
+  assert.deepEqual(blocks("README.md", "jsonl"), [text]);
+  const file = new Blob([text]);
+  const history = await readHistory(file.stream());
+  const judged = (...consistencyModels: string[]) =>
+    check(history, "rw-register", { consistencyModels });
+  assert.equal(judged("snapshot-isolation").valid, true);
+  const { findings = [] } = judged("serializable");
+  const [shown] = blocks("README.md", "console");
+  assertShown(shown, formatFindings(findings).join("\n"));
+});
+
+Deno.test("docs: the README creates each file in mine/ before it uses the file", () => {
+  const created = new Set<string>();
+  for (const [program, ...args] of commandsOn("README.md")) {
+    if (program === "cp") {
+      created.add(`${args[1]}${basename(args[0])}`);
+    } else if (program !== "mkdir" && args[0] !== "new") {
+      for (const path of args.filter((arg) => arg.startsWith("mine/"))) {
+        assert.ok(created.has(path), `${path} has not been created yet`);
+      }
+    }
+  }
+  assert.ok(created.size > 0);
+});
+
+Deno.test("docs: the simulation tutorial's node is valid until messages are dropped", async () => {
+  const [code] = blocks("docs/simulation.md", "ts");
+  const flags = "-w broadcast --node-count 3 --rate 20 --time-limit 5";
+  assert.equal(await tenSeeds(code, flags), 10);
+  assert.ok(await tenSeeds(code, `${flags} --p-loss 0.1`) < 10);
+});
+
+Deno.test("docs: the lesson that the README recommends tolerates the README's faults", async () => {
+  const [flags, ...others] = runsOn("README.md")
+    .filter((flags) => flags.includes("mine/broadcast.py"));
+  assert.deepEqual(others, []);
+  const { default: compareNotes }: { default: Program } = await import(
+    `${root}lessons/broadcast/3_compare_notes.ts`
+  );
+  const options = parseTestOptions(flags);
+  for (let seed = 0; seed < 10; seed++) {
+    const { valid, explanation } = await simulate(
+      { ...options, seed: `docs/${seed}` },
+      compareNotes,
+    );
+    assert.equal(valid, true, explanation.join("\n"));
+  }
+});
+
+/**
+ * Asserts that a console block quotes the start of the real output. `...` marks
+ * an omission.
+ */
+function assertShown(block: string, text: string): void {
+  const flat = (part: string) => part.replaceAll(/\s+/g, " ").trim();
+  const [, shown] = /\n(?! {4}-|\$)(.*)$/s.exec(block) ?? [];
+  assert.ok(shown !== undefined);
+  const parts = shown.split(/(?<=^| )\.\.\.$/m).map(flat);
+  let rest = flat(text);
+  for (const [i, part] of parts.entries()) {
+    const at = rest.indexOf(part);
+    assert.ok(
+      i === 0 ? at === 0 : at >= 0,
+      `${part}\n\nis not what is printed:\n\n${text}`,
+    );
+    rest = rest.slice(at + part.length);
+  }
+  assert.ok(parts.length > 1 || rest === "", `without ...: ${rest}`);
+}
+
+Deno.test("docs: the simulation tutorial quotes the real hashes and findings", async () => {
+  const page = "docs/simulation.md";
+  const program = await Deno.makeTempFile({ suffix: ".ts" });
+  await Deno.writeTextFile(program, codeOf(page, "my_node.ts"));
+  const withProgram = (flags: string[]) =>
+    withScripts(page, flags)
+      .map((flag) => flag === "mine/my_node.ts" ? program : flag);
+  const shown = blocks(page, "console");
+  const repeated = shown.flatMap((block) => {
+    const [, flags] = /^replay it: .*? simulate (.*?--journal-hash \w+)$/ms
+      .exec(block) ?? [];
+    return flags === undefined ? [] : [withProgram(flags.split(/\s+/))];
+  });
+  assert.equal(repeated.length, 2);
+  for (const flags of repeated) {
+    const run = parseSimulateOptions(flags);
+    const verdict = await new InProcessSeeds().run({ run, want: "hash" });
+    assert.equal(shortHash(verdict), run.journalHash, flags.join(" "));
+  }
+  const [, search] = shown;
+  const [story] = /(?<=^invalid: .*\n)(?: .*\n)*/m.exec(search) ?? [];
+  assertShown(`\n${story}...`, await findingsOf(repeated[0]));
+  const byHand = commandsOn(page).find((words) =>
+    words.includes("--fault-script")
+  );
+  assertShown(
+    shown[3],
+    await findingsOf(withProgram(byHand?.slice(3) ?? [])),
+  );
+  await Deno.remove(program);
+});
+
+/** Runs one seed and returns its formatted findings. */
+async function findingsOf(flags: readonly string[]): Promise<string> {
+  const options = parseSimulateOptions(flags);
+  const { default: program }: { default: Program } = await import(
+    new URL(`${options.program}`, root).href
+  );
+  const folder = await Deno.makeTempDir();
+  const { findings } = await replay(
+    options,
+    program,
+    folder,
+    () => {},
+  );
+  await Deno.remove(folder, { recursive: true });
+  return formatFindings(findings).join("\n\n");
+}
+
+for (const page of ["docs/ladder.md", "docs/findings.md"]) {
+  Deno.test(`docs: the command in ${page} prints the output below it`, async () => {
+    const [command, ...others] = commandsOn(page);
+    assert.deepEqual(others, []);
+    const [block] = blocks(page, "console");
+    assertShown(block, await findingsOf(command.slice(3)));
+  });
+}
+
+Deno.test("docs: the lin_kv command is valid, and fails with --wipe-on-kill", async () => {
+  const runs = commandsOn("docs/lin_kv.md")
+    .filter((words) => words.includes("simulate"))
+    .map((words) => parseSimulateOptions(words.slice(3)));
+  assert.deepEqual(runs.map(({ wipe }) => wipe), [false, true]);
+  const { default: program }: { default: Program } = await import(
+    `${root}beyond/lin_kv.ts`
+  );
+  const [kept, wiped] = runs.map(async (options) => {
+    let valid = 0;
+    for (let seed = 1; seed <= 5; seed++) {
+      const result = await simulate(
+        { ...options, seed: `docs/${seed}` },
+        program,
+      );
+      if (result.valid === true) valid++;
+    }
+    return valid;
+  });
+  assert.equal(await kept, 5);
+  assert.ok(await wiped < 4);
+});
+
+/**
+ * Replaces the fault script in a command with a file made from the page's
+ * example.
+ */
+function withScripts(page: string, flags: readonly string[]): string[] {
+  return flags.map((flag, i) => {
+    if (flags[i - 1] !== "--fault-script") return flag;
+    const file = Deno.makeTempFileSync({ suffix: ".jsonl" });
+    Deno.writeTextFileSync(file, blocks(page, "jsonl")[0]);
+    return file;
+  });
+}
+
+/** The paths of all pages, relative to the project. */
+const pages = [
+  "README.md",
+  "CONTRIBUTING.md",
+  "CHANGELOG.md",
+  "lessons/README.md",
+  ...["docs", "docs/data"].flatMap((folder) =>
+    [...Deno.readDirSync(new URL(folder, root))]
+      .filter(({ name }) => name.endsWith(".md"))
+      .map(({ name }) => `${folder}/${name}`)
+  ),
+];
+
+/** Returns the text of a page without its code blocks. */
+const prose = (page: string) => read(page).replaceAll(/^```.*?^```$/gms, "");
+
+Deno.test("docs: inline code is not split across lines, and there is no accidental emphasis", () => {
+  for (const page of pages) {
+    for (const paragraph of prose(page).split(/\n\n+/)) {
+      const [broken] = paragraph.replaceAll(/`[^`\n]+`/g, "").match(/.*`.*/) ??
+        [];
+      assert.equal(broken, undefined, `${page}: ${broken}`);
+      const text = paragraph.replaceAll(/`[^`]*`|\]\([^)]*\)/g, "`");
+      // The pages use ** for emphasis and \u2020 for footnotes.
+      const [odd] = /.*((^|\s)_\S|\S_(\s|$)|`_|_`|[^*\s]\*(\s|$)).*/m
+        .exec(text) ?? [];
+      assert.equal(odd, undefined, `${page}: ${odd}`);
+    }
+  }
+});
+
+/** Returns the commands in a page's code blocks as lists of words. */
+function commandsOn(page: string): string[][] {
+  const shell = (text: string) => text.replaceAll(/ *\\\n */g, " ").split("\n");
+  const lines = [
+    ...blocks(page, "sh").flatMap(shell),
+    ...blocks(page, "console").flatMap(shell)
+      .filter((line) => line.startsWith("$ ")) // Other lines are output.
+      .map((line) => line.slice(2))
+      .filter((line) => !line.includes(" ... ")),
+    // In YAML, a command continues on indented lines.
+    ...blocks(page, "yaml").flatMap((block) =>
+      [...block.matchAll(/\.\/run\.sh .*(?:\n +--.*)*/g)].map(([text]) =>
+        text.replaceAll(/\$\{\{.*?\}\}|\$\(\(.*?\)\)/g, "1")
+          .replaceAll(/\s+/g, " ").replace(/ \|\|.*/, "")
+      )
+    ),
+  ];
+  return lines.map((line) => line.replace(/(^|\s+)# .*/, "").trim())
+    // dev/tests/package/glomers_test.ts runs the npm commands.
+    .filter((line) => line !== "" && !/^np[mx] /.test(line))
+    .map((line) => line.replace(/^deno task/, "./run.sh").split(/\s+/));
+}
+
+/** Returns the flags of each `test` command on a page. */
+function runsOn(page: string): string[][] {
+  // Descriptions of challenges list the flags without a command.
+  const bare = blocks(page, "text").flatMap((block) =>
+    block.replaceAll(/ *\\\n */g, " ").split("\n")
+      .flatMap((line) => /^(?:\w+ +)?(-w .*)/.exec(line)?.[1] ?? [])
+  ).map((line) => `${line} --bin -`.split(/ +/));
+  return [
+    ...bare,
+    ...commandsOn(page).flatMap(([program, command, ...args]) =>
+      program === "maelstrom" && command === "test"
+        ? [args]
+        : command === "workbench" && args[0] === "test"
+        ? [args.slice(1)]
+        : []
+    ),
+  ];
+}
+
+/** Throws if a command does not exist or does not accept its flags. */
+function checkCommand(page: string, line: readonly string[]): void {
+  const [program, command, ...args] = withScripts(page, line);
+  const { tasks } = JSON.parse(read("deno.json"));
+  if (program === "chmod" || program === "mkdir") return;
+  if (program === "cp") return void Deno.statSync(new URL(command, root));
+  if (program === "go") return void assert.equal(command, "build");
+  if (program === "maelstrom") return void assert.equal(command, "test");
+  if (program === "deno" || command === "deno") {
+    if (args[0] === "run") {
+      const file = args.find((arg) => arg.endsWith(".ts")) ?? "";
+      return void Deno.statSync(new URL(file, root));
+    }
+    const file = args.at(-1) ?? "";
+    const verb = program === "deno" ? command : args[0];
+    if (verb === "compile") return void Deno.statSync(new URL(file, root));
+    if (verb === "test" && (file === "" || file === "-A")) return;
+    assert.ok(verb === "test" || verb === "check", verb);
+    if (file.startsWith("mine/")) return; // The reader creates this file.
+    assert.equal(verb, "test");
+    const words = /--filter "(.*)"/.exec(args.join(" "))?.[1] ?? "";
+    assert.ok(/^Deno\.test\(.*/m.test(read(file)), `no test in ${file}`);
+    assert.ok(read(file).includes(words), `no test of ${words} in ${file}`);
+    return;
+  }
+  assert.equal(program, "./run.sh");
+  if (command === "workbench") {
+    const [verb, ...flags] = args;
+    if (verb === "test") return; // `runsOn` covers these commands.
+    if (verb === "simulate") return void parseSimulateOptions(flags);
+    if (verb === "fuzz") return void parseFuzzOptions(flags);
+    const syntax = allSyntaxes.find(({ name }) =>
+      name === verb || name === `workbench ${verb}`
+    );
+    assert.ok(syntax, verb);
+    if (verb === "merge" || verb === "doc") new Arguments(flags, syntax);
+    return;
+  }
+  if (command === "new") {
+    return assert.ok(languages.some(({ id }) => id === args[0]), args[0]);
+  }
+  if (command === "mutants") {
+    const { names } = parseMutantsOptions(args);
+    return assert.ok(
+      names.every((mutantName) =>
+        mutants.some(({ name }) => name === mutantName)
+      ),
+    );
+  }
+  if (command === "soak") return void parseSoakOptions(args);
+  if (command === "limits") return void parseLimitsOptions(args);
+  if (command === "scenarios") return void parseScenariosOptions(args);
+  if (command === "ladder") return void parseLadderOptions(args);
+  if (command === "bench") {
+    return args.forEach((area) => read(`dev/bench/${area}.ts`));
+  }
+  if (command === "coverage") return args.forEach(read);
+  if (command === "compile" || Object.hasOwn(tasks, command)) {
+    return assert.deepEqual(args, []);
+  }
+  // The reader's node does not exist here, so substitute one.
+  const words = [command, ...args].filter((word) => word !== undefined);
+  const at = words.indexOf("--bin");
+  if (at >= 0) words[at + 1] = "echo.ts";
+  parseChallenges(words);
+}
+
+Deno.test("docs: every command exists and accepts its flags", () => {
+  let count = 0;
+  for (const page of pages) {
+    for (const command of commandsOn(page)) {
+      count++;
+      assert.doesNotThrow(
+        () => checkCommand(page, command),
+        `${page}: ${command.join(" ")}`,
+      );
+    }
+    for (const flags of runsOn(page)) {
+      count++;
+      assert.doesNotThrow(
+        () => parseTestOptions(flags),
+        `${page}: ${flags.join(" ")}`,
+      );
+    }
+  }
+  assert.ok(count > 40, `only ${count} commands were found`);
+});
+
+Deno.test("docs: the documented runs of the solutions are valid for two seconds", async () => {
+  const scripts = new Map([
+    ["echo", "echo.ts"],
+    ["unique-ids", "unique_ids.ts"],
+    ["broadcast", "broadcast.ts"],
+    ["g-set", "beyond/g_set.ts"],
+    ["g-counter", "counter.ts"],
+    ["pn-counter", "counter.ts"],
+    ["kafka", "kafka.ts"],
+    ["lin-kv", "beyond/lin_kv.ts"],
+    ["txn-rw-register", "txn.ts"],
+    ["txn-list-append", "beyond/list_append.ts"],
+  ]);
+  let count = 0;
+  for (const page of pages) {
+    // These pages demonstrate failures.
+    const failing = ["data/limits", "data/scenarios", "ladder", "data/ladder"];
+    if (failing.some((pageName) => page === `docs/${pageName}.md`)) continue;
+    const simulated = commandsOn(page).flatMap(([, command, verb, ...flags]) =>
+      // Commands with a custom nemesis have their own test.
+      command === "workbench" && verb === "simulate" &&
+        flags.filter((arg) => arg.endsWith(".ts")).length === 1
+        ? [parseSimulateOptions(withScripts(page, flags))]
+        : []
+    );
+    const tested = runsOn(page).map((flags) => parseTestOptions(flags));
+    for (const options of [...simulated, ...tested]) {
+      const script = scripts.get(options.workload);
+      const own = "program" in options ? `${options.program}` : options.bin;
+      const isOurs = own === "-" || own.endsWith(`/${script}`);
+      if (script === undefined || !isOurs) continue;
+      if ("wipe" in options && options.wipe) continue; // It is meant to fail.
+      count++;
+      const { default: program }: { default: Program } = await import(
+        `${root}${script}`
+      );
+      const { valid, explanation } = await simulate(
+        { ...options, timeLimit: 2, seed: page },
+        program,
+      );
+      const said = explanation.join("\n");
+      assert.equal(valid, true, `${page}: -w ${options.workload}\n${said}`);
+    }
+  }
+  assert.ok(count > 8, `only ${count} runs were found`);
+});
+
+Deno.test("docs: pages that call deno explain how to do so without installing it", () => {
+  const words = "`./run.sh deno` instead of `deno`";
+  for (const page of pages) {
+    const calls = [...blocks(page, "sh"), ...blocks(page, "console")]
+      .some((block) => /^(\$ )?deno /m.test(block));
+    if (!calls) continue;
+    assert.ok(read(page).replaceAll(/\s+/g, " ").includes(words), page);
+  }
+  // User pages must run tasks through run.sh, which needs no Deno on PATH.
+  for (const page of pages) {
+    if (page === "CONTRIBUTING.md" || page.startsWith("docs/data/")) continue;
+    assert.doesNotMatch(read(page), /(?<!\.\/run\.sh )\bdeno task\b/, page);
+  }
+  // The same applies to generated pages, however they were generated.
+  for (const page of ["data/ladder", "data/limits", "data/scenarios"]) {
+    const lines = blocks(`docs/${page}.md`, "sh")
+      .flatMap((block) => block.trim().split("\n"))
+      .filter((line) => !line.startsWith("# "));
+    assert.ok(lines.length > 0, page);
+    for (const line of lines) assert.match(line, /^\.\/run\.sh /, page);
+  }
+});
+
+Deno.test("docs: examples keep the reader's files in mine/", () => {
+  for (const page of pages) {
+    for (const code of blocks(page, "ts")) {
+      assert.doesNotMatch(code, /from "\.\/(lib|workbench)\//, page);
+    }
+    for (const [program, , ...args] of commandsOn(page)) {
+      if (program === "maelstrom") continue;
+      for (
+        const [, path] of args.join(" ").matchAll(/([\w./]+\.(?:ts|py))\b/g)
+      ) {
+        if (/^(?:\.\/)?mine\//.test(path)) continue;
+        assert.ok(Deno.statSync(new URL(path, root)), `${page}: ${path}`);
+      }
+    }
+  }
+});
+
+Deno.test("docs: every flag that a page mentions exists", () => {
+  const files = ["", "beyond/"].flatMap((folder) =>
+    [...Deno.readDirSync(new URL(folder, root))]
+      .map(({ name }) => `${folder}${name}`)
+      .filter((name) => name.endsWith(".ts"))
+  );
+  const code = [
+    ...files.map(read),
+    ...pages.flatMap((page) => blocks(page, "ts").concat(prose(page))),
+  ].join("\n");
+  const flags = new Set([
+    ...allSyntaxes.flatMap(({ flags, hidden }) => [
+      ...acceptedNames({ ...flags, ...hidden }).keys(),
+    ]),
+    "help",
+    ...workloadFlags.flatMap(({ name, flag }) => [name, flag.alias]),
+    ...Object.keys(modelFlags), // models
+    "data-dir",
+    "allow-read",
+    "allow-write", // disks
+    // Options of the solutions, and of custom workloads in the docs.
+    ...[...code.matchAll(/\b(?:option|flag|choice)\("([a-z-]+)"/g)].map((
+      [, optionName],
+    ) => optionName),
+    ...[...code.matchAll(/^ *"([a-z-]+)": number\(/gm)].map(([, optionName]) =>
+      optionName
+    ),
+    "full",
+    "maelstrom", // run_challenges.ts
+    "text", // dev/tools/evidence/show.ts
+    "filter",
+    "dry-run",
+    "set-version",
+    "version",
+    "global",
+    "allow-all",
+    "name",
+    "config", // deno
+    "no-save",
+    "array",
+    "parsable",
+    "wrap",
+    "dependency", // npm and Slurm
+    "no-config",
+    "output", // deno compile
+  ]);
+  for (const page of pages) {
+    for (const [, name] of read(page).matchAll(/(?<![\w-])--([a-z][a-z-]+)/g)) {
+      assert.ok(flags.has(name), `${page}: there is no flag --${name}`);
+    }
+  }
+});
+
+Deno.test("docs: every JSON example is a message body", () => {
+  for (const page of pages) {
+    for (const block of blocks(page, "json")) {
+      const body: unknown = JSON.parse(block);
+      assert.ok(record(json).test(body) && string.test(body.type), block);
+    }
+  }
+});
+
+Deno.test("docs: the files and folders that the overview pages mention exist", () => {
+  for (const page of ["README.md", "CONTRIBUTING.md", "docs/architecture.md"]) {
+    for (
+      const [, path] of prose(page).matchAll(
+        /`((?:lib|workbench|tests|bench|docs)\/[\w./]*)`/g,
+      )
+    ) {
+      assert.ok(Deno.statSync(new URL(path, root)), `${page}: ${path}`);
+    }
+  }
+});
+
+Deno.test("docs: the architecture page lists files in the right folders", () => {
+  const items = prose("docs/architecture.md").split(/\n(?=- |\n)/)
+    .map((item) => /^- `([\w/]+\/)`: (.*)$/s.exec(item))
+    .filter((match) => match !== null);
+  assert.ok(items.length >= 8);
+  for (const [, folder, text] of items) {
+    for (const [, name] of text.matchAll(/`(\w+(?:\/|\.ts))`/g)) {
+      const paths = [`${folder}${name}`, name];
+      const isThere = paths.some((path) => {
+        try {
+          return Deno.statSync(new URL(path, root));
+        } catch {
+          return false;
+        }
+      });
+      assert.ok(isThere, `docs/architecture.md: no ${name} in ${folder}`);
+    }
+  }
+});
+
+Deno.test("docs: no list is split by an empty line", () => {
+  for (const page of pages) {
+    // The docs never use loose lists, so an empty line is always a mistake.
+    const torn = /^(- .*\n(?: {2}.*\n)*)\n(?=- )/m.exec(prose(page))?.[0];
+    assert.equal(torn, undefined, `${page}: ${torn}`);
+  }
+});
+
+Deno.test("docs: every internal link leads to an existing page and heading", () => {
+  for (const page of pages) {
+    for (const [, link] of read(page).matchAll(/\]\(([^)\s]+)\)/g)) {
+      if (/^https?:/.test(link)) continue;
+      const url = new URL(link, new URL(page, root));
+      const text = Deno.readTextFileSync(new URL(url.pathname, url));
+      if (url.hash === "") continue;
+      const anchors = [...text.matchAll(/^#+ (.*)$/gm)].map(([, title]) =>
+        title.toLowerCase().replaceAll(/[^\w\- ]/g, "").replaceAll(" ", "-")
+      );
+      assert.ok(anchors.includes(url.hash.slice(1)), `${page}: ${link}`);
+    }
+  }
+});

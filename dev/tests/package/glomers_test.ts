@@ -1,0 +1,356 @@
+/**
+ * Tests the `glomers` package as users install it: in an empty folder, with an
+ * empty HOME and without Deno.
+ */
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { buildGlomers } from "../../package/build_glomers.ts";
+import { readVersion } from "../../package/version.ts";
+import { CAN_TRACE } from "../../../workbench/cli/commands/simulate/choose_host.ts";
+import { pythonNode } from "../../test_support/nodes/python_node.ts";
+import { HAS_NPM } from "./npm.ts";
+import { TRIES_ALL } from "../../test_support/tries.ts";
+
+// cspell:ignore bnonlinearizable
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+
+/** The page whose `sh` and `yaml` blocks the tests run. */
+const page = Deno.readTextFileSync(`${root}docs/your_repository.md`);
+
+const goNode = `package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"os"
+)
+
+type message struct {
+	Src  string         \`json:"src"\`
+	Dest string         \`json:"dest"\`
+	Body map[string]any \`json:"body"\`
+}
+
+func main() {
+	lines := bufio.NewScanner(os.Stdin)
+	for lines.Scan() {
+		var asked message
+		json.Unmarshal(lines.Bytes(), &asked)
+		body := asked.Body
+		body["in_reply_to"] = body["msg_id"]
+		body["type"] = body["type"].(string) + "_ok"
+		line, _ := json.Marshal(message{asked.Dest, asked.Src, body})
+		fmt.Println(string(line))
+	}
+}
+`;
+
+/** An echo node that uses Deno's APIs and has no default export. */
+const denoNode = `#!/usr/bin/env -S deno run
+let rest = "";
+for await (const text of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
+  const lines = (rest + text).split("\\n");
+  rest = lines.pop()!;
+  for (const { src, dest, body } of lines.map((line) => JSON.parse(line))) {
+    const reply = { ...body, type: body.type + "_ok", in_reply_to: body.msg_id };
+    console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+  }
+}
+`;
+
+const register = [
+  { process: 0, type: "invoke", f: "write", value: 1 },
+  { process: 0, type: "ok", f: "write", value: 1 },
+  { process: 1, type: "invoke", f: "read", value: null },
+  { process: 1, type: "ok", f: "read", value: 2 },
+].map((op) => `${JSON.stringify(op)}\n`).join("");
+
+/** A user's project folder with the package installed. */
+class UserProject implements AsyncDisposable {
+  readonly folder = Deno.makeTempDirSync();
+
+  constructor() {
+    Deno.mkdirSync(`${this.folder}/home`);
+  }
+
+  async write(name: string, text: string): Promise<void> {
+    const path = `${this.folder}/${name}`;
+    await Deno.writeTextFile(path, text, { mode: 0o755 });
+  }
+
+  /** Runs a shell command in the project. */
+  async run(line: string, variables: Readonly<Record<string, string>> = {}) {
+    const { code, stdout, stderr } = await new Deno.Command("sh", {
+      args: ["-c", line],
+      cwd: this.folder,
+      clearEnv: true,
+      env: {
+        HOME: `${this.folder}/home`,
+        PATH: (Deno.env.get("PATH") ?? "").split(":").filter((folder) =>
+          !hasDeno(folder)
+        ).join(":"),
+        npm_config_update_notifier: "false",
+        ...registry(),
+        ...variables,
+      },
+    }).output();
+    const [out, err] = [stdout, stderr].map((bytes) =>
+      new TextDecoder().decode(bytes)
+    );
+    return { code, out, err };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Deno.remove(this.folder, { recursive: true });
+  }
+}
+
+function hasDeno(folder: string): boolean {
+  try {
+    return Deno.statSync(`${folder}/deno`).isFile;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns the npm registry that this machine is configured to use, if any. */
+const registry = () =>
+  Object.fromEntries(
+    Object.entries(Deno.env.toObject()).filter(([name]) =>
+      /^(npm_config_|NODE_EXTRA_CA|SSL_CERT|GOFLAGS|GOPROXY|https?_proxy|no_proxy)/i
+        .test(name)
+    ),
+  );
+
+let packed: Promise<string> | undefined;
+
+/** Packs the package on first use and returns the tarball. */
+const packedOnce = () =>
+  packed ??= (async () => {
+    buildGlomers();
+    const folder = await Deno.makeTempDir();
+    const { stdout } = await new Deno.Command("npm", {
+      args: ["pack", "--ignore-scripts", "--silent"].concat(
+        "--pack-destination",
+        folder,
+      ),
+      cwd: root,
+    }).output();
+    return `${folder}/${new TextDecoder().decode(stdout).trim()}`;
+  })();
+
+async function installed(): Promise<UserProject> {
+  const there = new UserProject();
+  await Deno.copyFile(
+    await packedOnce(),
+    `${there.folder}/glomers-${readVersion()}.tgz`,
+  );
+  const { code, err } = await there.run(
+    "npm install --no-save --no-audit --no-fund ./glomers-*.tgz",
+  );
+  assert.equal(code, 0, err);
+  return there;
+}
+
+function testPackage(
+  name: string,
+  perform: (test: Deno.TestContext) => Promise<void>,
+): void {
+  const ignore = !HAS_NPM || !TRIES_ALL;
+  Deno.test({ name: `glomers: ${name}`, ignore, fn: perform });
+}
+
+testPackage(
+  "the tarball tests nodes and checks histories with only Node.js",
+  async (test) => {
+    await using there = await installed();
+    const SHORT = "--time-limit 1";
+    await there.write("right.py", pythonNode('body["echo"]'));
+    await there.write("wrong.py", pythonNode("1"));
+    await there.write("history.jsonl", register);
+
+    await test.step("a correct node exits with 0 and no extra output", async () => {
+      const line = `npx glomers 1 --bin ./right.py ${SHORT} --quiet`;
+      const { code, out, err } = await there.run(line);
+      assert.deepEqual([code, out], [0, ""], err);
+    });
+    await test.step("a broken node exits with 1 and an explanation", async () => {
+      const line = `npx glomers 1 --bin ./wrong.py ${SHORT} --json`;
+      const { code, out, err } = await there.run(line, {
+        GITHUB_ACTIONS: "true",
+      });
+      const { valid, findings } = JSON.parse(out);
+      assert.deepEqual([code, valid], [1, false]);
+      const [{ headline }] = JSON.parse(out).stories;
+      assert.ok(findings[0].startsWith(headline));
+      assert.ok(err.includes(`::error title=1::${headline}`), err);
+    });
+    await test.step("a closed pipe exits with 141 and no stack trace", async () => {
+      const command =
+        "npx glomers test -w echo --bin ./right.py --log-net-send";
+      const { err } = await there.run(
+        `{ ${command} 2>&1; echo "exit code $?" >&2; } | head -1`,
+      );
+      assert.equal(err, "exit code 141\n");
+    });
+    await test.step("a TypeScript node can import the package", async () => {
+      const [, code] = /^```ts\n(.*?)^```$/ms.exec(page) ?? assert.fail();
+      await there.write("my_node.ts", code);
+      const line = `npx glomers 1 --bin my_node.ts ${SHORT}`;
+      const ended = await there.run(line);
+      assert.equal(ended.code, 0, ended.out + ended.err);
+    });
+    await test.step("a history: the page's own line", async () => {
+      const [line] = /^npx glomers check .*$/m.exec(page) ?? assert.fail();
+      const { code, out } = await there.run(line);
+      assert.equal(code, 1, out);
+      assert.match(out, /\bnonlinearizable\b/);
+    });
+    await test.step("the help lists only commands that exist", async () => {
+      const { code, out } = await there.run("npx glomers");
+      assert.equal(code, 0);
+      assert.match(out, /^ {2}npx glomers CHALLENGE/m);
+      assert.doesNotMatch(out, /run\.sh|deno task/);
+      assert.match(
+        (await there.run("npx glomers --version")).out,
+        /^\d+\.\d+\.\d+\n$/,
+      );
+    });
+  },
+);
+
+testPackage("the documented CI commands test a node", async (test) => {
+  await using there = await installed();
+  await there.write("main.go", goNode);
+  await there.write("go.mod", "module node\n\ngo 1.21\n");
+  await there.write("my_node.py", pythonNode('body["echo"]'));
+  const hasGo = (await there.run("go version")).code === 0;
+  // The recipes for many machines need a scheduler.
+  const [oneMachine] = page.split("## Many machines");
+  for (
+    const [name, lines] of [
+      ["GitHub", oneMachine.matchAll(/^ +- run: (.*)$/gm)],
+      ["GitLab", oneMachine.matchAll(/^ +- (n.*)$/gm)],
+    ] as const
+  ) {
+    if (name === "GitHub" && !hasGo) continue;
+    await test.step(name, async () => {
+      const commands = [...lines].map(([, line]) => line);
+      assert.ok(commands.length >= 2);
+      for (const line of commands) {
+        const { code, out, err } = await there.run(line);
+        assert.equal(code, 0, `${line}\n${out}${err}`);
+      }
+    });
+  }
+});
+
+testPackage("a dry run of deno publish succeeds", async () => {
+  await packedOnce();
+  await using there = new UserProject();
+  const line = `cp -r "${root}dist" . && cd dist && ` +
+    `"${Deno.execPath()}" publish --dry-run --allow-dirty`;
+  const { code, err } = await there.run(line);
+  assert.equal(code, 0, err);
+});
+
+testPackage("simulate downloads Deno and finds a failing seed", async () => {
+  await using there = await installed();
+  await there.write(
+    "forgetful.ts",
+    `import { type Node } from "glomers";
+
+export default function forgetful(node: Node): void {
+  const seen = new Set<unknown>();
+  node.serve("broadcast", {
+    topology: () => ({ type: "topology_ok" }),
+    read: () => ({ type: "read_ok", messages: [...seen] }),
+    broadcast({ message }) {
+      seen.add(message);
+      return { type: "broadcast_ok" };
+    },
+  });
+}
+`,
+  );
+  const { code, out, err } = await there.run(
+    "npx glomers simulate -w broadcast --program forgetful.ts --seeds 5 " +
+      "--time-limit 2",
+  );
+  assert.equal(code, 1, out + err);
+  assert.match(err, /Fetching Deno/);
+  assert.match(out, / npx glomers simulate /);
+});
+
+testPackage("scripts for Deno and other executables run", async (test) => {
+  await using there = await installed();
+  const [, program] = /^```ts\n(.*?)^```$/ms.exec(page) ?? assert.fail();
+  await there.write("plain.ts", denoNode);
+  await there.write("program.ts", `#!/usr/bin/env -S deno run\n${program}`);
+  await there.write("wrong.py", pythonNode("1"));
+  const flags = "-w echo --node-count 1 --time-limit 1";
+  for (
+    const bin of ["plain.ts", "program.ts", "node_modules/glomers/echo.ts"]
+  ) {
+    await test.step(`test runs ${bin} in the downloaded Deno`, async () => {
+      const line = `npx glomers test ${flags} --bin ${bin} --no-report`;
+      const { code, out, err } = await there.run(line);
+      assert.equal(code, 0, out + err);
+    });
+  }
+  for (const [bin, expected] of [["plain.ts", 0], ["wrong.py", 1]] as const) {
+    await test.step({
+      name: `simulate traces ${bin}`,
+      ignore: !CAN_TRACE,
+      async fn() {
+        const line = `npx glomers simulate ${flags} --bin ${bin} --seeds 2`;
+        const { code, out, err } = await there.run(line);
+        assert.equal(code, expected, out + err);
+        if (expected === 1) assert.match(out, / npx glomers simulate .*--bin /);
+      },
+    });
+  }
+});
+
+testPackage("an exercise project works with the package", async () => {
+  await using there = await installed();
+  const created = await there.run(
+    "npx glomers new python nodes && test -f nodes/.gitignore",
+  );
+  assert.equal(created.code, 0, created.err);
+  const failed = await there.run("cd nodes && npx glomers 1");
+  assert.equal(failed.code, 1, failed.out + failed.err);
+  assert.ok(existsSync(`${there.folder}/nodes/store/latest/report.html`));
+  await there.write("nodes/echo.py", pythonNode('body["echo"]'));
+  const passed = await there.run("cd nodes && npx glomers 1");
+  assert.equal(passed.code, 0, passed.out + passed.err);
+  assert.equal(passed.out.includes("in real time"), !CAN_TRACE, passed.out);
+});
+
+testPackage(
+  "the package installs from a Git URL and imports in Deno",
+  async (test) => {
+    const isClone = existsSync(`${root}.git`);
+    for (const way of isClone ? ["deno", "git"] : ["deno"]) {
+      await using there = new UserProject();
+      await there.write("right.py", pythonNode('body["echo"]'));
+      await test.step(way, async () => {
+        const line = way === "git"
+          ? `npm install --no-audit --no-fund "git+file://${root}" && ` +
+            "npx glomers 1 --bin ./right.py --time-limit 1"
+          : `"${Deno.execPath()}" install --global --allow-all --name glomers ` +
+            `--config "${root}deno.json" --root . "${root}glomers.ts" && ` +
+            `PATH="$PATH:$(dirname "${Deno.execPath()}")" ` +
+            "bin/glomers test -w echo --bin ./right.py --time-limit 1";
+        const { code, out, err } = await there.run(line, {
+          DENO_DIR: Deno.env.get("DENO_DIR") ?? `${root}.deno/cache`,
+        });
+        assert.equal(code, 0, out + err);
+        assert.match(out, /\bvalid\b/i);
+      });
+    }
+  },
+);

@@ -1,0 +1,71 @@
+import assert from "node:assert/strict";
+import {
+  collectionHistory,
+  type Input,
+  kafkaHistory,
+  registerHistory,
+  withStaleRead,
+} from "../../bench/peers/inputs/histories.ts";
+import { ratio } from "../../bench/peers/ratios.ts";
+import { updatePage } from "../../bench/results_page.ts";
+import { noTarget, type Row } from "../../bench/row.ts";
+import { check } from "../../../checkers/mod.ts";
+
+const verdictOf = ({ model, events }: Input) =>
+  check([...events()], model).valid;
+
+Deno.test("bench: generated histories are valid unless a read is made stale", () => {
+  const shape = { operations: 60, clients: 3, indeterminate: 0.1 };
+  assert.equal(verdictOf(registerHistory(3, { ...shape, values: 5 })), true);
+  assert.equal(verdictOf(collectionHistory("stack", shape)), true);
+  assert.equal(verdictOf(collectionHistory("fifo-queue", shape)), true);
+  assert.equal(verdictOf(kafkaHistory(200)), true);
+  assert.equal(verdictOf(withStaleRead(registerHistory(1, shape))), false);
+});
+
+Deno.test("bench: a ratio passes only up to its limit", () => {
+  const comparison = {
+    area: "porcupine",
+    work: "registers",
+    ours: { seconds: 1, megabytes: 300 },
+    other: "Porcupine",
+    theirs: { seconds: 2, megabytes: 100 },
+  };
+  const time = ratio("seconds", comparison, 0.5);
+  assert.deepEqual([time.value, time.pass], [0.5, true]);
+  const memory = ratio("megabytes", comparison, 1);
+  assert.deepEqual([memory.value, memory.pass], [3, false]);
+});
+
+const OLD_PAGE = "## Solutions\n\nold solutions\n\n" +
+  "## Simulation\n\nold simulation\n";
+
+const simulationRows: readonly Row[] = [
+  ["simulation", "3d Efficient broadcast"],
+  ["simulation", "5b Multi-node log"],
+  ["simulate", "3d, the whole command"],
+  ["simulate", "5b, the whole command"],
+  ["simulate", "a tiny lin-kv run"],
+  ["kafka_long_run", "30 minutes of Kafka"],
+].map(([area, figure]) =>
+  noTarget({ area, figure, value: 1234, unit: "s", peer: "" })
+);
+
+Deno.test("bench: an update replaces the measured section and keeps the others", () => {
+  const page = updatePage(OLD_PAGE, simulationRows, assert.fail);
+  assert.match(page, /old solutions/);
+  assert.doesNotMatch(page, /old simulation/);
+  assert.match(page, /speed of 3d +\| 1,234 s/);
+});
+
+Deno.test("bench: a section that was measured in part is kept, with a warning", () => {
+  const warnings: string[] = [];
+  const page = updatePage(
+    OLD_PAGE,
+    simulationRows.slice(1),
+    (message) => warnings.push(message),
+  );
+  assert.match(page, /old simulation/);
+  assert.equal(warnings.length, 1);
+  assert.match(warnings[0], /"Simulation" was not updated/);
+});

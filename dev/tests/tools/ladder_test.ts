@@ -1,0 +1,59 @@
+/**
+ * Checks the claims of docs/data/ladder.md with a few seeds. `deno task ladder`
+ * generates that page from a thousand seeds per claim.
+ */
+import assert from "node:assert/strict";
+import listAppend from "../../../beyond/list_append.ts";
+import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
+import { simulate } from "../../../workbench/store/run.ts";
+import { answered, claims, runOf } from "../../tools/ladder.ts";
+import { kindsOf } from "../../../workbench/cluster/run/test_result.ts";
+import { triedOf } from "../../test_support/tries.ts";
+
+const page = Deno.readTextFileSync(
+  new URL("../../../docs/data/ladder.md", import.meta.url),
+);
+
+for (const claim of claims) {
+  const { rung, workload, satisfiedModel, violatedModel } = claim;
+  Deno.test(`ladder: ${rung}, ${workload}: satisfies ${satisfiedModel} under all faults`, async () => {
+    for (const seed of triedOf(["test/1", "test/2"])) {
+      const run = runOf(claim, satisfiedModel, seed);
+      const { valid, explanation } = await simulate(run, listAppend);
+      assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+    }
+  });
+
+  if (violatedModel === undefined) continue;
+  Deno.test(`ladder: ${rung}, ${workload}: the documented seed violates ${violatedModel}`, async () => {
+    const title = `### ${rung} is weaker than ${violatedModel} (${workload})`;
+    const [, section = ""] = page.split(`${title}\n`);
+    const [, command = ""] = /\n```sh\n(.*)\n```/.exec(section) ?? [];
+    const [, anomaly] = /!\[Anomaly: (\S+)\]/.exec(section) ?? [];
+    const words = command.split(" simulate ")[1]?.split(" ") ?? [];
+    const run = parseRun(words);
+    assert.deepEqual(
+      run,
+      runOf(claim, violatedModel, run.seed),
+      "the page is out of date; run `deno task ladder`",
+    );
+    const result = await simulate(run, listAppend);
+    assert.equal(result.valid, false);
+    assert.ok(kindsOf(result).includes(anomaly), `${anomaly} was not found`);
+  });
+}
+
+Deno.test("ladder: an isolated node stays available if its consistency model allows it", async () => {
+  for (const claim of claims) {
+    const share = await answered(claim, true);
+    const isListAppend = claim.workload === "txn-list-append";
+    const expected = claim.rung === "strict-serializable"
+      ? 0
+      : claim.rung === "causal" && isListAppend ||
+          claim.satisfiedModel === "serializable" ||
+          claim.rung === "snapshot-isolation"
+      ? 0.5 // Only reads succeed, because they use the node's local copy.
+      : 1;
+    assert.equal(share, expected, `${claim.rung}, ${claim.workload}`);
+  }
+});

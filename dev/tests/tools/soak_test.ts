@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
+import { soak } from "../../tools/soak.ts";
+import { type Subject } from "../../tools/subjects.ts";
+import { InProcessSeeds, printed } from "../../test_support/runs/seeds.ts";
+import { assertMentions } from "../../test_support/assertions/mentions.ts";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+
+/** Runs a soak and returns its output and exit code. */
+const output = (subject: Subject, seeds: number) =>
+  printed(() =>
+    soak({ seeds, base: "test", subjects: [subject] }, new InProcessSeeds())
+  );
+
+Deno.test("soak: a correct solution passes", async () => {
+  const { code, text } = await output({
+    name: "ids",
+    flags: `-w unique-ids --program ${root}unique_ids.ts --node-count 3`,
+  }, 16);
+  assert.equal(code, 0, text);
+  assertMentions(text, "test", 16);
+  assert.match(text, /ids +2 +2 +2 +2 +2 +2 +- +2 +2/);
+});
+
+Deno.test("soak: a failing program is reported with a command that replays the failure", async () => {
+  const { code, text } = await output({
+    name: "forgetful",
+    flags:
+      `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts --node-count 3`,
+    except: ["kill", "pause"],
+  }, 7);
+  assert.equal(code, 1, text);
+  assert.match(text, /forgetful .*\b1\/1\b/);
+  assert.match(text, /\nforgetful, network:\n.*\blost\b/);
+  const [, replay] = /deno task workbench simulate (.*)/
+    .exec(text) ?? assert.fail(text);
+  const { seed, journalHash } = parseSimulateOptions(replay.split(" "));
+  assert.match(seed, /^test\/\d$/);
+  assert.match(`${journalHash}`, /^[0-9a-f]{16}$/);
+});
+
+Deno.test("soak: a program that never recovers fails only if recovery is required", async () => {
+  const tired = {
+    name: "tired",
+    flags:
+      `-w unique-ids --program ${root}dev/test_support/nodes/tired.ts --node-count 3`,
+    mixes: ["partition"],
+  };
+  const { text, code } = await output({ ...tired, recoversWithin: 2 }, 1);
+  assert.equal(code, 1, text);
+  assertMentions(text, "stuck");
+  assert.match(text, / --recovers-within 2 /);
+  assert.equal((await output(tired, 1)).code, 0);
+});
+
+Deno.test("soak: skips faults that the solution does not tolerate", async () => {
+  const { text } = await output({
+    name: "ids",
+    flags: `-w unique-ids --program ${root}unique_ids.ts --node-count 3`,
+    except: ["kill"],
+  }, 7);
+  assert.match(text, /ids +1 +1 +1 +1 +1 +- +- +1 +1/);
+});

@@ -1,0 +1,65 @@
+/**
+ * Verifies simulated runs and counts the statements that were verified.
+ *
+ * @module
+ */
+import { type RunCase } from "../../test_support/runs/run_case.ts";
+import { findingsIn, verifyOutcome } from "../../tests/evidence/outcome.ts";
+import { formatProblem } from "../../test_support/evidence/verify.ts";
+
+/** The number of problems that are printed for each run. */
+const MAX_PROBLEMS = 3;
+
+/** The totals of some runs. */
+export interface Tally {
+  runs: number;
+  findings: number;
+  causes: number;
+  steps: number;
+  facts: number;
+  /** A description of each run that has problems. */
+  readonly failures: string[];
+}
+
+export function emptyTally(): Tally {
+  return { runs: 0, findings: 0, causes: 0, steps: 0, facts: 0, failures: [] };
+}
+
+export function addTally(total: Tally, part: Tally): void {
+  total.runs += part.runs;
+  total.findings += part.findings;
+  total.causes += part.causes;
+  total.steps += part.steps;
+  total.facts += part.facts;
+  total.failures.push(...part.failures);
+}
+
+/**
+ * Simulates a case and verifies its findings.
+ *
+ * @param faults flags that take precedence over those of the case
+ */
+export async function verifyRun(
+  subject: RunCase,
+  seed: string,
+  faults: string = "",
+): Promise<Tally> {
+  const outcome = await subject.run(seed, faults);
+  const findings = findingsIn(outcome);
+  const causes = findings.flatMap(({ cause }) => cause ?? []);
+  const steps = findings.flatMap((finding) => finding.steps);
+  const problems = verifyOutcome(outcome);
+  const failure = [
+    `# ${subject.name} --seed ${seed} ${faults}`,
+    ...problems.slice(0, MAX_PROBLEMS).map(formatProblem),
+  ];
+  return {
+    runs: 1,
+    findings: findings.length,
+    causes: causes.length,
+    steps: steps.length,
+    facts: [...findings, ...causes, ...steps]
+      .flatMap(({ facts = [] }) => facts).length,
+    failures: problems.length === 0 ? [] : [failure.join("\n  ")],
+  };
+}

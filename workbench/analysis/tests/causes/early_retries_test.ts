@@ -1,0 +1,43 @@
+/**
+ * Tests the detection of requests that are retried before their reply arrives.
+ */
+import assert from "node:assert/strict";
+import broadcast from "../../../../broadcast.ts";
+import untilHeard from "../../../../lessons/broadcast/2_until_heard.ts";
+import compareAndSet from "../../../../lessons/counter/2_compare_and_set.ts";
+import { type Program } from "../../../../lib/maelstrom.ts";
+import {
+  describeEarlyRetries,
+  findEarlyRetries,
+} from "../../causes/early_retries.ts";
+import { type Messages } from "../../run/document.ts";
+import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
+
+const wording = await loadWording(import.meta.url);
+
+const BROADCAST = "-w broadcast --node-count 5 --rate 10";
+
+async function messagesOf(program: Program, flags: string): Promise<Messages> {
+  const { run } = await diagnosed(program, `${flags} --time-limit 3 --seed 1`);
+  return run.messages ?? assert.fail();
+}
+
+Deno.test("early retries: a timeout below the round trip is reported", async (t) => {
+  const messages = await messagesOf(untilHeard, `${BROADCAST} --latency 500`);
+  const retries = findEarlyRetries(messages) ?? assert.fail();
+  assert(retries.count > 0.2 * retries.total);
+  assert(retries.roundTrip >= 1000);
+  wording.assert(t, describeEarlyRetries(messages, 30) ?? assert.fail());
+});
+
+Deno.test("early retries: retries after a loss and equal reads of a store are not counted", async () => {
+  const runs: readonly (readonly [Program, string])[] = [
+    [untilHeard, `${BROADCAST} --latency 20 --p-loss 0.1`],
+    [broadcast, `${BROADCAST} --latency 100`],
+    [compareAndSet, "-w g-counter --concurrency 4n --rate 100 --latency 50"],
+  ];
+  for (const [program, flags] of runs) {
+    assert.equal(findEarlyRetries(await messagesOf(program, flags)), undefined);
+  }
+});

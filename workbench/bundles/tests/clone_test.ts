@@ -1,0 +1,55 @@
+/** Damages and edits a copy of the project, and checks a history with it. */
+import assert from "node:assert/strict";
+import { folderWith } from "../../../dev/test_support/system/files.ts";
+import { TRIES_ALL } from "../../../dev/test_support/tries.ts";
+import { shell } from "../../../dev/test_support/system/learner.ts";
+
+const HISTORY = `process,type,f,value
+0,invoke,write,1
+0,ok,write,1
+0,invoke,read,
+0,ok,read,2
+`;
+
+/** Copies the project, and waits until its files are old enough to cache. */
+const COPY = `
+  mkdir clone
+  clone=$PWD/clone
+  cd "$(dirname "$GLOMERS")"
+  cp -R run.sh *.ts *.json deno.lock checkers exercises lab lessons lib viewer \\
+    workbench "$clone"
+  sleep 3`;
+
+/** Commands that change the copy or its cache, in the order in which they run. */
+const changes: Readonly<Record<string, string>> = {
+  "the first start": ":",
+  "the bundles are emptied":
+    'for file in $(find .deno -name "*.js"); do : >"$file"; done',
+  "a dangling link is added": "ln -s missing checkers/dangling.ts",
+  "the clone's cache becomes unusable": "rm -r .deno; : >.deno",
+  "a module of the library is edited":
+    `echo 'console.debug("EDITED");' >>lib/json.ts`,
+};
+
+Deno.test("the cache never changes the result of check", {
+  ignore: !TRIES_ALL,
+}, async (test) => {
+  using folder = folderWith({ "history.csv": HISTORY });
+  assert.deepEqual(await shell(COPY, folder.path), { code: 0, text: "" });
+  for (const [name, change] of Object.entries(changes)) {
+    await test.step(`the report is complete after ${name}`, async () => {
+      const { code, text } = await shell(
+        `rm -rf store; (cd clone; ${change})
+        export XDG_CACHE_HOME="$PWD/cache"
+        clone/run.sh workbench check history.csv --model register`,
+        folder.path,
+      );
+      assert.equal(code, 1, text);
+      const report = Deno.readTextFileSync(
+        `${folder.path}/store/latest/report.html`,
+      );
+      assert.ok(report.includes("Packages in this file"), text);
+      assert.equal(report.includes("EDITED"), change.includes("EDITED"));
+    });
+  }
+});

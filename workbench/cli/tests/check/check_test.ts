@@ -1,0 +1,150 @@
+/** End-to-end tests of the `check` command. */
+import assert from "node:assert/strict";
+import counter from "../../../../counter.ts";
+import kafka from "../../../../kafka.ts";
+import txn from "../../../../txn.ts";
+import { type Program } from "../../../../lib/maelstrom.ts";
+import linKv from "../../../../beyond/lin_kv.ts";
+import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
+import { simulateAndStore } from "../../../../dev/test_support/browser/reports.ts";
+import {
+  normalized,
+  rejection,
+} from "../../../../dev/test_support/system/command_output.ts";
+import { assertSnapshot } from "../../../../dev/test_support/assertions/snapshot.ts";
+import { exitCode } from "../../../../workbench/cli/exit_code.ts";
+import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
+
+// cspell:ignore registr
+
+/**
+ * Returns a history that writes 1 to a register and then reads the given value.
+ */
+const register = (read: number) => [
+  '{"process":0,"type":"invoke","f":"txn","value":[["w","x",1]]}',
+  '{"process":0,"type":"ok","f":"txn","value":[["w","x",1]]}',
+  '{"process":1,"type":"invoke","f":"txn","value":[["r","x",null]]}',
+  `{"process":1,"type":"ok","f":"txn","value":[["r","x",${read}]]}`,
+];
+
+const runs: readonly (readonly [string, Program, string])[] = [
+  ["counter", counter, "-w pn-counter --nemesis partition --time-limit 10"],
+  ["kafka", kafka, "-w kafka --rate 50 --time-limit 5"],
+  [
+    "txn",
+    txn,
+    "-w txn-rw-register --consistency-models serializable --rate 200 " +
+    "--latency 50 --nemesis partition --time-limit 6",
+  ],
+  ["lin_kv", linKv, "-w lin-kv --rate 50 --time-limit 5 --node-count 3"],
+];
+
+for (const [name, program, flags] of runs) {
+  Deno.test(`check: checking a stored run of ${name}.ts writes identical files`, async () => {
+    using kept = await simulateAndStore(program, flags);
+    using desk = new CheckFolder();
+    const { code, out, err } = await desk.check(kept.folder, "--no-report");
+    const { valid } = kept.result;
+    assert.equal(code, exitCode({ valid }), out + err);
+    for (const file of ["results.json", "results.edn", "history.jsonl"]) {
+      assert.equal(
+        Deno.readTextFileSync(`${desk.path}/store/latest/${file}`),
+        Deno.readTextFileSync(`${kept.folder}/${file}`),
+        file,
+      );
+    }
+  });
+}
+
+Deno.test("check: a valid history exits with 0, and an invalid one exits with 1 and gets a report", async () => {
+  using desk = new CheckFolder();
+  desk.write("good.jsonl", ...register(1)).write("bad.jsonl", ...register(9));
+  const good = await desk.check("good.jsonl", "--no-report");
+  assert.equal(good.code, 0, good.out + good.err);
+  assertSnapshot("cli_check/valid", normalized(good.out));
+  desk.write(
+    "bad.jsonl",
+    ...register(1),
+    '{"process":0,"type":"invoke","f":"txn","value":[["r","x",null]]}',
+    '{"process":0,"type":"ok","f":"txn","value":[["r","x",null]]}',
+  );
+  const bad = await desk.check("bad.jsonl");
+  assert.equal(bad.code, 1, bad.out + bad.err);
+  assertSnapshot("cli_check/invalid", normalized(bad.out));
+  const verbose = await desk.check("bad.jsonl", "--verbose");
+  assertSnapshot("cli_check/verbose", normalized(verbose.out));
+  const page = "store/latest/report.html";
+  assert.match(
+    Deno.readTextFileSync(`${desk.path}/${page}`),
+    /^<!doctype html>/,
+  );
+  const weaker = await desk.check(
+    "bad.jsonl",
+    "--consistency-models",
+    "serializable",
+    "--no-report",
+  );
+  assert.equal(weaker.code, 0, weaker.out + weaker.err);
+});
+
+Deno.test("check: several files print a line each and a total, and the worst verdict sets the exit code", async () => {
+  using desk = new CheckFolder();
+  desk.write("good.jsonl", ...register(1))
+    .write("cut.jsonl", ...register(1), '{"process":0,"type":"inv')
+    .write("two.jsonl", ...register(1), register(1)[1])
+    .write("which.jsonl", '{"process":0,"type":"invoke","f":"add","value":1}');
+  const { code, out } = await desk.check(
+    "which.jsonl",
+    "good.jsonl",
+    "cut.jsonl",
+    "two.jsonl",
+    "none.jsonl",
+  );
+  assert.equal(code, 2, out);
+  assertSnapshot("cli_check/many", normalized(out));
+});
+
+Deno.test("check: unusable input prints an error without a stack trace and exits with 2", async () => {
+  using desk = new CheckFolder();
+  const invoke = (f: string) => [
+    `{"process":0,"type":"invoke","f":"${f}","value":1}`,
+    `{"process":0,"type":"ok","f":"${f}","value":1}`,
+  ];
+  desk.write("add.jsonl", ...invoke("add")).write("good.jsonl", ...register(1));
+  const { code, out, err } = await desk.check("add.jsonl");
+  assert.equal(code, 2, out);
+  assert.doesNotMatch(err + out, /\n {4}at /);
+  const [add, good] = ["add", "good"].map((name) =>
+    `${desk.path}/${name}.jsonl`
+  );
+  const messages = [err];
+  for (
+    const args of [
+      [],
+      [add, "--model", "rw-register"],
+      [add, "--model", "bogus"],
+      [add, "--model", "cas-registr"],
+      [good, "--model", "./none.ts"],
+      [good, "-w", "echo", "--model", "kafka"],
+      [add, "--model", "set-full", "--consistency-models", "serializable"],
+      [desk.path],
+    ]
+  ) messages.push(await rejection(() => checkCommand(args)));
+  desk.write("history.jsonl", ...register(1));
+  messages.push(await rejection(() => checkCommand([desk.path])));
+  assertSnapshot(
+    "cli_check/errors",
+    normalized(messages.join("\n"), desk.path),
+  );
+});
+
+Deno.test("check: --model accepts a workload's name and rejects operations that it lacks", async () => {
+  using desk = new CheckFolder();
+  desk.write(
+    "stack.jsonl",
+    '{"process":0,"type":"invoke","f":"push","value":1}',
+    '{"process":0,"type":"ok","f":"push","value":1}',
+  );
+  const args = [`${desk.path}/stack.jsonl`, "--model", "lin-kv"];
+  assert.match(await rejection(() => checkCommand(args)), /\bpush\b/);
+});

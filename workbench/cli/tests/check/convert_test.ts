@@ -1,0 +1,243 @@
+/** Tests of `check --convert`, `--print-converter` and `--merge`. */
+import assert from "node:assert/strict";
+import {
+  check,
+  type Converter,
+  HistoryError,
+  readHistory,
+} from "../../../../checkers/mod.ts";
+import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
+import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import {
+  codeOf,
+  outputOf,
+} from "../../../../dev/test_support/system/page_code.ts";
+
+const PAGE = "docs/converting.md";
+
+const json = (records: readonly object[]): string[] =>
+  records.map((record) => JSON.stringify(record));
+
+const read = (lines: readonly string[], convert: Converter) =>
+  readHistory(new Blob([lines.join("\n")]).stream(), { convert });
+
+Deno.test("convert: a record becomes zero, one or several records", async () => {
+  const lines = ['{"note":"start"}', '{"put":1.0,"at":1}', '{"got":2,"at":5}'];
+  const history = await read(lines, ({ note, put, got, at }) => {
+    if (note !== undefined) return [];
+    const f = put === undefined ? "read" : "write";
+    return [
+      { type: "invoke", process: 0, f, value: put && put + 0, time: at },
+      { type: "ok", process: 0, f, value: put ?? got, time: at + 1 },
+    ];
+  });
+  assert.deepEqual(history.history.map(({ value }) => value ?? null), [
+    1,
+    1,
+    null,
+    2,
+  ]);
+  assertMentions(history.notes.join(), "1 of 3");
+  assert.equal(check(history, "register").valid, false);
+});
+
+const operation = { process: 0, f: "write", input: 1, start: 1, end: 2 };
+
+const mistakes: Readonly<Record<string, () => unknown>> = {
+  "throws": () => assert.fail("mistake"),
+  "returns nothing": () => undefined,
+  "is asynchronous": () => Promise.resolve(operation),
+  "computes NaN": () => ({ ...operation, end: NaN }),
+  "returns a Set": () => ({ ...operation, input: [new Set()] }),
+  "returns a record that the rules refuse": () => ({ ...operation, start: 5 }),
+};
+
+for (const [name, mistake] of Object.entries(mistakes)) {
+  Deno.test(`convert: a converter that ${name} is reported with the record's line`, async () => {
+    const convert = ({ n }: { n: number }) =>
+      (n === 1 ? operation : mistake()) as object;
+    await assert.rejects(
+      read(['{"n":1}', "", '{"n":2}'], convert),
+      (error) => error instanceof HistoryError && error.line === 3,
+    );
+  });
+}
+
+Deno.test("convert: a refusal leads to a starter, which becomes a converter", async () => {
+  using folder = new CheckFolder().write(
+    "h.jsonl",
+    ...json([
+      { client: 0, op: { Put: 1 }, start: 1, end: 2 },
+      { client: 0, op: { Get: null }, result: 2, start: 3, end: 4 },
+    ]),
+  );
+  const refusal = await folder.check("h.jsonl");
+  assert.equal(refusal.code, 2);
+  assertMentions(refusal.err, "--convert", "--print-converter");
+  const { out: starter } = await folder.check("h.jsonl", "--print-converter");
+  assertMentions(starter, "record.client", '"Put": 1');
+  const converter = starter
+    .replace("f: undefined", 'f: "Put" in record.op ? "write" : "read"')
+    .replace("input: record.op", "input: record.op.Put")
+    .replace("output: undefined", "output: record.result");
+  folder.write("c.ts", converter).write(
+    "bad.ts",
+    converter.replace("op.Put", "no.Put"),
+  );
+  const flags = ["h.jsonl", "--no-report", "--convert"];
+  assert.equal((await folder.check(...flags, "c.ts")).code, 1);
+  const { code, err } = await folder.check(...flags, "bad.ts");
+  assert.equal(code, 2);
+  assert.match(err, /h\.jsonl: line 1: .*TypeError.*bad\.ts:\d+/);
+});
+
+Deno.test("convert: any text can be read as lines", async () => {
+  using folder = new CheckFolder()
+    .write("log.txt", "0 write 5 1-2", "1 read 5 3-4")
+    .write(
+      "c.js",
+      `export default ({ text }) => {
+        const [process, f, value, start, end] = text.split(/[ -]/);
+        return { process: +process, f, value: +value, start: +start, end: +end };
+      };`,
+    );
+  const { code, err } = await folder.check(
+    ..."log.txt --format lines --convert c.js --no-report".split(" "),
+  );
+  assert.equal(code, 0, err);
+});
+
+/** Returns the events of one operation in a log that names no client. */
+const logOf = (f: string, value: number, start: number): string[] =>
+  json([
+    {
+      type: "invoke",
+      f,
+      value: f === "write" ? value : null,
+      time: start,
+      index: 0,
+    },
+    { type: "ok", f, value, time: start + 1, index: 1 },
+  ]);
+
+Deno.test("merge: the logs of several clients are one history in order of time", async () => {
+  using folder = new CheckFolder()
+    .write("reader.jsonl", ...logOf("read", 1, 5))
+    .write("first.jsonl", ...logOf("write", 1, 1))
+    .write("second.jsonl", ...logOf("write", 2, 3))
+    .write("untimed.jsonl", '{"type":"invoke","f":"read"}');
+  const merge = (...names: string[]) =>
+    folder.check(
+      "--merge",
+      "--no-report",
+      ...names.map((name) => `${name}.jsonl`),
+    );
+  const valid = await merge("reader", "first");
+  assert.equal(valid.code, 0, valid.err);
+  assertMentions(valid.out, "common clock");
+  assert.equal((await merge("reader", "second", "first")).code, 1);
+  const apart = await folder.check(
+    "--no-report",
+    "--model=register",
+    "reader.jsonl",
+    "first.jsonl",
+  );
+  assertMentions(apart.out, "add --merge");
+  const refused = await merge("first", "untimed");
+  assert.equal(refused.code, 2);
+  assertMentions(refused.err, "line 1 of untimed.jsonl");
+});
+
+Deno.test("check: the only model that fits is used", async () => {
+  using folder = new CheckFolder().write(
+    "h.jsonl",
+    ...json([
+      { client: 0, op: "set", key: "a", value: "x", start: 1, end: 2 },
+      { client: 0, op: "append", key: "a", value: "y", start: 3, end: 4 },
+      { client: 0, op: "get", key: "a", value: "xy", start: 5, end: 6 },
+    ]),
+  );
+  const { out, err } = await folder.check("h.jsonl", "--json", "--no-report");
+  assert.equal(JSON.parse(out).model, "kv", err);
+});
+
+Deno.test("convert: the converter for serde's enums from the docs works", async () => {
+  using folder = new CheckFolder()
+    .write("h.jsonl", codeOf(PAGE, "serde.jsonl"))
+    .write("c.ts", codeOf(PAGE, "serde.ts"));
+  const { out } = await folder.check(
+    "h.jsonl",
+    "--convert",
+    "c.ts",
+    "--no-report",
+  );
+  const command = "workbench check mine/serde.jsonl --convert mine/serde.ts";
+  assert.match(out, outputOf(PAGE, `./run.sh ${command}`));
+});
+
+/** Formats an operation as etcd's tests do, with one field per line. */
+function etcdRecord(
+  ClientId: number,
+  Call: number,
+  Input: object,
+  Output: { Error?: string },
+): string {
+  const Return = Output.Error ? -1 : Call + 1;
+  return JSON.stringify(
+    { ClientId, Input, Call, Output: { Error: "", ...Output }, Return },
+    null,
+    2,
+  );
+}
+
+const etcdPut = (Value: string) => ({
+  Type: "txn",
+  Txn: {
+    Conditions: null,
+    OperationsOnSuccess: [{
+      Type: "put-operation",
+      Put: { Key: "k", Value: { Value } },
+    }],
+    OperationsOnFailure: null,
+  },
+});
+
+Deno.test("convert: the etcd model from the docs checks the reports of several clients", async () => {
+  const range = {
+    Type: "range",
+    Range: { Start: "a", End: "z", Limit: 0, Revision: 0 },
+  };
+  const reply = (Value: string, Revision: number): object => ({
+    Range: {
+      KVs: [{ Key: "k", Value: { Value }, ModRevision: Revision }],
+      Count: 1,
+    },
+    Revision,
+  });
+  const written: object = {
+    Txn: { Failure: false, Results: [{}] },
+    Revision: 2,
+  };
+  using folder = new CheckFolder()
+    .write("c.ts", codeOf(PAGE, "etcd.ts"))
+    .write("m.ts", codeOf(PAGE, "etcd_model.ts"))
+    .write(
+      "writer.json",
+      etcdRecord(0, 10, etcdPut("a"), written),
+      etcdRecord(0, 20, etcdPut("b"), { Error: "context deadline exceeded" }),
+    )
+    .write("fresh.json", etcdRecord(1, 30, range, reply("b", 3)))
+    .write("stale.json", etcdRecord(2, 40, range, reply("a", 2)));
+  const flags = "--merge --convert c.ts --model ./m.ts --no-report writer.json";
+  for (
+    const [readers, expected] of [["fresh.json", 0], ["stale.json", 0], [
+      "fresh.json stale.json",
+      1,
+    ]]
+  ) {
+    const { code, out, err } = await folder.check(
+      ...`${flags} ${readers}`.split(" "),
+    );
+    assert.equal(code, expected, out + err);
+  }
+});

@@ -1,0 +1,104 @@
+/** `check --model FILE`, with the model that docs/extending.md shows. */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { stringifyJson } from "../../../../checkers/util/json.ts";
+import {
+  type Event,
+  history,
+  op,
+} from "../../../../dev/test_support/histories/history.ts";
+import {
+  codeOf,
+  outputOf,
+} from "../../../../dev/test_support/system/page_code.ts";
+import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
+import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
+import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import { rejection } from "../../../../dev/test_support/system/command_output.ts";
+
+const PAGE = "docs/extending.md";
+
+const lines = (...events: Event[][]) =>
+  history(...events.flat()).map((op) => stringifyJson(op));
+
+Deno.test("check: the model from the docs detects a ticket that was issued twice", async () => {
+  using desk = new CheckFolder();
+  desk.write("tickets.ts", codeOf(PAGE, "tickets.ts"))
+    .write("twice.jsonl", codeOf(PAGE, "tickets.jsonl"))
+    .write(
+      "good.jsonl",
+      ...lines(
+        op(0, "take", null, 1),
+        op(1, "take", null, null, "info"),
+        op(0, "peek", null, 3),
+      ),
+    );
+  const args = ["--model", "./tickets.ts"];
+  const good = await desk.check("good.jsonl", ...args, "--no-report");
+  assert.equal(good.code, 0, good.out + good.err);
+  const twice = await desk.check("twice.jsonl", ...args);
+  assert.equal(twice.code, 1, twice.err);
+  const command = "workbench check mine/tickets.jsonl --model mine/tickets.ts";
+  assert.match(twice.out, outputOf(PAGE, `./run.sh ${command}`));
+});
+
+Deno.test("check: a history with operations that a custom model lacks is rejected", async () => {
+  using desk = new CheckFolder();
+  // Try both the number of the next ticket and an unrelated number.
+  for (const answer of [2, 7]) {
+    const events = [op(0, "take", null, 1), op(0, "return", null, answer)];
+    desk.write("tickets.ts", codeOf(PAGE, "tickets.ts"))
+      .write("other.jsonl", ...lines(...events));
+    const args = ["other.jsonl", "--model", "./tickets.ts"];
+    const { code, out, err } = await desk.check(...args);
+    assert.equal(code, 2, out);
+    assertMentions(err, "other.jsonl", 3, "tickets", "return");
+  }
+});
+
+Deno.test("check: an invalid model file and a model that throws are reported", async () => {
+  using desk = new CheckFolder();
+  desk.write("history.jsonl", ...lines(op(0, "take", null, 1)))
+    .write("none.ts", "export default 3;")
+    .write("half.ts", 'export default { name: "half", init: 0 };')
+    .write(
+      "text.ts",
+      'export default { name: "text", init: 0, step() {}, functions: "take" };',
+    )
+    .write(
+      "thrower.ts",
+      'export default { name: "thrower", init: 0, step() { throw Error("oh"); } };',
+    );
+  for (
+    const [file, ...facts] of [
+      ["none", "none.ts", "export default"],
+      ["half", "`step`"],
+      ["thrower", "Error: oh", "thrower.ts:1"],
+      ["text", "`functions`"],
+    ]
+  ) {
+    const args = [
+      `${desk.path}/history.jsonl`,
+      "--model",
+      `${desk.path}/${file}.ts`,
+    ];
+    assertMentions(await rejection(() => checkCommand(args)), ...facts);
+  }
+});
+
+Deno.test("check: the help lists the models and their flags", async () => {
+  const { stdout } = await new Deno.Command(Deno.execPath(), {
+    args: [
+      "run",
+      "--allow-all",
+      "--quiet",
+      fileURLToPath(new URL("../../../../glomers.ts", import.meta.url)),
+      "check",
+      "--help",
+    ],
+  }).output();
+  const help = new TextDecoder().decode(stdout);
+  for (const name of ["cas-register", "bank", "list-append", "--group-size"]) {
+    assert.ok(help.includes(name), name);
+  }
+});

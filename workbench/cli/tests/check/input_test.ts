@@ -1,0 +1,72 @@
+/** The flags that control how `check` reads a file, and the page about them. */
+import assert from "node:assert/strict";
+import { ROLES } from "../../../../checkers/formats/field_names.ts";
+import { OUTCOME_WORDS } from "../../../../checkers/normalize/outcome_words.ts";
+import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
+import { assertSnapshot } from "../../../../dev/test_support/assertions/snapshot.ts";
+import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import { normalized } from "../../../../dev/test_support/system/command_output.ts";
+
+const page = Deno.readTextFileSync(
+  new URL("../../../../docs/input.md", import.meta.url),
+);
+
+/** Returns a folder that holds the page's example as `kv.csv`. */
+function deskWithExample(): CheckFolder {
+  const [, table] = /```csv\n(.*?)\n```/s.exec(page) ?? [];
+  return new CheckFolder().write("kv.csv", table);
+}
+
+Deno.test("input: the page lists every role and outcome word", () => {
+  for (const word of [...ROLES, ...Object.values(OUTCOME_WORDS).flat()]) {
+    assert.ok(page.includes(`\`${word}\``), word);
+  }
+});
+
+Deno.test("input: adding the flag that each error asks for leads to a verdict", async () => {
+  using desk = deskWithExample();
+  const flags: string[] = [];
+  for (const entry of ["f=verb", "status.acked=ok"]) {
+    const { code, err } = await desk.check("kv.csv", "--model", "kv", ...flags);
+    assert.equal(code, 2);
+    assert.ok(err.includes(`--map ${entry.split("=")[0]}=`), err);
+    flags.push("--map", entry);
+  }
+  assert.equal((await desk.check("kv.csv", ...flags, "--no-report")).code, 1);
+
+  const { code, out } = await desk.check(
+    "kv.csv",
+    ...flags,
+    "--dry-run",
+    "--json",
+  );
+  const { format, model, counts } = JSON.parse(out);
+  assert.deepEqual([code, format, model, counts.put.ok], [0, "csv", "kv", 2]);
+
+  const strict = await desk.check(
+    "kv.csv",
+    ...flags,
+    "--model",
+    "kv",
+    "--strict",
+  );
+  assert.equal(strict.code, 2);
+  assertMentions(strict.err, "field-names", "client");
+});
+
+Deno.test("input: usage errors name their cause", async () => {
+  using desk = deskWithExample();
+  const messages: string[] = [];
+  for (
+    const flags of [
+      "--map verb=f",
+      "--model register --consistency-models causal",
+      "--map f=verb --map status.*=ok --map f.put=stash",
+    ]
+  ) {
+    const { code, err } = await desk.check("kv.csv", ...flags.split(" "));
+    assert.equal(code, 2);
+    messages.push(normalized(err));
+  }
+  assertSnapshot("cli_check/input_errors", messages.join("\n"));
+});

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
+import { transactionHistory } from "../../../../dev/test_support/histories/history.ts";
+import { assertSnapshot } from "../../../../dev/test_support/assertions/snapshot.ts";
+
+Deno.test("check: a valid history that contradicts real-time order gets a note", async () => {
+  using desk = new CheckFolder();
+  const notesFor = async (read: number): Promise<string[]> => {
+    const file = `${desk.path}/history.json`;
+    const events = transactionHistory(
+      `0: r x _, w x 1\n1: w x 2\n\n2: r x ${read}`,
+    );
+    Deno.writeTextFileSync(file, JSON.stringify(events));
+    const { code, out } = await desk.check(
+      file,
+      "--no-report",
+      "--json",
+      "--consistency-models=serializable",
+    );
+    assert.equal(code, 0);
+    return JSON.parse(out).notes;
+  };
+  const [note, ...others] = await notesFor(1);
+  assertSnapshot("cli_check/real_time", note);
+  assert.deepEqual(await notesFor(2), others);
+});

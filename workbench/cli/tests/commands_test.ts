@@ -1,0 +1,99 @@
+/** The table of commands, their help, and their usage errors. */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { workbenchCommands } from "../../../workbench/cli/command_table.ts";
+import { parseChallengeOptions } from "../../../workbench/cli/commands/challenges/options.ts";
+import {
+  Arguments,
+  UnknownFlagError,
+  usage,
+} from "../../../workbench/flags/arguments.ts";
+import { allSyntaxes } from "../../../dev/tests/command_syntaxes.ts";
+import { normalized } from "../../../dev/test_support/system/command_output.ts";
+import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
+
+// cspell:ignore simulat
+
+const CHALLENGES = "workbench/cli/run_challenges.ts";
+
+async function execute(file: string, args: string) {
+  const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
+    args: [
+      "run",
+      "--quiet", // hides download messages on the first run
+      "--allow-all",
+      fileURLToPath(new URL(`../../../${file}`, import.meta.url)),
+      ...args.split(" "),
+    ],
+    env: { RUN_SH: "./run.sh" },
+  }).output();
+  const decoder = new TextDecoder();
+  return { code, out: decoder.decode(stdout), err: decoder.decode(stderr) };
+}
+
+Deno.test("commands: each row of the table loads the command of that name", async () => {
+  for (const { name, load } of workbenchCommands) {
+    if (load === undefined) continue;
+    assert.equal((await load()).command.syntax.name, `workbench ${name}`);
+  }
+});
+
+Deno.test("commands: each suggests the nearest flag for a misspelled one", () => {
+  for (const syntax of allSyntaxes) {
+    assert.throws(
+      () => new Arguments(["--hel"], syntax),
+      (error) =>
+        error instanceof UnknownFlagError && error.message.includes("--help"),
+      syntax.name,
+    );
+  }
+});
+
+Deno.test("commands: the help of each command matches its snapshot", () => {
+  const text = allSyntaxes.map(usage).join("\n\n");
+  assertSnapshot(
+    "cli_commands/usage",
+    normalized(text).replaceAll("deno task", "./run.sh"),
+  );
+});
+
+Deno.test("commands: --help begins with the list of commands", async () => {
+  const workbench = await execute("glomers.ts", "--help");
+  const challenges = await execute(CHALLENGES, "--help");
+  assert.deepEqual([workbench.code, challenges.code], [0, 0]);
+  assert.ok(challenges.out.startsWith(workbench.out));
+  assertSnapshot("cli_commands/help", challenges.out);
+});
+
+Deno.test("commands: the value of --maelstrom is optional, and arguments after -- go to the node", () => {
+  const { maelstrom, names, nodeArguments } = parseChallengeOptions(
+    "--maelstrom 3a --time-limit 2 -- --maelstrom x".split(" "),
+  );
+  assert.equal(maelstrom, "");
+  assert.deepEqual(names, ["3a"]);
+  assert.deepEqual(nodeArguments, ["--maelstrom", "x"]);
+  const named = parseChallengeOptions(["--maelstrom", "./m", "1"]);
+  assert.deepEqual([named.maelstrom, named.names], ["./m", ["1"]]);
+});
+
+Deno.test("commands: a usage error goes to stderr and exits with 2", async () => {
+  const messages: string[] = [];
+  for (
+    const [file, args] of [
+      ["dev/bench/main.ts", "nothing"],
+      [CHALLENGES, "--ful"],
+      [CHALLENGES, "beyond g-set --bin /no/node"],
+      [CHALLENGES, "1 --bin /usr"],
+      ["glomers.ts", "test -w echo --bin /no/node"],
+      ["glomers.ts", "test --shrink"],
+      ["glomers.ts", "clean --verbose"],
+      ["glomers.ts", "simulat"],
+      ["glomers.ts", "serve"],
+    ]
+  ) {
+    const { code, out, err } = await execute(file, args);
+    assert.deepEqual({ code, out }, { code: 2, out: "" }, args);
+    messages.push(`${file} ${args}\n${err}`);
+  }
+  assertSnapshot("cli_commands/errors", messages.join("\n"));
+});

@@ -1,0 +1,143 @@
+/** Tests the starters and node libraries of the Python, Go and Rust projects. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { basename, extname, join } from "node:path";
+import { type Stage } from "../../../../../exercises/exercise.ts";
+import { exercises, findStage } from "../../../../../exercises/exercises.ts";
+import { languages } from "../../../project/languages.ts";
+import { stageRun } from "../../../../search/exercises/check_stage.ts";
+import { type Verdict } from "../../../../search/verdict.ts";
+import { InProcessSeeds } from "../../../../../dev/test_support/runs/seeds.ts";
+import {
+  RUNTIMES,
+  skipReason,
+} from "../../../../../dev/test_support/system/traced.ts";
+import { TRIES_ALL } from "../../../../../dev/test_support/tries.ts";
+import { testUnless } from "../../../../../dev/test_support/system/wasi_toolchains.ts";
+import { fixture, TemporaryProject } from "./project.ts";
+
+type Body = Readonly<Record<string, unknown>>;
+
+/** The ways in which the tests differ among the languages. */
+interface Dialect {
+  /** A statement that fails with the message "planted bug". */
+  readonly bug: string;
+  /** The command that fails if the project has a warning. */
+  readonly lint: readonly string[];
+}
+
+const DIALECTS: Readonly<Record<string, Dialect>> = {
+  python: {
+    bug: 'raise ValueError("planted bug")',
+    lint: ["python3", "-W", "error", "-m", "compileall", "-qf", "."],
+  },
+  go: { bug: 'panic("planted bug")', lint: ["go", "vet", "./..."] },
+  rust: {
+    bug: 'panic!("planted bug");',
+    lint: ["env", "RUSTFLAGS=-Dwarnings", "cargo", "check", "--locked"],
+  },
+};
+
+const SOLVED_STAGES = ["3c", "4"];
+const SEEDS = ["0", "1", "2"];
+const INIT: Body = { type: "init", node_id: "n0", node_ids: ["n0"] };
+
+const seeds = new InProcessSeeds();
+
+function simulate(
+  stage: Stage,
+  program: string,
+  seed: string,
+): Promise<Verdict> {
+  const run = stageRun(stage, program, seed);
+  return seeds.run({ run: { ...run, isExecutable: true } });
+}
+
+/** Pipes `init` and one request into a program and waits for it to exit. */
+function exchange(
+  program: string,
+  request: Body,
+): { status: number | null; stderr: string; reply?: Body } {
+  const bodies = [{ ...INIT, msg_id: 1 }, { ...request, msg_id: 2 }];
+  const input = bodies
+    .map((body) => JSON.stringify({ src: "c0", dest: "n0", body }) + "\n")
+    .join("");
+  const { status, stdout, stderr } = spawnSync(program, {
+    input,
+    encoding: "utf8",
+  });
+  const reply = stdout.split("\n")
+    .filter((line) => line !== "")
+    .map((line): Body => JSON.parse(line).body)
+    .find((body) => body.in_reply_to === 2);
+  return { status, stderr, reply };
+}
+
+for (const language of languages.filter(({ isTraced }) => isTraced)) {
+  const { id, title } = language;
+  const { bug, lint } = DIALECTS[id];
+  const unavailable = skipReason(RUNTIMES.find(({ name }) => name === title)!);
+  const tooSlow = unavailable ?? (TRIES_ALL ? undefined : "set TRIES=all");
+  const needsCompiler = id === "python" ? unavailable : tooSlow;
+
+  testUnless(needsCompiler, `the ${title} library`, async (t) => {
+    using project = new TemporaryProject(language);
+    const starter = project.readSource("echo");
+
+    await t.step("runs the example in the README", async () => {
+      const readme = Deno.readTextFileSync(join(project.root, "README.md"));
+      const example = readme.split("```" + id + "\n")[1].split("```")[0];
+      const shebang = starter.match(/^#!.*\n/)?.[0] ?? "";
+      const program = await project.build("echo", shebang + example);
+      const { status, reply } = exchange(program, { type: "ping", text: "hi" });
+      assert.deepEqual(reply, { type: "ping_ok", in_reply_to: 2, length: 2 });
+      assert.equal(status, 0);
+    });
+
+    await t.step("stops and prints a bug in a handler", async () => {
+      const source = starter.replace(/(#|\/\/) Request:.*/, bug);
+      const program = await project.build("echo", source);
+      const { status, stderr } = exchange(program, { type: "echo", echo: 1 });
+      assert.notEqual(status, 0);
+      assert.match(stderr, /planted bug/);
+      assert.ok(stderr.includes(basename(language.source("echo"))), stderr);
+    });
+  });
+
+  testUnless(tooSlow, `the ${title} project`, async (t) => {
+    using project = new TemporaryProject(language);
+
+    await t.step("has no warnings", () => {
+      const [command, ...args] = lint;
+      const { status, stdout, stderr } = spawnSync(command, args, {
+        cwd: project.root,
+        encoding: "utf8",
+      });
+      assert.equal(status, 0, stdout + stderr);
+    });
+
+    for (const exercise of exercises) {
+      await t.step(`has an unsolved starter for ${exercise.id}`, async () => {
+        const program = await project.build(exercise.id);
+        const verdict = await simulate(exercise.stages[0], program, SEEDS[0]);
+        assert.notEqual(verdict.valid, true);
+        assert.match(verdict.explanation.join("\n"), /not-supported/);
+      });
+    }
+
+    for (const stageId of SOLVED_STAGES) {
+      await t.step(`can solve stage ${stageId}`, async () => {
+        const { exercise, stage } = findStage(stageId)!;
+        const file = exercise.id + extname(language.source(exercise.id));
+        const source = Deno.readTextFileSync(
+          fixture(`solutions/${id}/${file}`),
+        );
+        const program = await project.build(exercise.id, source);
+        for (const seed of SEEDS) {
+          const { valid, explanation } = await simulate(stage, program, seed);
+          assert.equal(valid, true, explanation.join("\n"));
+        }
+      });
+    }
+  });
+}

@@ -1,0 +1,69 @@
+/** Rechecking a stage when a source file is saved. */
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { repeatOnChange } from "../../../../workbench/cli/commands/exercises/watch.ts";
+import { fingerprintSources } from "../../../../workbench/cli/project/source_watcher.ts";
+import { linesOf } from "../../../../checkers/util/lines.ts";
+import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
+import {
+  ENVIRONMENT,
+  Learner,
+  RUN_SH,
+} from "../../../../dev/test_support/system/learner.ts";
+
+/** The exit code that a shell reports for SIGINT. */
+const INTERRUPTED = 130;
+
+Deno.test("watch: only source files count as a change", () => {
+  using learner = new Learner("rust");
+  const before = fingerprintSources(learner.project);
+  Deno.mkdirSync(join(learner.root, "target"));
+  learner.write("target/generated.rs", "");
+  learner.write("src/bin/.#echo.rs", "");
+  learner.project.record("1", { hints: 1 });
+  assert.equal(fingerprintSources(learner.project), before);
+  learner.write("src/bin/echo.rs", "");
+  assert.notEqual(fingerprintSources(learner.project), before);
+});
+
+Deno.test("watch: a change cancels the check before the next one starts", async () => {
+  const stop = new AbortController();
+  const events: string[] = [];
+  let version = 1;
+  await repeatOnChange(() => `${version}`, async (signal) => {
+    const checked = version;
+    events.push(`start ${checked}`);
+    const canceled = new Promise((resolve) => signal.onabort = resolve);
+    if (checked === 1) version++;
+    else stop.abort();
+    await canceled;
+    events.push(`cancel ${checked}`);
+    signal.throwIfAborted();
+  }, stop.signal);
+  assert.deepEqual(events, ["start 1", "cancel 1", "start 2", "cancel 2"]);
+});
+
+Deno.test({
+  name: "watch: a save that passes moves on, and Ctrl-C ends the command",
+  ignore: !TRIES_ALL,
+  async fn() {
+    using learner = new Learner("typescript");
+    learner.write("echo.ts", "(");
+    const child = new Deno.Command(RUN_SH, {
+      args: ["watch"],
+      cwd: learner.root,
+      env: ENVIRONMENT,
+      stdout: "piped",
+    }).spawn();
+    const waitingFor: string[] = [];
+    for await (const line of linesOf(child.stdout)) {
+      const [, stage] = /to check stage (\w+)/.exec(line) ?? [];
+      if (stage === undefined) continue;
+      waitingFor.push(stage);
+      if (waitingFor.length === 1) learner.solve("echo.ts");
+      else child.kill("SIGINT");
+    }
+    assert.deepEqual(waitingFor, ["1", "2"]);
+    assert.equal((await child.status).code, INTERRUPTED);
+  },
+});

@@ -1,0 +1,190 @@
+/** Runs `fuzz` as a user would, in a temporary folder. */
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { command } from "../../../../workbench/cli/commands/fuzz/fuzz.ts";
+import { parseFuzzOptions } from "../../../../workbench/cli/commands/fuzz/options.ts";
+import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
+import {
+  normalized,
+  rejections,
+} from "../../../../dev/test_support/system/command_output.ts";
+import { onPath } from "../../../../dev/test_support/system/on_path.ts";
+import { assertSnapshot } from "../../../../dev/test_support/assertions/snapshot.ts";
+import { withStore } from "../../../../dev/test_support/system/stores.ts";
+import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
+
+const root = fileURLToPath(new URL("../../../../", import.meta.url));
+
+async function glomers(
+  folder: string,
+  line: string,
+): Promise<{ code: number; text: string }> {
+  const { code, stdout } = await new Deno.Command(Deno.execPath(), {
+    args: [
+      "run",
+      "--quiet",
+      "--allow-all",
+      "--config",
+      `${root}deno.json`,
+      `${root}glomers.ts`,
+      ...line.split(" "),
+    ],
+    cwd: folder,
+    env: { GITHUB_ACTIONS: "" },
+    stderr: "null",
+  }).output();
+  return { code, text: new TextDecoder().decode(stdout) };
+}
+
+/** Removes the times, the number of cores and any periodic progress lines. */
+const portable = (text: string): string =>
+  normalized(text).replaceAll(/\d+ cores?/g, "N cores")
+    .replaceAll(/(?<=after |\()[\d.]+ s(?=[:)])/g, "TIME")
+    .replaceAll(/^\d+ s: .*\n/gm, "");
+
+/** Returns the arguments of a printed `simulate` command. */
+const argumentsOf = (replay: string): string =>
+  replay.slice(replay.indexOf("simulate "));
+
+const tellAll =
+  `-w broadcast --program ${root}lessons/broadcast/1_tell_all.ts --seed test`;
+
+Deno.test("fuzz: a failure is shrunk, stored with its script and report, and replayed by the printed command", () =>
+  withStore({}, async (folder) => {
+    const { code, text } = await glomers(
+      folder,
+      `fuzz ${tellAll} --nemesis partition --shrink-time 600 --json`,
+    );
+    const {
+      valid,
+      kinds,
+      replay,
+      report,
+      before,
+      after,
+      faultScript,
+      reproduced,
+    } = JSON.parse(text);
+    assert.deepEqual([code, valid, reproduced], [1, false, true]);
+    assert.deepEqual(after, { operations: 1, steps: 1 });
+    assert.ok(before.operations > 1);
+    assert.ok(
+      existsSync(faultScript.file) && existsSync(`${folder}/${report}`),
+    );
+    const again = await glomers(
+      folder,
+      `${argumentsOf(replay)} --json --no-report`,
+    );
+    assert.deepEqual([again.code, JSON.parse(again.text).kinds], [1, kinds]);
+  }));
+
+Deno.test("fuzz: the output of each kind of search", () =>
+  withStore({}, async (folder) => {
+    const cases = [
+      ["--runs 20", 0],
+      ["--nemesis partition --runs 50 --shrink-time 600", 1],
+      ["--p-loss 0.1 --runs 50 --shrink-time 0", 1],
+      ["--exhaustive", 0],
+      ["--exhaustive --runs 9", 0],
+      ["--exhaustive --max-drops 1", 1],
+    ] as const;
+    const outputs = [];
+    for (const [flags, expected] of cases) {
+      const { code, text } = await glomers(
+        folder,
+        `fuzz ${tellAll} --no-report ${flags}`,
+      );
+      assert.equal(code, expected, text);
+      outputs.push(`$ fuzz ${flags}\n${portable(text)}`);
+    }
+    assert.ok(!existsSync(`${folder}/store/latest/report.html`));
+    await assertSnapshot("cli_fuzz/output", outputs.join("\n"));
+  }));
+
+Deno.test("fuzz: shards try different runs", () =>
+  withStore({}, async (folder) => {
+    const totals = [];
+    for (const shard of ["1/2", "2/2"]) {
+      const { text } = await glomers(
+        folder,
+        `fuzz ${tellAll} --runs 3 --shard ${shard} --json`,
+      );
+      totals.push(JSON.parse(text));
+    }
+    assert.deepEqual(totals.map(({ runs }) => runs), [3, 3]);
+    assert.notDeepEqual(totals[0].ranges, totals[1].ranges);
+  }));
+
+Deno.test("fuzz: a search in which no run is valid has an unknown verdict", () =>
+  withStore({}, async (folder) => {
+    const { code, text } = await glomers(
+      folder,
+      `fuzz -w lin-kv --program ${root}echo.ts --runs 3 --json`,
+    );
+    const { valid, findings } = JSON.parse(text);
+    assert.deepEqual([code, valid], [2, "unknown"]);
+    assert.ok(findings.length > 0);
+  }));
+
+const spinner = `export default function (node) {
+  node.serve("echo", { echo() { for (;;); } });
+}`;
+
+Deno.test(
+  "fuzz: a busy loop is a failure, even after the duration has passed",
+  { ignore: !TRIES_ALL },
+  () =>
+    withStore({ "node.ts": spinner }, async (folder) => {
+      const flags =
+        "-w echo --program node.ts --duration 0.01 --seed-timeout 1 --json";
+      const { code, text } = await glomers(folder, `fuzz ${flags}`);
+      const { kinds, replay } = JSON.parse(text);
+      assert.deepEqual([code, kinds], [1, ["timeout"]]);
+      assert.match(replay, /fuzz .* --seed \w+$/);
+    }),
+);
+
+Deno.test("fuzz: an executable is fuzzed and replayed", {
+  ignore: !TRIES_ALL || !CAN_TRACE || onPath("python3") === undefined,
+}, () =>
+  withStore({}, async (folder) => {
+    const flags =
+      `-w broadcast --bin ${root}examples/broadcast.py --nemesis partition --node-count 2 --time-limit 2 --runs 50 --shrink-time 2`;
+    const { code, text } = await glomers(
+      folder,
+      `fuzz ${flags} --seed test --no-report --json`,
+    );
+    const { kinds, replay } = JSON.parse(text);
+    assert.equal(code, 1);
+    assert.ok(kinds.includes("lost") || kinds.includes("missing"));
+    assert.match(replay, / --bin /);
+    assert.equal(
+      (await glomers(folder, `${argumentsOf(replay)} --no-report`)).code,
+      1,
+    );
+  }));
+
+Deno.test("fuzz: invalid command lines are rejected", async () => {
+  const lines = [
+    "--seeds 5",
+    "--nemesis-interval 1",
+    "--shard 1/2",
+    "--vary timeout=9..1",
+    "--vary timeout=1..9 -- --timeout 5",
+    "--availability 0.9",
+    "--max-drops 1",
+    "--exhaustive --latency 5",
+    "--exhaustive --nemesis partition",
+  ];
+  const run = (args: string[]) =>
+    command.run(
+      ["-w", "echo", "--program", `${root}echo.ts`, ...args],
+      new AbortController().signal,
+    );
+  assert.throws(
+    () => parseFuzzOptions(["--program", "echo.ts"]),
+    /-w is required/,
+  );
+  await assertSnapshot("cli_fuzz/errors", await rejections(lines, run));
+});

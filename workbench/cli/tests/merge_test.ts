@@ -1,0 +1,130 @@
+/** Tests of merging the shards of a search. */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
+import {
+  normalized,
+  rejection,
+} from "../../../dev/test_support/system/command_output.ts";
+import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
+import { merge } from "../../../workbench/cli/commands/merge.ts";
+import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
+import {
+  parseSoakOptions,
+  soak,
+  type SoakOptions,
+} from "../../../dev/tools/soak.ts";
+import { type Subject } from "../../../dev/tools/subjects.ts";
+import * as seeds from "../../../dev/test_support/runs/seeds.ts";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+
+/**
+ * Captures a command's output, without the parts that depend on timing or the
+ * machine.
+ */
+async function printed(run: () => Promise<number> | number) {
+  const { code, text } = await seeds.printed(run);
+  const lines = text.split("\n")
+    .filter((line) => !/^seed base|^\d+\/\d+ seeds/.test(line))
+    .map((line) => line.replace(/, [\d,]+ per second$/, ""));
+  return { code, text: lines.join("\n") };
+}
+
+async function withFolder(test: (folder: string) => Promise<void>) {
+  const folder = await Deno.makeTempDir();
+  try {
+    await test(folder);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+}
+
+const forgetful: Subject = {
+  name: "forgetful",
+  flags:
+    `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts --node-count 3`,
+  except: ["kill", "pause"],
+};
+
+function soakAll(options: Partial<SoakOptions>) {
+  const defaults = { seeds: 22, base: "test", subjects: [forgetful] };
+  return printed(() =>
+    soak({ ...defaults, ...options }, new seeds.InProcessSeeds())
+  );
+}
+
+Deno.test("merge: four shards of a soak print the same as an unsharded soak", () =>
+  withFolder(async (folder) => {
+    const whole = await soakAll({});
+    assert.equal(whole.code, 1);
+    for (let index = 1; index <= 4; index++) {
+      await soakAll({
+        shard: { index, count: 4 },
+        results: folder,
+      });
+    }
+    assert.deepEqual(await printed(() => merge([folder])), whole);
+  }));
+
+const flags =
+  `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts ` +
+  "--node-count 3 --rate 20 --time-limit 5 --p-loss 0.05 --seeds 24 --seed m";
+
+const simulate = (more: string) =>
+  printed(() =>
+    simulateCommand(
+      `${flags} ${more}`.split(" ").filter(Boolean),
+      new AbortController().signal,
+      () => "",
+      () => new seeds.InProcessSeeds(),
+    )
+  );
+
+for (const keepGoing of ["--keep-going", ""]) {
+  Deno.test(`merge: four shards of simulate ${keepGoing} print the same as an unsharded search`, () =>
+    withFolder(async (folder) => {
+      const whole = await simulate(keepGoing);
+      assert.equal(whole.code, 1);
+      assert.match(whole.text, /invalid: /);
+      for (let i = 1; i <= 4; i++) {
+        const file = `${folder}/${i}.json`;
+        await simulate(`${keepGoing} --shard ${i}/4 --results ${file}`);
+      }
+      const paths = [3, 1, 4, 2].map((i) => `${folder}/${i}.json`);
+      assert.deepEqual(await printed(() => merge(paths)), whole);
+    }));
+}
+
+Deno.test("merge: missing, duplicate and mismatched shards are rejected", () =>
+  withFolder(async (folder) => {
+    const write = async (name: string, options: Partial<SoakOptions>) => {
+      const results = `${folder}/${name}.json`;
+      await soakAll({ seeds: 2, ...options, results });
+      return results;
+    };
+    const one = await write("one", { shard: { index: 1, count: 3 } });
+    const two = await write("two", { shard: { index: 2, count: 3 } });
+    const other = await write("other", {
+      shard: { index: 3, count: 3 },
+      base: "other",
+    });
+    await Deno.writeTextFile(`${folder}/no.json`, "{}");
+    const messages: string[] = [];
+    for (
+      const paths of [[one, two], [one, two, two], [one, two, other], [], [
+        `${folder}/no.json`,
+      ]]
+    ) messages.push(await rejection(() => merge(paths)));
+    assertSnapshot("cli_merge/errors", normalized(messages.join("\n"), folder));
+    const unreadable = await rejection(() => merge(["/nowhere.json"]));
+    assert.ok(unreadable.includes("/nowhere.json"));
+  }));
+
+Deno.test("options: --shard is parsed and requires --seed", async () => {
+  const { shard } = parseSimulateOptions(
+    "-w echo --program x.ts --seeds 9 --seed x --shard 3/16".split(" "),
+  );
+  assert.deepEqual(shard, { index: 3, count: 16 });
+  await rejection(() => parseSoakOptions(["--shard", "1/2"]));
+});

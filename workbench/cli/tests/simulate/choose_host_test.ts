@@ -1,0 +1,100 @@
+/** Tests how `simulate` chooses a host, and which flags each host refuses. */
+import assert from "node:assert/strict";
+import { execSync } from "node:child_process";
+import { join } from "node:path";
+import { checkExecutable } from "../../../../workbench/cli/commands/simulate/check_executable.ts";
+import {
+  CAN_TRACE,
+  checkFlags,
+  chooseHost,
+  type Host,
+} from "../../../../workbench/cli/commands/simulate/choose_host.ts";
+import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
+import { rejection } from "../../../../dev/test_support/system/command_output.ts";
+import { folderWith } from "../../../../dev/test_support/system/files.ts";
+import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+
+const DENO = "#!/usr/bin/env -S deno run\n";
+const NODE = "#!/usr/bin/env node\n";
+const PROGRAM = "export default function echo(node) {}\n";
+
+const cases: readonly (readonly [
+  name: string,
+  text: string,
+  withProgram: Host,
+  withBin: Host,
+])[] = [
+  ["native", "\x7fELF\0", "traced", "traced"],
+  ["node.py", "#!/usr/bin/env python3\n", "traced", "traced"],
+  ["wrapper", "#!/bin/sh\n", "traced", "traced"],
+  ["plain.js", `${NODE}require("readline")`, "traced", "traced"],
+  ["bare.js", "process.stdin.resume()", "traced", "traced"],
+  [
+    "class.mjs",
+    `${NODE}export default class {}\nprocess.stdin`,
+    "traced",
+    "traced",
+  ],
+  ["plain.ts", `${DENO}Deno.stdin; export {};`, "traced", "traced"],
+  ["comment.ts", `${DENO}// export default\n`, "traced", "traced"],
+  ["solution.ts", `${DENO}${PROGRAM}await run(echo);`, "typescript", "traced"],
+  ["no_start.ts", `${DENO}${PROGRAM}`, "typescript", "typescript"],
+  ["module.ts", PROGRAM, "typescript", "typescript"],
+  ["list.ts", "export { echo as default };", "typescript", "typescript"],
+  ["again.ts", 'export { default } from "./a.ts";', "typescript", "typescript"],
+  ["common.cjs", "module.exports = () => {};", "typescript", "typescript"],
+  ["forgot.ts", "export function echo(node) {}", "typescript", "traced"],
+  ["main.go", "package main", "wasi", "wasi"],
+  ["script.go", '//usr/bin/env go run "$0"; exit', "wasi", "traced"],
+  ["main.rs", "fn main() {}", "wasi", "wasi"],
+  ["Cargo.toml", "[package]", "wasi", "wasi"],
+  ["node.wasm", "\0asm", "wasi", "wasi"],
+];
+
+Deno.test("choose host: the contents of a file determine its host", () => {
+  using folder = folderWith(Object.fromEntries(cases));
+  for (const [name, _, ...expected] of [...cases, [".", "", "wasi", "wasi"]]) {
+    const program = join(folder.path, name);
+    assert.deepEqual(
+      [chooseHost({ program }), chooseHost({ program, isExecutable: true })],
+      expected,
+      name,
+    );
+  }
+});
+
+Deno.test("choose host: exactly one of --bin and --program is required", async () => {
+  for (const args of [[], ["--bin", "a", "--program", "a"]]) {
+    const message = await rejection(() => parseSimulateOptions(args));
+    assertMentions(message, "--bin", "--program");
+  }
+});
+
+Deno.test("choose host: a flag is refused only by the host that cannot honor it", async () => {
+  for (
+    const [flag, value, refusedBy] of [
+      ["--disk-size", "100", "traced"],
+      ["--p-corrupt", "0.1", "traced"],
+      ["--p-process-crash", "0.5", "traced"],
+      ["--env", "A=b", "typescript"],
+    ] as const
+  ) {
+    const run = parseSimulateOptions(["--bin", "a", "--disk", flag, value]);
+    assertMentions(await rejection(() => checkFlags(run, refusedBy)), flag);
+    checkFlags(run, "wasi");
+  }
+});
+
+Deno.test({
+  name:
+    "choose host: a script that cannot be started gets a command that fixes it",
+  ignore: !CAN_TRACE,
+}, async () => {
+  using folder = folderWith({ "it's.sh": "echo started\n" });
+  const script = join(folder.path, "it's.sh");
+  Deno.chmodSync(script, 0o644);
+  const message = await rejection(() => checkExecutable(script));
+  execSync(message.split("\n")[1]);
+  checkExecutable(script);
+  assert.match(Deno.readTextFileSync(script), /^#!\/usr\/bin\/env sh\necho/);
+});

@@ -1,0 +1,108 @@
+/** Tests that the suggested commands run in a shell exactly as printed. */
+import assert from "node:assert/strict";
+import { spawnSync, type SpawnSyncReturns } from "node:child_process";
+import { join } from "node:path";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
+import { nativeBuildOf } from "../../../../workbench/cli/commands/simulate/native_build.ts";
+import { quoted } from "../../../../workbench/flags/flags.ts";
+import { pythonNode } from "../../../../dev/test_support/nodes/python_node.ts";
+import { folderWith } from "../../../../dev/test_support/system/files.ts";
+import { onPath } from "../../../../dev/test_support/system/on_path.ts";
+import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
+
+const RUN_SH = quoted([
+  fileURLToPath(new URL("../../../../run.sh", import.meta.url)),
+]);
+
+const shell = (line: string, cwd: string): SpawnSyncReturns<string> =>
+  spawnSync("sh", ["-c", line], { cwd, encoding: "utf8", env: process.env });
+
+/**
+ * Runs a command and then each command that the previous one suggests.
+ *
+ * @param exitCodes the expected exit code of each command
+ * @returns the commands that were run
+ */
+function followHints(
+  first: string,
+  answer: string,
+  exitCodes: readonly number[],
+): string[] {
+  using folder = folderWith({ "my node.py": pythonNode(answer) });
+  const commands: string[] = [];
+  let hint: string | undefined = `${RUN_SH} ${first}`;
+  for (const code of exitCodes) {
+    const command: string = hint ?? assert.fail("No command was suggested.");
+    // A repeated flag overrides the earlier value, which keeps a search short.
+    const line = / --seeds /.test(command) ? `${command} --seeds 2` : command;
+    const { status, stdout, stderr } = shell(line, folder.path);
+    assert.equal(status, code, `${line}\n${stdout}${stderr}`);
+    commands.push(command);
+    const start = stdout.lastIndexOf(`${RUN_SH} workbench `);
+    hint = start < 0 ? undefined : stdout.slice(start).split("\n")[0];
+  }
+  return commands;
+}
+
+const ignore = !CAN_TRACE || onPath("python3") === undefined;
+const FLAGS = "-w echo --node-count 1 --time-limit 1";
+
+Deno.test("hints: a valid test leads to a simulation", { ignore }, () => {
+  const first = `workbench test ${FLAGS} --bin 'my node.py' --no-report`;
+  const [_, next] = followHints(first, 'body["echo"]', [0, 0]);
+  assert.match(next, / simulate .*--bin /);
+});
+
+Deno.test(
+  "hints: a failed challenge leads to a search, a replay and a shrunk run",
+  { ignore: ignore || !TRIES_ALL },
+  () => {
+    const first = "1 --time-limit 1 --bin 'my node.py'";
+    const [_, search, replay, shrink] = followHints(first, "1", [1, 1, 1, 1]);
+    assert.match(search, / simulate .*--bin /);
+    assert.match(replay, / --journal-hash /);
+    assert.match(shrink, / --shrink/);
+  },
+);
+
+Deno.test(
+  "hints: a script given to --program is replayed with --bin",
+  { ignore },
+  () => {
+    const first =
+      `workbench simulate ${FLAGS} --program 'my node.py' --seeds 1`;
+    const [_, replay] = followHints(first, "1", [1, 1]);
+    assert.match(replay, / --bin /);
+  },
+);
+
+const C_PROGRAM = "int main(void) { return 0; }\n";
+const GO_PROGRAM = "package main\n\nfunc main() {}\n";
+const RUST_PROGRAM = "fn main() {}\n";
+
+for (
+  const [tool, source, files] of [
+    ["cc", "a b.c", { "a b.c": C_PROGRAM }],
+    ["go", ".", { "go.mod": "module node\n", "main.go": GO_PROGRAM }],
+    ["rustc", "a b.rs", { "a b.rs": RUST_PROGRAM }],
+    ["cargo", "src/bin/b.rs", {
+      "Cargo.toml": '[package]\nname = "node"\nversion = "0.1.0"\n',
+      "src/bin/a.rs": RUST_PROGRAM,
+      "src/bin/b.rs": RUST_PROGRAM,
+    }],
+  ] as const
+) {
+  Deno.test(
+    `hints: the native build with ${tool} produces the suggested executable`,
+    { ignore: onPath(tool) === undefined || !TRIES_ALL },
+    () => {
+      using folder = folderWith(files);
+      const build = nativeBuildOf(join(folder.path, source)) ?? assert.fail();
+      const line = `${build.command} && ${quoted([build.executable])}`;
+      const { status, stderr } = shell(line, Deno.cwd());
+      assert.equal(status, 0, `${line}\n${stderr}`);
+    },
+  );
+}

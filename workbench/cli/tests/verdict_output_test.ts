@@ -1,0 +1,140 @@
+/** Tests of the verdict that `simulate` prints, as text and as JSON. */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { type FindingJson } from "../../../checkers/findings/text.ts";
+import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
+import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
+import { adviseWorkload } from "../../../workbench/cli/missing_workload.ts";
+import { printRun } from "../../../workbench/cli/print_run.ts";
+import { testCommandFor } from "../../../workbench/cluster/run/run_flags.ts";
+import { InProcessSeeds } from "../../../dev/test_support/runs/seeds.ts";
+import {
+  captured,
+  normalized,
+} from "../../../dev/test_support/system/command_output.ts";
+import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+
+const KAFKA_BUG = `-w kafka --program ${root}lessons/kafka/1_each_its_own.ts ` +
+  "--node-count 3 --rate 10 --time-limit 5 --latency 10";
+const ECHO = `--program ${root}echo.ts --node-count 1 --time-limit 3`;
+
+/** The fields of `--json` that these tests read. */
+interface Json {
+  readonly valid: boolean | "unknown";
+  readonly stories: readonly (FindingJson & { readonly seed?: string })[];
+  readonly hint?: string;
+  readonly next: string;
+  readonly replay: string;
+}
+
+function simulate(args: string) {
+  return captured(() =>
+    simulateCommand(
+      args.split(" "),
+      new AbortController().signal,
+      (result, options, advice) => {
+        printRun(result, options, advice);
+        Deno.removeSync(result.storePath, { recursive: true });
+      },
+      () => new InProcessSeeds(),
+    )
+  );
+}
+
+async function simulateJson(args: string): Promise<Json> {
+  return JSON.parse((await simulate(`--json ${args}`)).text);
+}
+
+/** Returns the arguments of a printed command. */
+const argumentsOf = (command: string): string =>
+  command.split(/ workbench \w+ /)[1];
+
+for (
+  const [name, args, code] of [
+    ["valid", `-w echo ${ECHO} --seed 1`, 0],
+    ["invalid", `${KAFKA_BUG} --seed log/1`, 1],
+    ["verbose", `${KAFKA_BUG} --seed log/1 --verbose`, 1],
+    ["search", `${KAFKA_BUG} --seed log --seeds 3 --keep-going`, 1],
+    ["quiet_search", `${KAFKA_BUG} --seed log --seeds 3 --quiet`, 1],
+    ["shrink", `${KAFKA_BUG} --seed log/1 --shrink`, 1],
+    ["no_workload", `${ECHO} --seed 1 --verbose`, 2],
+  ] as const
+) {
+  Deno.test(`verdict output: ${name}`, async () => {
+    const output = await simulate(args);
+    assert.equal(output.code, code, output.text);
+    assertSnapshot(`cli_verdicts/${name}`, normalized(output.text));
+  });
+}
+
+Deno.test("verdict output: the short form states the first finding once", async () => {
+  const args = `${KAFKA_BUG} --seed log/1`;
+  const { stories } = await simulateJson(args);
+  const { text } = await simulate(args);
+  assert.ok(text.startsWith(stories[0].headline));
+  const lines = text.split("\n").filter(Boolean);
+  assert.equal(new Set(lines).size, lines.length);
+  const verbose = await simulate(`${args} --verbose`);
+  for (const { headline } of stories) {
+    assert.ok(verbose.text.includes(headline));
+  }
+});
+
+Deno.test("verdict output: the next commands lead from a failure to a small replay", async () => {
+  const failure = await simulateJson(`${KAFKA_BUG} --seed log/1`);
+  const shrunk = await simulateJson(argumentsOf(failure.next));
+  assert.equal(shrunk.valid, false);
+  const replay = await simulateJson(argumentsOf(shrunk.replay));
+  assert.deepEqual(replay.stories, shrunk.stories);
+  assert.ok(
+    parseSimulateOptions(argumentsOf(replay.next).split(" ")).logNetSend,
+  );
+});
+
+Deno.test("verdict output: suggested flags come before the node's arguments", async () => {
+  const { next } = await simulateJson(
+    `-w broadcast --program ${root}broadcast.ts --time-limit 3 --seed 1 -- --max-wait 5`,
+  );
+  const { seeds, args } = parseSimulateOptions(argumentsOf(next).split(" "));
+  assert.deepEqual({ seeds, args }, { seeds: 1000, args: ["--max-wait", "5"] });
+
+  const test = parseTestOptions(
+    "-w kafka --bin x --key-count 2 -- -y".split(" "),
+  );
+  const again = argumentsOf(testCommandFor(test, ["--test-count", "10"]));
+  assert.deepEqual(parseTestOptions(again.split(" ")), {
+    ...test,
+    testCount: 10,
+  });
+});
+
+Deno.test("verdict output: a search reports the same findings as a replay of its failing seed", async () => {
+  const search = await simulateJson(`${KAFKA_BUG} --seed log --seeds 3`);
+  const [{ seed }] = search.stories;
+  const replay = await simulateJson(`${KAFKA_BUG} --seed ${seed}`);
+  assert.deepEqual(
+    search.stories,
+    replay.stories.map((story) => ({ ...story, seed })),
+  );
+});
+
+Deno.test("missing -w: the suggested command passes", async () => {
+  for (const seeds of ["--seed 1", "--seeds 1"]) {
+    const { hint, next } = await simulateJson(`${ECHO} ${seeds}`);
+    assert.ok(hint);
+    assert.equal((await simulateJson(argumentsOf(next))).valid, true);
+  }
+});
+
+Deno.test("missing -w: no advice if lin-kv was requested, works, or was never tried", () => {
+  const failed = { valid: false, operations: 9, succeeded: ["read"] };
+  const advise = (args: string[], changes: Partial<typeof failed>) =>
+    adviseWorkload("workbench test", args, "node", { ...failed, ...changes });
+  assert.ok(advise([], {}));
+  assert.equal(advise(["-w", "lin-kv"], {}), undefined);
+  assert.equal(advise([], { succeeded: ["write"] }), undefined);
+  assert.equal(advise([], { operations: 0 }), undefined);
+});

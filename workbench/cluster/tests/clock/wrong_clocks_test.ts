@@ -1,0 +1,27 @@
+import assert from "node:assert/strict";
+import { type Program } from "../../../../lib/maelstrom.ts";
+import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
+import { tries } from "../../../../dev/test_support/tries.ts";
+
+/** A program that sleeps in a loop until its own clock reaches a deadline. */
+const sleeper: Program = (node) =>
+  node.serve("echo", {
+    async echo({ echo }) {
+      const end = node.now() + 20.1;
+      while (node.now() < end) await node.sleep(end - node.now());
+      return { type: "echo_ok", echo };
+    },
+  });
+
+Deno.test("clock skew: a tiny sleep left over from rounding still advances time", async () => {
+  for (let seed = 1; seed <= tries(30); seed++) {
+    const run = parseRun([
+      ..."-w echo --program x --node-count 5 --rate 200 --clock-skew 5000"
+        .split(" "),
+      ...`--time-limit 20 --seed ${seed}`.split(" "),
+    ]);
+    const { operations } = await simulate(run, sleeper);
+    assert.ok(operations > 1000);
+  }
+});

@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { plain } from "../../../../checkers/findings/sentence.ts";
+import { message, type Node } from "../../../../lib/maelstrom.ts";
+import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
+import { simulate } from "../../../../workbench/store/run.ts";
+import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+/** Simulates one node that replies to `read` with the given fields. */
+async function simulateReply(answer: Record<string, unknown>) {
+  const program = (node: Node) => {
+    node.on(message("read", {}, {}), () => {
+      return { type: "read_ok", ...answer };
+    });
+    node.on(message("add", {}, {}), () => {
+      return { type: "add_ok" };
+    });
+  };
+  const flags =
+    "-w g-set --bin - --node-count 1 --time-limit 1 --rate 20 --seed a";
+  return await simulate(parseTestOptions(flags.split(" ")), program);
+}
+
+for (
+  const [name, answer] of [
+    ["without its field", {}],
+    ["with a field of the wrong type", { value: 3 }],
+    ["with an unknown field", { value: [], n: 1 }],
+    ["whose msg_id is null", { value: [], msg_id: null }],
+    ["whose msg_id is a string", { value: [], msg_id: "7" }],
+    ["whose msg_id has a fraction", { value: [], msg_id: 0.5 }],
+    ["of another type", { type: "ok", value: [] }],
+  ] as const
+) {
+  Deno.test(`replies: a reply ${name} is rejected, as in Maelstrom`, async (t) => {
+    const { valid, findings: [first] } = await simulateReply(answer);
+    assert.notEqual(valid, true);
+    assert.equal(first.type, "malformed-reply");
+    wording.assert(t, `${plain(first.headline)}\n${first.details[0]}`);
+  });
+}
+
+Deno.test("replies: a reply may have its own msg_id", async () => {
+  const { findings } = await simulateReply({ value: [], msg_id: 7 });
+  assert.ok(findings.every(({ type }) => type !== "malformed-reply"));
+});

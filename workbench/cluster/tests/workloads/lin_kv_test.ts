@@ -1,0 +1,33 @@
+/** Tests of the operations that `lin-kv` generates. */
+import assert from "node:assert/strict";
+import linKv from "../../../../beyond/lin_kv.ts";
+import { parseTestOptions } from "../../../cli/commands/test.ts";
+import { simulate } from "../../../store/run.ts";
+import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+const run = (flags: string) =>
+  simulate(parseTestOptions(`--bin - -w lin-kv ${flags}`.split(" ")), linKv);
+
+for (const concurrency of ["1", "3", "1n", "8", "2n"]) {
+  Deno.test(`lin-kv: --concurrency ${concurrency} generates reads, writes and compare-and-sets`, async () => {
+    const { valid, stats } = await run(
+      `--node-count 5 --concurrency ${concurrency} --rate 100 --time-limit 4`,
+    );
+    assert.equal(valid, true);
+    for (const f of ["read", "write", "cas"]) {
+      assert.ok(JSON.stringify(stats).includes(`"${f}"`), f);
+    }
+  });
+}
+
+Deno.test("a run that ends before its first fault has a note about it", async (t) => {
+  const flags = "--time-limit 2 --rate 20 --concurrency 2n --nemesis pause";
+  const { notes } = await run(`${flags} --nemesis-interval 1000`);
+  assertMentions(notes.join("\n"), "--nemesis", "pause");
+  wording.assert(t, notes.join("\n"));
+  const { notes: none } = await run(`${flags} --nemesis-interval 0.2`);
+  assert.deepEqual(none, []);
+});

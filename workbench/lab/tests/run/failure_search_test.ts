@@ -1,0 +1,313 @@
+/** Tests of searching many seeds and shrinking a failing run. */
+import assert from "node:assert/strict";
+import { Hunter, type SeedRunnerPool } from "../../run/failure_search.ts";
+import { planFor, planOf, runOf, withStep } from "../../run/plan.ts";
+import { type ProgramSource } from "../../run/protocol.ts";
+import { kindsOf } from "../../run/search.ts";
+import { describeShrinkStep, formatSize } from "../../run/shrinking.ts";
+import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { inOrder } from "../../../search/seeds.ts";
+import { UNKNOWN_IS_NOT_SHRUNK } from "../../../search/shrinker.ts";
+import {
+  abortedVerdict,
+  type SeedJob,
+  type Verdict,
+} from "../../../search/verdict.ts";
+import tellAll from "../../../../lessons/broadcast/1_tell_all.ts";
+import { sequentialRunner } from "../../../../dev/test_support/runs/fuzzing.ts";
+import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+const plan = planOf(
+  "-w broadcast --program broadcast.ts --node-count 5 --time-limit 4 --seed s"
+    .split(" "),
+);
+const source: ProgramSource = { main: "broadcast.ts", files: {} };
+
+const valid: Verdict = {
+  ...abortedVerdict(""),
+  valid: true,
+  kinds: [],
+  explanation: [],
+  messages: 1,
+};
+const invalid = (...kinds: string[]): Verdict => ({
+  ...abortedVerdict("so"),
+  kinds,
+});
+const unknown: Verdict = { ...valid, valid: "unknown", kinds: ["empty"] };
+
+const numberOf = ({ seed }: SimulatedRun) => Number(seed.split("/").at(-1));
+
+/**
+ * A pool whose runs finish immediately if it has a `judge`, or else when the
+ * test resolves them.
+ */
+class FakePool implements SeedRunnerPool {
+  readonly size = 3;
+  readonly jobs: SeedJob[] = [];
+  /** The resolvers of the unfinished runs, by seed number. */
+  readonly waiting = new Map<number, (verdict: Verdict) => void>();
+  isClosed = false;
+
+  constructor(private readonly judge?: (job: SeedJob) => Verdict) {}
+
+  run(job: SeedJob): Promise<Verdict> {
+    this.jobs.push(job);
+    const { promise, resolve, reject } = Promise.withResolvers<Verdict>();
+    this.#ends.push(() => reject(new Error("closed")));
+    if (this.judge === undefined) {
+      this.waiting.set(numberOf(job.run), (verdict) => {
+        this.waiting.delete(numberOf(job.run));
+        resolve(verdict);
+      });
+    } else {
+      try {
+        resolve(this.judge(job));
+      } catch (error) {
+        reject(error);
+      }
+    }
+    return promise;
+  }
+
+  all<J extends SeedJob>(jobs: Iterable<J>) {
+    return inOrder(jobs, (job) => this.run(job), this.size);
+  }
+
+  readonly #ends: (() => void)[] = [];
+
+  close(): void {
+    this.isClosed = true;
+    for (const end of this.#ends) end();
+  }
+}
+
+const turn = () => new Promise((resolve) => setTimeout(resolve));
+const options = { run: plan.run, count: 200, stopsAtFirst: false };
+
+Deno.test("hunt: runs each seed once, numbers seeds like the command line and groups failures by finding", async () => {
+  const fake = new FakePool(({ run }) => {
+    const n = numberOf(run);
+    return n % 50 === 0
+      ? unknown
+      : n % 10 === 0
+      ? invalid("lost", "stale")
+      : n % 7 === 0
+      ? invalid("lost")
+      : valid;
+  });
+  const hunter = new Hunter(() => fake, () => 0);
+  await hunter.hunt(source, options);
+  const { search } = hunter;
+  assert.ok(search?.isOver && fake.isClosed);
+  assert.deepEqual(
+    fake.jobs.map(({ run }) => run.seed).toSorted(),
+    Array.from({ length: 200 }, (_, i) => `s/${i + 1}`).toSorted(),
+  );
+  const kinds = kindsOf(search).map(([kind, places]) => [
+    kind,
+    places.length,
+    places.slice(0, 3).map((index) => index + 1),
+  ]);
+  assert.deepEqual(kinds, [
+    ["lost", 42, [7, 10, 14]],
+    ["stale", 16, [10, 20, 30]],
+    ["unknown", 4, [50, 100, 150]],
+  ]);
+  const counts = [search.done, search.valid, search.invalid, search.unknown];
+  assert.deepEqual(counts, [200, 154, 42, 4]);
+  assert.equal(search.failures.length, 46);
+});
+
+Deno.test("hunt: keeps the pool full and records each verdict as soon as its run ends", async () => {
+  const fake = new FakePool();
+  const hunter = new Hunter(() => fake, () => 0);
+  const hunt = hunter.hunt(source, { ...options, count: 5 });
+  const { search } = hunter;
+  assert.ok(search);
+  assert.deepEqual([...search.running], [0, 1, 2]);
+  fake.waiting.get(3)?.(invalid("late"));
+  await turn();
+  assert.deepEqual([...search.running], [0, 1, 3]);
+  assert.equal(search.verdicts[2]?.kinds[0], "late");
+  assert.equal(search.verdicts[0], undefined);
+  fake.waiting.get(1)?.(invalid("early"));
+  await turn();
+  assert.deepEqual(search.failures, [0, 2], "in the order of the seeds");
+  for (const n of [2, 4, 5]) fake.waiting.get(n)?.(valid);
+  await hunt;
+  assert.equal(search.done, 5);
+});
+
+Deno.test("hunt: stopping at the first failure finds the lowest failing seed, even if a later seed finishes sooner", async () => {
+  const fake = new FakePool();
+  const hunter = new Hunter(() => fake, () => 0);
+  const hunt = hunter.hunt(source, { ...options, stopsAtFirst: true });
+  fake.waiting.get(3)?.(invalid("lost"));
+  await turn();
+  assert.deepEqual([...fake.waiting.keys()], [1, 2], "no new seed is started");
+  fake.waiting.get(1)?.(valid);
+  fake.waiting.get(2)?.(invalid("lost"));
+  await hunt;
+  assert.deepEqual(hunter.search?.failures, [1, 2]);
+  assert.equal(fake.jobs.length, 3);
+});
+
+Deno.test("hunt: an unknown verdict does not stop the search", async () => {
+  const hunter = new Hunter(() => new FakePool(() => unknown), () => 0);
+  await hunter.hunt(source, { ...options, stopsAtFirst: true });
+  assert.equal(hunter.search?.unknown, 200);
+});
+
+Deno.test("hunt: a stopped search keeps its results and reports no error", async () => {
+  const fake = new FakePool();
+  const hunter = new Hunter(() => fake, () => 0);
+  const hunt = hunter.hunt(source, options);
+  fake.waiting.get(1)?.(invalid("lost"));
+  await turn();
+  hunter.stop();
+  await hunt;
+  const { search } = hunter;
+  assert.ok(search?.isOver && fake.isClosed);
+  assert.deepEqual([search.done, search.error], [1, ""]);
+  assert.deepEqual([...search.running], []);
+});
+
+Deno.test("hunt: a new search stops the previous search", async () => {
+  const fakes: FakePool[] = [];
+  const hunter = new Hunter(() => {
+    const fake = new FakePool();
+    fakes.push(fake);
+    return fake;
+  }, () => 0);
+  const first = hunter.hunt(source, options);
+  const { search } = hunter;
+  const second = hunter.hunt(source, { ...options, count: 1 });
+  await first;
+  assert.ok(search?.isOver && fakes[0].isClosed && !fakes[1].isClosed);
+  fakes[1].waiting.get(1)?.(valid);
+  await second;
+  assert.equal(hunter.search?.valid, 1);
+});
+
+Deno.test("hunt: a program that cannot run ends the search with an error", async () => {
+  const hunter = new Hunter(
+    () =>
+      new FakePool(() => {
+        throw new Error("broadcast.ts, line 3: no");
+      }),
+    () => 0,
+  );
+  await hunter.hunt(source, options);
+  const { search } = hunter;
+  assert.equal(search?.error, "broadcast.ts, line 3: no");
+  assert.ok(search?.isOver);
+});
+
+Deno.test("hunt: recognizes its own runs and no others", async () => {
+  const hunter = new Hunter(() => new FakePool(() => valid), () => 0);
+  const withKill = withStep(plan, { at: 100, do: "kill", node: "n1" });
+  await hunter.hunt(source, { ...options, run: runOf(withKill), count: 20 });
+  const { search } = hunter;
+  assert.ok(search);
+  const opened = planFor(withKill, search.seedOf(16));
+  assert.deepEqual(opened.steps, withKill.steps);
+  assert.equal(opened.run.seed, "s/17");
+  assert.equal(search.indexOf(runOf(opened)), 16);
+  const others: readonly Partial<SimulatedRun>[] = [
+    { seed: "s/21" },
+    { seed: "s/0" },
+    { seed: "s/1.5" },
+    { seed: "s/1/1" },
+    { seed: "t/1" },
+    { latency: 7 },
+    { scriptOfFaults: undefined },
+  ];
+  for (const other of others) {
+    const run = { ...runOf(opened), ...other };
+    assert.equal(search.indexOf(run), undefined, JSON.stringify(other));
+  }
+});
+
+/** Returns a failing verdict unless the run omits its second operation. */
+const withOperations = ({ run, want }: SeedJob): Verdict => {
+  const has = run.keepOps?.includes(1) ?? true;
+  return {
+    ...(has ? invalid("lost") : valid),
+    mainOperations: run.keepOps?.length ?? 8,
+    hash: want === "hash" ? "0123456789abcdef0123" : undefined,
+  };
+};
+
+Deno.test("hunt: shrinking reports each step and the hash of the smallest run", async (t) => {
+  const fake = new FakePool(withOperations);
+  const hunter = new Hunter(() => fake, () => 0);
+  const reported: number[] = [];
+  hunter.watch(() => reported.push(hunter.shrinking?.found.length ?? 0));
+  const run: SimulatedRun = { ...plan.run, pLoss: 0.1, nemesis: ["kill"] };
+  const smallest = await hunter.shrink(source, run);
+  assert.ok(smallest);
+  assert.deepEqual(smallest.run.keepOps, [1]);
+  assert.equal(formatSize(smallest), "1 node, 0.25 s, 1 request, 0 faults");
+  const { shrinking } = hunter;
+  assert.ok(shrinking?.isOver && fake.isClosed);
+  assert.equal(shrinking.hash, "0123456789abcdef");
+  assert.deepEqual(
+    [...new Set(reported)],
+    Array.from({ length: shrinking.found.length + 1 }, (_, i) => i),
+    "each step was reported",
+  );
+  const changes = shrinking.found.slice(1).map(({ run }, i) =>
+    describeShrinkStep(shrinking.found[i].run, run)
+  );
+  wording.assert(t, changes.slice(0, 2).join("\n"));
+  assert.ok(changes.every((change) => change !== ""), changes.join());
+});
+
+Deno.test("hunt: shrinking a run that now passes reports that there is nothing to shrink", async (t) => {
+  const hunter = new Hunter(() => new FakePool(() => valid), () => 0);
+  assert.equal(await hunter.shrink(source, plan.run), undefined);
+  wording.assert(t, hunter.shrinking?.error);
+});
+
+Deno.test("hunt: shrinking a run with an unknown verdict reports why it is left unchanged", async () => {
+  const unknown: Verdict = { ...valid, valid: "unknown", kinds: ["unknown"] };
+  const hunter = new Hunter(() => new FakePool(() => unknown), () => 0);
+  assert.equal(await hunter.shrink(source, plan.run), undefined);
+  assert.equal(hunter.shrinking?.error, UNKNOWN_IS_NOT_SHRUNK);
+});
+
+Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", async () => {
+  const fake = new FakePool(withOperations);
+  const hunter = new Hunter(() => fake, () => 0);
+  const unwatch = hunter.watch(() => {
+    if ((hunter.shrinking?.found.length ?? 0) < 3) return;
+    unwatch();
+    hunter.stopShrinking();
+  });
+  const run: SimulatedRun = { ...plan.run, pLoss: 0.1, nemesis: ["kill"] };
+  assert.equal(await hunter.shrink(source, run), undefined);
+  const { shrinking } = hunter;
+  assert.ok(shrinking?.isOver && fake.isClosed);
+  assert.equal(shrinking.found.length, 3);
+  assert.equal(shrinking.error, undefined);
+});
+
+Deno.test("hunt: fuzzing stops at a failure that the lab can open and repeat", async () => {
+  const runner = sequentialRunner(tellAll);
+  const hunter = new Hunter(() => ({ ...runner, close() {} }), () => 0);
+  const run = { ...plan.run, nemesis: ["partition"] };
+  await hunter.hunt(source, { ...options, run, isFuzzing: true });
+  const search = hunter.search ?? assert.fail();
+  assert.deepEqual(search.failures, [search.done - 1]);
+  const opened = runOf(planFor(plan, search.seedOf(search.done - 1)));
+  assert.equal(search.indexOf(opened), search.done - 1);
+  assert.deepEqual(opened.nodeIds, run.nodeIds);
+  assert.ok(opened.scriptOfFaults?.steps.some((step) => step.do === "cut"));
+  assert.deepEqual(
+    (await runner.run({ run: opened })).kinds,
+    search.verdicts[search.done - 1]?.kinds,
+  );
+});

@@ -1,0 +1,114 @@
+/** Tests of plans and their encoding in URLs. */
+import assert from "node:assert/strict";
+import { resolve } from "node:path";
+import fc from "../../../../dev/test_support/fast_check.ts";
+import {
+  addressOf,
+  type Plan,
+  planIn,
+  planOf,
+  runOf,
+  withFlags,
+  withStep,
+} from "../../run/plan.ts";
+import { commandFor } from "../../../cluster/run/run_flags.ts";
+import { UsageError } from "../../../flags/flags.ts";
+import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+const plan = planOf(
+  "-w broadcast --program broadcast.ts --node-count 3 --seed x -- --durable"
+    .split(" "),
+);
+
+const settings = fc.record({
+  timeLimit: fc.integer({ min: 1, max: 600 }),
+  rate: fc.integer({ min: 0, max: 5000 }),
+  latency: fc.integer({ min: 0, max: 500 }),
+  pLoss: fc.constantFrom(0, 0.01, 0.5),
+  nemesis: fc.subarray(["partition", "kill", "pause"]),
+  seed: fc.string({ minLength: 1 }).filter((text) => text.trim() === text),
+  args: fc.array(fc.constantFrom("--durable", "a&b=c", "ä/+ %", "--x")),
+}, { noNullPrototype: true });
+
+const edits = fc.dictionary(
+  fc.constantFrom("broadcast.ts", "mine/x.ts"),
+  fc.string({ unit: "binary" }).map((text) => text.toWellFormed()),
+  { noNullPrototype: true },
+);
+
+const step = fc.oneof(
+  fc.record({
+    at: fc.integer({ min: 0, max: 1e6 }),
+    do: fc.constantFrom("kill", "start", "pause", "resume"),
+    node: fc.constantFrom("n0", "n1"),
+  }, { noNullPrototype: true }),
+  fc.record({
+    at: fc.double({ min: 0, max: 1e5, noNaN: true }),
+    do: fc.constant("delay"),
+    message: fc.nat(),
+    by: fc.integer({ min: 1, max: 1000 }),
+  }, { noNullPrototype: true }),
+);
+
+Deno.test("plan: survives a round trip through a URL", () =>
+  fc.assert(
+    fc.asyncProperty(
+      settings,
+      edits,
+      fc.array(step),
+      fc.constantFrom("play", "hunt", "compare"),
+      fc.option(fc.constant("broadcast/1_tell_all"), { nil: undefined }),
+      async (settings, edits, steps, view, lesson) => {
+        const made: Plan = {
+          run: { ...plan.run, ...settings },
+          edits,
+          view,
+          lesson,
+          steps: steps.reduce(withStep, plan).steps,
+        };
+        const address = await addressOf(made);
+        // Normalize the URL as a browser would.
+        const { hash } = new URL(address, "http://localhost/");
+        assert.deepEqual(await planIn(hash), made);
+      },
+    ),
+    { numRuns: 200 },
+  ));
+
+Deno.test("plan: an unrelated URL has no plan, and a damaged URL is rejected", async (t) => {
+  for (const hash of ["", "#", "#t=3&m=8", "#lesson/x", "#play/"]) {
+    assert.equal(await planIn(hash), undefined, hash);
+  }
+  const address = await addressOf({
+    ...plan,
+    edits: { "broadcast.ts": "export default 1;".repeat(20) },
+  });
+  await wording.rejects(t, planIn(address.replace("eJ", "xX")));
+  await assert.rejects(planIn("#play/--nodes+clown"), UsageError);
+});
+
+Deno.test("plan: a lesson's link changes only the flags that it names", () => {
+  const run =
+    withFlags(plan, new URLSearchParams("latency=200&nemesis=kill")).run;
+  assert.deepEqual(
+    run,
+    { ...plan.run, latency: 200, nemesis: ["kill"] },
+  );
+  const back = withFlags({ ...plan, run }, new URLSearchParams("nemesis=")).run;
+  assert.deepEqual(back.nemesis, []);
+  assert.throws(
+    () => withFlags(plan, new URLSearchParams("latency=slow")),
+    UsageError,
+  );
+});
+
+Deno.test("plan: manual faults are sorted by time and passed as a fault script", () => {
+  const kill = { at: 2, do: "kill", node: "n1" } as const;
+  const cut = { at: 1, do: "cut", link: ["n0", "n1"] } as const;
+  const done = withStep(withStep(plan, kill), cut);
+  assert.deepEqual(done.steps, [cut, kill]);
+  assert.match(commandFor(runOf(done)), / --fault-script faults\.jsonl /);
+  assert.equal(runOf(plan).program, resolve("broadcast.ts"));
+});

@@ -1,0 +1,72 @@
+/**
+ * Tests of how settings adapt to the selected program, challenge and faults.
+ */
+import assert from "node:assert/strict";
+import { basename, resolve } from "pathe";
+import { runnablePaths } from "../../run/catalog.ts";
+import { catalog } from "../../site/lab_page.ts";
+import { planOf } from "../../run/plan.ts";
+import {
+  withChallenge,
+  withFaults,
+  withProgram,
+} from "../../run/program_defaults.ts";
+import { challenges } from "../../../cluster/workloads/challenges.ts";
+
+const { programs } = catalog();
+const { run } = planOf(
+  "-w broadcast --program broadcast.ts --seed x -- --max-wait 500".split(" "),
+);
+
+Deno.test("program defaults: selecting a program sets its workload and clears the arguments", () => {
+  const folders: Readonly<Record<string, string>> = {
+    echo: "echo",
+    unique_ids: "unique-ids",
+    broadcast: "broadcast",
+    counter: "g-counter",
+    kafka: "kafka",
+    txn: "txn-rw-register",
+    raft: "lin-kv",
+    lin_kv: "lin-kv",
+  };
+  for (const path of runnablePaths(programs)) {
+    const text = programs[path];
+    const name = /^lessons\/(\w+)\//.exec(path)?.[1] ?? basename(path, ".ts");
+    const { workload, args, program } = withProgram(run, { path, text });
+    assert.equal(workload, folders[name], path);
+    assert.deepEqual(args, []);
+    assert.equal(program, resolve(path));
+  }
+});
+
+Deno.test("program defaults: the workload is unchanged if the program does not name a workload", () => {
+  const text = "export default () => {};";
+  assert.equal(
+    withProgram(run, { path: "mine/x.ts", text }).workload,
+    "broadcast",
+  );
+});
+
+Deno.test("program defaults: a challenge keeps the user's program if the workloads match", () => {
+  const [mine, text] = ["mine/my_own.ts", programs["broadcast.ts"]];
+  const userRun = withProgram(run, { path: mine, text });
+  for (const challenge of challenges) {
+    const { program, workload } = withChallenge(userRun, challenge, text);
+    assert.equal(
+      program,
+      resolve(workload === "broadcast" ? mine : challenge.script),
+    );
+  }
+});
+
+Deno.test("program defaults: the fault interval is shortened so that a fault occurs during the run", () => {
+  const after = (flags: string) => {
+    const { run } = planOf(
+      `-w echo --program echo.ts ${flags}`.split(" "),
+    );
+    return withFaults(run, ["partition"]).nemesisInterval;
+  };
+  assert.equal(after("--time-limit 10"), 2.5);
+  assert.equal(after("--time-limit 10 --nemesis-interval 3"), 3);
+  assert.equal(after("--time-limit 60"), 10);
+});

@@ -1,0 +1,61 @@
+/** Tests of the one-line summaries of a run. */
+import { verdictOf } from "../../../viewer/report/summary.ts";
+import assert from "node:assert/strict";
+import {
+  describeFaultSettings,
+  headlineOf,
+  missingFaultsNote,
+} from "../../run/run_summary.ts";
+import { planOf } from "../../run/plan.ts";
+import {
+  findingOf,
+  runOf,
+} from "../../../../dev/test_support/runs/documents.ts";
+import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
+import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+Deno.test("run summary: the headline is the first finding or the number of lost values", () => {
+  const findings = ["first", "second"].map((text) =>
+    findingOf({ headline: [text] })
+  );
+  assert.equal(
+    headlineOf(runOf({ workload: "echo", valid: false, findings })),
+    "first",
+  );
+  for (const run of [lostValueRun(), runOf({})]) {
+    assert.equal(headlineOf(run), verdictOf(run));
+  }
+});
+
+Deno.test("run summary: the fault settings do not read like a verdict", (t) => {
+  const describeFaults = (flags: string) =>
+    describeFaultSettings(
+      planOf(`-w echo --program echo.ts ${flags}`.split(" ")).run,
+    );
+  wording.assert(t, describeFaults("--node-count 1"));
+  wording.assert(t, describeFaults("--nemesis kill"));
+});
+
+Deno.test("run summary: notes requested faults that never occurred", (t) => {
+  const { run } = planOf(
+    "-w echo --program echo.ts --nemesis partition,kill".split(" "),
+  );
+  const fault = {
+    kind: "other",
+    index: 0,
+    start: 1,
+    nodes: [],
+    label: "",
+  } as const;
+  const noteFor = (...occurred: string[]) =>
+    missingFaultsNote(run, {
+      valid: true,
+      faults: occurred.map((f) => ({ ...fault, f })),
+    });
+  wording.assert(t, noteFor());
+  wording.assert(t, noteFor("kill"));
+  assert.equal(noteFor("kill", "start-partition"), undefined);
+  assert.equal(missingFaultsNote(run, { valid: false, faults: [] }), undefined);
+});

@@ -1,0 +1,79 @@
+/** Tests of the `lab` command. */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { linesOf } from "../../../../checkers/util/lines.ts";
+import { makePages } from "../../server/lab.ts";
+import {
+  withStore,
+  workbenchRunFiles,
+} from "../../../../dev/test_support/system/stores.ts";
+import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+const main = fileURLToPath(
+  new URL("../../../../glomers.ts", import.meta.url),
+);
+
+const lab = (store: string, ...args: readonly string[]) =>
+  new Deno.Command(Deno.execPath(), {
+    args: ["run", "--quiet", "-A", main, "lab", store, "--no-open", ...args],
+    stdin: "null",
+    stdout: "piped",
+    stderr: "piped",
+  });
+
+async function errorOutput(store: string, ...args: readonly string[]) {
+  const { code, stderr } = await lab(store, ...args).output();
+  assert.equal(code, 2);
+  return new TextDecoder().decode(stderr);
+}
+
+Deno.test("lab: prints its URL, serves requests and stops on Ctrl-C", async (t) => {
+  await withStore(workbenchRunFiles(), async (store) => {
+    const child = lab(store, "--port", "0").spawn();
+    const lines = linesOf(child.stdout);
+    const { value: first = "" } = await lines.next();
+    const [, address = ""] = /(http:\/\/127\.0\.0\.1:\d+\/)playground\/$/.exec(
+      first,
+    ) ?? [];
+    const answer = await fetch(`${address}runs`);
+    assert.equal((await answer.json()).runs.length, 1);
+    // The connection stays open, as a browser's would, and must not block the
+    // exit.
+    const port = new URL(address).port;
+    wording.assert(t, await errorOutput(store, "--port", port), [port]);
+    child.kill("SIGINT");
+    assert.equal((await child.status).code, 130);
+    for await (const _ of lines);
+    await child.stderr.cancel();
+  });
+});
+
+Deno.test("lab: rejects a missing folder, a single run's folder and invalid arguments", async (t) => {
+  await withStore(workbenchRunFiles(), async (store) => {
+    wording.assert(t, await errorOutput(`${store}/x`), [store]);
+    const [[path]] = Object.entries(workbenchRunFiles());
+    const run = `${store}/${path}`.replace(/\/[^/]*$/, "");
+    wording.assert(t, await errorOutput(run), [store]);
+    wording.assert(t, await errorOutput(store, "--port", "65536"), [store]);
+    wording.assert(t, await errorOutput(store, "another"), [store]);
+  });
+});
+
+Deno.test("lab: prints a notice before it builds its pages for the first time", (t) => {
+  const firstOf = (isMade: boolean) => {
+    const events: string[] = [];
+    makePages((line) => events.push(line), {
+      isBundled: () => isMade,
+      bundle() {
+        events.push("a page");
+        return "";
+      },
+    });
+    return events[0];
+  };
+  assert.notEqual(firstOf(false), "a page");
+  wording.assert(t, firstOf(false));
+  assert.equal(firstOf(true), "a page");
+});

@@ -1,0 +1,131 @@
+/** Tests the procedure that checks a stage. */
+import assert from "node:assert/strict";
+import { type Stage } from "../../../../exercises/exercise.ts";
+import { type Program } from "../../../../lib/maelstrom.ts";
+import {
+  SHRINK_BUDGET,
+  TRACED_SHRINK_BUDGET,
+} from "../../exercises/bounded_shrink.ts";
+import {
+  type CheckOptions,
+  checkStage,
+  MAX_TRACED_SEEDS,
+} from "../../exercises/check_stage.ts";
+import { type StageResult } from "../../exercises/stage_result.ts";
+import { inOrder, type Seeds } from "../../seeds.ts";
+import { abortedVerdict, type Verdict } from "../../verdict.ts";
+import { floodGrid } from "./answers/broadcast.ts";
+import { programAt, runnerOf, stageNamed } from "./runner.ts";
+
+const fewSeeds = (id: string): Stage => ({ ...stageNamed(id), seeds: 3 });
+
+function check(
+  stage: Stage,
+  program: Program,
+  options: Partial<CheckOptions> = {},
+): Promise<StageResult> {
+  const runner = runnerOf(program);
+  return checkStage(stage, { program: "node.ts", runner, ...options });
+}
+
+const statusesOf = ({ seeds }: StageResult) =>
+  seeds.map(({ status }) => status);
+
+Deno.test("checkStage: a passing check reports each phase", async () => {
+  const phases = new Set<string>();
+  const result = await check(fewSeeds("3b"), floodGrid(1), {
+    onProgress: ({ status }) => phases.add(status),
+  });
+  assert.deepEqual([...phases], ["running", "measuring", "passed"]);
+  assert.deepEqual(statusesOf(result), ["passed", "passed", "passed"]);
+});
+
+Deno.test("checkStage: the first failure is shrunk", async () => {
+  const result = await check(fewSeeds("3c"), floodGrid(5), {
+    stopAtFirstFailure: true,
+  });
+  assert.equal(result.status, "failed");
+  assert.deepEqual(statusesOf(result), ["passed", "failed", "pending"]);
+  assert.equal(result.figures, undefined);
+  const { run, verdict } = result.smallest!;
+  assert.equal(run.nodeIds.length, 2);
+  assert.ok((run.keepOps?.length ?? verdict.mainOperations) <= 2);
+});
+
+Deno.test("checkStage: an unknown verdict fails and is not shrunk", async () => {
+  const starter = await programAt("exercises/starters/broadcast.ts");
+  const result = await check(fewSeeds("3a"), starter);
+  assert.equal(result.status, "failed");
+  assert.deepEqual(statusesOf(result), ["failed", "failed", "failed"]);
+  assert.equal(result.first?.verdict.valid, "unknown");
+  assert.equal(result.smallest, result.first);
+  assert.match(
+    JSON.stringify(result.first.verdict.findings),
+    /not implemented/,
+  );
+});
+
+Deno.test("checkStage: a node that never acknowledges fails", async () => {
+  const silent: Program = (node) =>
+    node.serve("broadcast", {
+      topology: () => ({ type: "topology_ok" }),
+      read: () => ({ type: "read_ok", messages: [] }),
+      broadcast: () => new Promise(() => {}),
+    });
+  assert.equal((await check(fewSeeds("3c"), silent)).status, "failed");
+});
+
+Deno.test("checkStage: a figure that equals its limit fails", async () => {
+  const stage = fewSeeds("3b");
+  const { figures } = await check(stage, floodGrid(1));
+  const limits = { msgsPerOp: figures!.msgsPerOp, max: figures!.max + 1 };
+  const benchmark = { ...stage.benchmark, limits };
+  const result = await check({ ...stage, benchmark }, floodGrid(1));
+  assert.equal(result.status, "failed");
+  assert.deepEqual(result.exceeded, ["msgsPerOp"]);
+});
+
+Deno.test("checkStage: an invalid benchmark run fails", async () => {
+  const { benchmark } = stageNamed("3b");
+  const neverForwards = floodGrid(0);
+  const result = await check({ ...fewSeeds("3a"), benchmark }, neverForwards);
+  assert.equal(result.status, "failed");
+  assert.deepEqual(statusesOf(result), ["passed", "passed", "passed"]);
+  assert.equal(result.first?.verdict.valid, false);
+});
+
+Deno.test("checkStage: seeds and shrinking have budgets", async () => {
+  const stage = stageNamed("3c");
+  const failure: Verdict = {
+    ...abortedVerdict("test"),
+    messages: 1,
+    mainOperations: 1000,
+  };
+  const success: Verdict = { ...failure, valid: true, kinds: [] };
+  async function countRuns(isExecutable: boolean): Promise<number> {
+    let runs = 0;
+    // Only the first run fails, so the shrinker tries every candidate.
+    const run = () => Promise.resolve(++runs === 1 ? failure : success);
+    const runner: Seeds = { all: (jobs) => inOrder(jobs, run, 1) };
+    await checkStage(stage, { program: "node", isExecutable, runner });
+    return runs;
+  }
+  assert.equal(await countRuns(false), stage.seeds + SHRINK_BUDGET.runs);
+  assert.equal(
+    await countRuns(true),
+    MAX_TRACED_SEEDS + TRACED_SHRINK_BUDGET.runs,
+  );
+});
+
+Deno.test("checkStage: an aborted check rejects", async () => {
+  const controller = new AbortController();
+  await assert.rejects(
+    check(fewSeeds("3c"), floodGrid(0), {
+      signal: controller.signal,
+      onProgress({ status }) {
+        if (status === "shrinking") controller.abort();
+      },
+    }),
+    { name: "AbortError" },
+  );
+});

@@ -1,0 +1,35 @@
+/**
+ * Runs the checks of stages in the test's own process.
+ *
+ * @module
+ */
+import { type Stage } from "../../../../exercises/exercise.ts";
+import { findStage } from "../../../../exercises/exercises.ts";
+import { type Program } from "../../../../lib/maelstrom.ts";
+import { simulate } from "../../../store/run.ts";
+import { figuresOfRun } from "../../run_figures.ts";
+import { inOrder, type Seeds } from "../../seeds.ts";
+import { type SeedJob, type Verdict, verdictOf } from "../../verdict.ts";
+
+/** Returns a runner that ignores each job's path and simulates `program`. */
+export function runnerOf(program: Program): Seeds {
+  async function run(job: SeedJob): Promise<Verdict> {
+    const simulation = await simulate(job.run, program);
+    return {
+      ...verdictOf(simulation),
+      figures: job.wantsFigures && figuresOfRun(simulation),
+    };
+  }
+  return { all: (jobs) => inOrder(jobs, run, 1) };
+}
+
+/** Imports a program by its path from the project root. */
+export async function programAt(path: string): Promise<Program> {
+  return (await import(`../../../../${path}`)).default;
+}
+
+export function stageNamed(id: string): Stage {
+  const found = findStage(id);
+  if (found === undefined) throw new RangeError(`unknown stage ${id}`);
+  return found.stage;
+}

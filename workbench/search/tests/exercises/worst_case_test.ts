@@ -1,0 +1,75 @@
+/** Simulates the runs with which stages are checked in real time. */
+import assert from "node:assert/strict";
+import { type Stage } from "../../../../exercises/exercise.ts";
+import { allStages } from "../../../../exercises/exercises.ts";
+import { type Program } from "../../../../lib/maelstrom.ts";
+import { stageRun } from "../../exercises/check_stage.ts";
+import { withWorstCase } from "../../exercises/worst_case.ts";
+import { simulate, type Simulation } from "../../../store/run.ts";
+import { kindsOf } from "../../../cluster/run/test_result.ts";
+import { correctAnswers, wrongAnswers } from "./answers/answers.ts";
+import { programAt, stageNamed } from "./runner.ts";
+
+/** The times that real processes may take to start, in ms. */
+const START_TIMES = [0, 300, 2000];
+
+/** Runs a stage's worst case once for each of the start times. */
+async function* worstCases(
+  stage: Stage,
+  program: Program,
+): AsyncGenerator<Simulation> {
+  const run = withWorstCase(stageRun(stage, "node.ts", "1"));
+  assert.deepEqual(run.nemesis, []);
+  const { file, steps } = run.scriptOfFaults!;
+  for (const start of START_TIMES) {
+    const earlier = steps.map((step) => ({ ...step, at: step.at - start }));
+    yield await simulate(
+      { ...run, scriptOfFaults: { file, steps: earlier } },
+      program,
+    );
+  }
+}
+
+for (const { exercise, stage } of allStages) {
+  if (!stage.flags.includes("--nemesis")) continue;
+  const applies = ({ stages }: { readonly stages: readonly string[] }) =>
+    stages.includes(stage.id);
+  const reference = {
+    name: "reference",
+    program: await programAt(exercise.solution),
+  };
+
+  for (
+    const { name, program } of [reference, ...correctAnswers.filter(applies)]
+  ) {
+    Deno.test(`worst case of ${stage.id}: "${name}" passes`, async () => {
+      for await (const { valid, explanation } of worstCases(stage, program)) {
+        assert.equal(valid, true, explanation.join("\n"));
+      }
+    });
+  }
+
+  for (const answer of wrongAnswers.filter(applies)) {
+    if (!("anomaly" in answer)) continue;
+    Deno.test(`worst case of ${stage.id}: "${answer.name}" fails`, async () => {
+      for await (const result of worstCases(stage, answer.program)) {
+        assert.match(kindsOf(result).join(), answer.anomaly);
+      }
+    });
+  }
+}
+
+const raftSteps: Readonly<Record<string, RegExp>> = {
+  "1_fixed_leader": /^unavailable$/,
+  "2_elections": /nonlinearizable|forgotten/,
+  "5_current_term": /^$/,
+};
+
+for (const [step, anomalies] of Object.entries(raftSteps)) {
+  Deno.test(`worst case of 7b: the anomalies of ${step} match ${anomalies}`, async () => {
+    const program = await programAt(`lessons/raft/${step}.ts`);
+    for await (const result of worstCases(stageNamed("7b"), program)) {
+      assert.match(kindsOf(result).join(), anomalies);
+    }
+  });
+}

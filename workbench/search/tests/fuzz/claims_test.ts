@@ -1,0 +1,183 @@
+/** Checks that the fuzzer stays within the claims and the fixed settings. */
+import assert from "node:assert/strict";
+import linKv from "../../../../beyond/lin_kv.ts";
+import counter from "../../../../counter.ts";
+import { message, type Node, type Program } from "../../../../lib/maelstrom.ts";
+import { MAX_HOLD } from "../../../cluster/network/network.ts";
+import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
+import { hasFixedSettings } from "../../fuzz/search_space.ts";
+import { drawJob, type FuzzJob } from "../../fuzz/swarm.ts";
+import { simulate, type Simulation } from "../../../store/run.ts";
+import { parseRun, wordsFor } from "../../../cluster/run/run_flags.ts";
+
+const spaceOf = (flags: string) =>
+  parseSearchSpace(["--program", "node.ts", ...flags.split(" ")]);
+
+function jobsOf(flags: string, count: number): FuzzJob[] {
+  const space = spaceOf(flags);
+  return Array.from(
+    { length: count },
+    (_, i) => drawJob(space, `claims/${i}`, i + 1, true),
+  );
+}
+
+async function runsOf(
+  program: Program,
+  flags: string,
+  count: number,
+): Promise<Simulation[]> {
+  const runs = [];
+  for (const { run, faultPlan } of jobsOf(flags, count)) {
+    runs.push(await simulate(run, program, { faultPlan }));
+  }
+  return runs;
+}
+
+/** Returns the kinds of fault that the histories record. */
+const faultsIn = (runs: readonly Simulation[]): string[] =>
+  [
+    ...new Set(runs.flatMap(({ history }) =>
+      history.filter(({ process }) => process === "nemesis").map(({ f }) => f)
+    )),
+  ].sort();
+
+const claims: Readonly<Record<string, readonly string[]>> = {
+  "--latency 10": [],
+  "--node-count 3": ["delay"],
+  "--latency 10 --nemesis kill": ["kill", "start"],
+  "--latency 10 --nemesis pause": ["pause", "resume"],
+  "--latency 10 --nemesis partition": ["cut", "heal"],
+  "--latency 10 --nemesis one-way": ["start-one-way", "stop-one-way"],
+  "--latency 10 --p-loss 0.1": ["drop"],
+  "--latency 10 --p-duplicate 0.1": ["duplicate"],
+};
+
+for (const [flags, expected] of Object.entries(claims)) {
+  Deno.test(`fuzz claims: ${flags} permits exactly these faults: ${expected.join(", ") || "none"}`, async () => {
+    assert.deepEqual(
+      faultsIn(await runsOf(counter, `-w g-counter ${flags}`, 12)),
+      expected,
+    );
+  });
+}
+
+Deno.test("fuzz claims: random faults never exceed their limits", () => {
+  const flags =
+    "--disk --p-loss 0.123 --p-duplicate 0.2 --clock-skew 555 --p-corrupt 0.1";
+  for (const { run, faultPlan: { maxShares } } of jobsOf(flags, 300)) {
+    assert.ok(run.pLoss + maxShares.drop <= 0.123 + Number.EPSILON);
+    assert.ok(run.pDuplicate + maxShares.duplicate <= 0.2 + Number.EPSILON);
+    assert.ok(run.clockSkew <= 555 && run.pCorrupt <= 0.1 && !run.wipe);
+  }
+  for (const { run } of jobsOf("--disk", 100)) {
+    assert.deepEqual([run.pLoss, run.pDuplicate, run.clockSkew, run.pCorrupt], [
+      0,
+      0,
+      0,
+      0,
+    ]);
+  }
+});
+
+Deno.test("fuzz claims: chosen drops stay within the loss rate, and delays are bounded", async () => {
+  const runs = await runsOf(counter, "-w g-counter --p-loss 0.02", 40);
+  for (const { adversary, net } of runs) {
+    assert.ok(
+      (adversary?.counts.drop ?? 0) <= Math.ceil(0.02 * net.servers.msgCount),
+    );
+    for (const step of adversary?.steps ?? []) {
+      if (step.do === "delay") assert.ok(step.by <= MAX_HOLD + 1);
+    }
+  }
+  assert.ok(runs.some(({ adversary }) => adversary?.counts.drop));
+});
+
+Deno.test("fuzz claims: a majority of the nodes is never asked to leave", async () => {
+  const sizes = new Set<number>();
+  for (
+    const { adversary } of await runsOf(
+      linKv,
+      "--node-count 5 --latency 5 --nemesis membership",
+      7,
+    )
+  ) {
+    const removed = adversary?.steps.flatMap((step) =>
+      step.do === "remove-member" ? [step.node] : []
+    );
+    sizes.add(new Set(removed).size);
+  }
+  assert.equal(Math.max(...sizes), 2);
+});
+
+Deno.test("fuzz claims: a deadline is checked only in runs without slow or lasting faults", () => {
+  const jobs = jobsOf(
+    "--disk --recovers-within 5 --p-loss 0.1 --clock-skew 100",
+    300,
+  )
+    .filter(({ run }) => run.recoversWithin !== undefined);
+  assert.ok(jobs.length > 10);
+  for (const { run, faultPlan } of jobs) {
+    assert.ok(run.latency <= 20 && run.diskLatency <= 20);
+    assert.deepEqual([run.pLoss, run.clockSkew], [0, 0]);
+    assert.ok(!faultPlan.kinds.includes("delay"));
+  }
+});
+
+Deno.test("fuzz claims: a setting that is given keeps its value, and the others vary", () => {
+  const flags =
+    "-w kafka --node-count 4 --concurrency 3n --rate 7 --key-count 3";
+  const runs = jobsOf(flags, 50).map(({ run }) => run);
+  for (const run of runs) {
+    assert.deepEqual([
+      run.nodeIds.length,
+      run.concurrency,
+      run.rate,
+      run.own.keyCount,
+    ], [4, 12, 7, 3]);
+    assert.ok(hasFixedSettings(spaceOf(flags), run));
+  }
+  assert.ok(!hasFixedSettings(spaceOf(flags), { ...runs[0], concurrency: 4 }));
+  assert.ok(new Set(runs.map(({ latency }) => latency)).size > 10);
+  assert.equal(new Set(runs.map(({ own }) => own.maxWritesPerKey)).size, 3);
+});
+
+Deno.test("fuzz claims: simulate accepts the flags of every drawn run", () => {
+  const flags =
+    "-w txn-list-append --disk --wipe --nemesis one-way --p-loss 0.1 --vary a=1..9";
+  for (const job of jobsOf(flags, 100)) {
+    const run = { ...job.run, scriptOfFaults: undefined };
+    assert.deepEqual(parseRun(wordsFor(run)), run);
+  }
+});
+
+/** Sends a message to every peer for each request. */
+function chatty(node: Node): void {
+  const ping = message("ping", {});
+  node.on(ping, () => {});
+  node.serve("echo", {
+    echo({ echo }) {
+      for (const peer of node.peers) node.send(peer, ping({}));
+      return { type: "echo_ok", echo };
+    },
+  });
+}
+
+Deno.test("fuzz claims: every incarnation receives init first, whichever settings are drawn", async () => {
+  let restarts = 0;
+  const flags = "-w echo --nemesis kill,pause --p-duplicate 0.1";
+  for (const { run, faultPlan } of jobsOf(flags, 30)) {
+    const firstTypes: string[] = [];
+    await simulate(run, (node) => {
+      const receive = node.receive.bind(node);
+      node.receive = (first) => {
+        node.receive = receive;
+        firstTypes.push(first.body.type);
+        receive(first);
+      };
+      chatty(node);
+    }, { faultPlan });
+    assert.deepEqual(new Set(firstTypes), new Set(["init"]), run.seed);
+    restarts += firstTypes.length - run.nodeIds.length;
+  }
+  assert.ok(restarts > 30, `only ${restarts} restarts`);
+});

@@ -1,0 +1,94 @@
+import assert from "node:assert/strict";
+import { UsageError } from "../../../flags/flags.ts";
+import { Random } from "../../../cluster/clock/random.ts";
+import {
+  drawArguments,
+  formatVariation,
+  parseVariation,
+} from "../../fuzz/variations.ts";
+import fc from "../../../../dev/test_support/fast_check.ts";
+
+function draws(text: string): string[] {
+  const random = new Random("vary");
+  const variation = parseVariation(text);
+  return Array.from(
+    { length: 500 },
+    () => drawArguments(variation, random).join(" "),
+  );
+}
+
+const numbers = (text: string): number[] =>
+  draws(text).map((words) => Number(words.split(" ")[1]));
+
+Deno.test("vary: a range of integers covers both ends and every order of magnitude", () => {
+  const values = numbers("size=1..1000");
+  assert.ok(values.every(Number.isInteger));
+  assert.deepEqual([Math.min(...values), Math.max(...values)], [1, 1000]);
+  for (const low of [2, 10, 100]) {
+    assert.ok(
+      values.filter((value) => low <= value && value < 5 * low).length > 50,
+    );
+  }
+});
+
+Deno.test("vary: a range with a fraction at one end yields fractions", () => {
+  assert.ok(numbers("p=0..0.5").some((value) => value > 0 && value < 0.5));
+});
+
+Deno.test("vary: a list yields each value, and a switch is present or absent", () => {
+  assert.deepEqual(
+    new Set(draws("--mode=push, pull")),
+    new Set(["--mode push", "--mode pull"]),
+  );
+  assert.deepEqual(new Set(draws("eager")), new Set(["--eager", ""]));
+});
+
+Deno.test("vary: malformed values are rejected", () => {
+  for (
+    const text of [
+      "",
+      "=1",
+      "a=",
+      "a=1..",
+      "a=2..1",
+      "a=1-2",
+      "a=x..y",
+      "a=1..2..3",
+      "a=1...2",
+      "a=1..2,5",
+      "a b=1",
+    ]
+  ) {
+    assert.throws(() => parseVariation(text), UsageError, text);
+  }
+});
+
+Deno.test("vary: every drawn value lies within its range", () => {
+  const end = fc.integer({ min: -100_000, max: 100_000 }).chain((n) =>
+    fc.constantFrom(n, n / 100)
+  );
+  fc.assert(fc.property(end, end, fc.string(), (a, b, seed) => {
+    const [min, max] = [Math.min(a, b), Math.max(a, b)];
+    const [, text] = drawArguments(
+      parseVariation(`x=${min}..${max}`),
+      new Random(seed),
+    );
+    assert.ok(min <= Number(text) && Number(text) <= max, text);
+  }));
+});
+
+Deno.test("vary: any text is rejected or survives formatting and parsing", () => {
+  const unit = fc.constantFrom("a", "-", "=", "..", ".", ",", "1", "20", " ");
+  fc.assert(
+    fc.property(fc.string({ unit }), (rest) => {
+      let variation;
+      try {
+        variation = parseVariation(`x${rest}`);
+      } catch (error) {
+        return assert.ok(error instanceof UsageError);
+      }
+      assert.deepEqual(parseVariation(formatVariation(variation)), variation);
+    }),
+    { numRuns: 2000 },
+  );
+});

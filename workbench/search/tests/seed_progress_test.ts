@@ -1,0 +1,46 @@
+/** Tests of the explanation for a seed that timed out. */
+import assert from "node:assert/strict";
+import { type JournalEvent } from "../../../workbench/cluster/network/journal.ts";
+import {
+  explainTimeout,
+  type SeedProgress,
+  SeedProgressReporter,
+} from "../../../workbench/search/seed_progress.ts";
+import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
+import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+Deno.test("seed timeout: a loop, a message storm, a long run and a slow check have different explanations", (t) => {
+  const reach = { time: 1500, messages: 900, ofClients: 30, isOver: false };
+  const reasons = [
+    explainTimeout(undefined, 1),
+    explainTimeout(reach, 0.9),
+    explainTimeout({ ...reach, messages: 9000 }, 0),
+    explainTimeout(reach, 0),
+    explainTimeout({ ...reach, isOver: true }, 0.9),
+  ];
+  assert.equal(new Set(reasons).size, reasons.length);
+  assertMentions(reasons[1], "1.500", 900);
+  for (const reason of reasons) wording.assert(t, reason);
+});
+
+Deno.test("seed timeout: the end of a run is reported unless a built-in checker has a short history to check", () => {
+  const reportsEnd = (clientMessages: number, isBuiltIn: boolean): boolean => {
+    const reports: SeedProgress[] = [];
+    const reporter = new SeedProgressReporter(
+      (reach) => reports.push(reach),
+      undefined,
+      isBuiltIn,
+    );
+    const packet = { src: "c1", dest: "n0" };
+    for (let n = 0; n < clientMessages; n++) {
+      reporter.onMessage({ type: "send", packet } as JournalEvent);
+    }
+    reporter.onEnd();
+    return reports.some(({ isOver }) => isOver);
+  };
+  assert.equal(reportsEnd(12, true), false);
+  assert.equal(reportsEnd(12, false), true);
+  assert.equal(reportsEnd(200, true), true);
+});

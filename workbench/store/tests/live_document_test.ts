@@ -1,0 +1,84 @@
+/**
+ * Tests that a report's document is the same whether it is built in memory or
+ * read from a folder.
+ */
+import assert from "node:assert/strict";
+import kafka from "../../../kafka.ts";
+import { type Program } from "../../../lib/maelstrom.ts";
+import txn from "../../../txn.ts";
+import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
+import { DROPPED_BY_HAND } from "../../../workbench/analysis/run/document.ts";
+import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
+import { LiveDocument } from "../../../workbench/store/live_document.ts";
+import { REVEALED_LOGS } from "../../../workbench/store/stored_formats.ts";
+import { readStoredRun } from "../../../workbench/store/stored_run.ts";
+import { replay } from "../../../workbench/store/run.ts";
+import forgetful from "../../../dev/test_support/nodes/forgetful.ts";
+
+const faults = "--time-limit 5 --rate 20 --seed same --p-loss 0.1 " +
+  "--p-duplicate 0.1 --latency 50 --nemesis partition,kill,pause " +
+  "--nemesis-interval 1";
+
+const steps: readonly FaultStep[] = [
+  { at: 1000, do: "kill", node: "n1" },
+  { at: 1500, do: "skew", node: "n1", by: 300 },
+  { at: 0, do: "drop", message: 50 },
+];
+
+const runs: readonly (readonly [Program, string])[] = [
+  [forgetful, `-w broadcast ${faults}`],
+  [kafka, `-w kafka --node-count 2 ${faults}`],
+  [txn, `-w txn-rw-register --node-count 2 ${faults}`],
+];
+
+Deno.test("stored run: the revealed logs end at a damaged line", async () => {
+  const folder = Deno.makeTempDirSync();
+  try {
+    const flags = "--bin - -w kafka --node-count 2 --time-limit 1 --seed same";
+    await replay(parseTestOptions(flags.split(" ")), kafka, folder, () => {});
+    const path = `${folder}/${REVEALED_LOGS}`;
+    const lines = Deno.readTextFileSync(path).split("\n");
+    Deno.writeTextFileSync(path, lines.with(1, '{"time":').join("\n"));
+    const { logs } = await readStoredRun(folder);
+    assert.deepEqual(logs?.map((record) => "stopped" in record), [false, true]);
+  } finally {
+    Deno.removeSync(folder, { recursive: true });
+  }
+});
+
+for (const [program, flags] of runs) {
+  Deno.test(`live document: a ${flags.split(" ")[1]} run matches its stored document`, async () => {
+    const folder = Deno.makeTempDirSync();
+    try {
+      const options = {
+        ...parseTestOptions(["--bin", "-", ...flags.split(" ")]),
+        scriptOfFaults: { file: "faults.jsonl", steps },
+      };
+      const document = new LiveDocument();
+      const { onMessage, onLogRecord } = document;
+      const simulation = await replay(
+        options,
+        program,
+        folder,
+        () => {},
+        onMessage,
+        { onLogRecord },
+      );
+      const live = document.finish(options, simulation, "again");
+      const { date: _, files: __, ...stored } = await readStoredRun(folder, {
+        command: "again",
+      });
+      const asJson = (value: object) => JSON.parse(JSON.stringify(value));
+      assert.deepEqual(asJson(live), asJson(stored));
+      assert.equal(live.logs !== undefined, program === kafka);
+      assert.ok(live.faults.some(({ byHand, f }) => byHand && f === "drop"));
+      assert.ok(live.messages?.fate.includes(DROPPED_BY_HAND));
+      assert.deepEqual(
+        live.settings.filter(({ name }) => name === "script-of-faults"),
+        [{ name: "script-of-faults", value: "faults.jsonl (3 steps)" }],
+      );
+    } finally {
+      Deno.removeSync(folder, { recursive: true });
+    }
+  });
+}

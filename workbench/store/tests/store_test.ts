@@ -1,0 +1,154 @@
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { isInProgress } from "../../../workbench/store/run_folder.ts";
+import { pointTo, StoredFile } from "../../../workbench/store/store.ts";
+import { until } from "../../../dev/test_support/system/processes.ts";
+import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
+import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+const root = fileURLToPath(new URL("../../..", import.meta.url));
+
+/**
+ * Runs a workbench command in a folder, and returns its exit code and output.
+ */
+async function output(
+  args: string,
+  { before = ":", folder }: { before?: string; folder: string },
+) {
+  const { code, stdout, stderr } = await new Deno.Command("/bin/sh", {
+    args: [
+      "-c",
+      `${before}; exec "$0" run --quiet --frozen --allow-all --config ` +
+      `${root}deno.json ${root}glomers.ts ${args}`,
+      Deno.execPath(),
+    ],
+    cwd: folder,
+  }).output();
+  const [out, err] = [stdout, stderr].map((bytes) =>
+    new TextDecoder().decode(bytes)
+  );
+  return { code, out, err };
+}
+
+async function inFolder(test: (folder: string) => Promise<void>) {
+  const folder = await Deno.makeTempDir();
+  try {
+    await test(folder);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+}
+
+const load = "-w echo --node-count 1 --rate 100 --time-limit 2";
+const commands = {
+  test: `test --bin ${root}echo.ts ${load}`,
+  simulate: `simulate --program ${root}echo.ts --seed x ${load}`,
+};
+
+for (const [name, command] of Object.entries(commands)) {
+  Deno.test(`store: ${name} still gives a verdict if the disk is full`, () =>
+    inFolder(async (folder) => {
+      // Limit files to 4 KiB, so that writes fail as they would on a full disk.
+      const before = "ulimit -f 8; trap '' XFSZ";
+      const { code, out, err } = await output(command, { before, folder });
+      assert.equal(code, 0, out + err);
+      const [failure, ...others] = err.trimEnd().split("\n");
+      assert.match(failure, /store\/echo\//);
+      // The report is written after the verdict.
+      assert.match(`${others.at(-1)}`, /store\/echo\/\S+\/report\.html/);
+    }));
+
+  Deno.test(`store: ${name} still gives a verdict if the folder cannot be created`, () =>
+    inFolder(async (folder) => {
+      const before = "echo >store";
+      const { code, out, err } = await output(command, { before, folder });
+      assert.equal(code, 0, out + err);
+      assert.doesNotMatch(out, /store\/echo\//);
+      assert.match(err, /^.*store\/echo\/.*\n$/);
+    }));
+}
+
+Deno.test("store: a write error is reported only once", {
+  ignore: Deno.build.os !== "linux", // for /dev/full
+}, () => {
+  const errors: string[] = [];
+  const file = new StoredFile("/dev/full", (path, error) => {
+    errors.push(`${path}: ${error}`);
+  });
+  for (let i = 0; i < 3; i++) file.writeBytes(new Uint8Array(10));
+  file.write("x".repeat(100_000));
+  file.close();
+  assert.equal(errors.length, 1, errors.join());
+  assert.match(errors[0], /dev\/full: .*[Nn]o space left/);
+});
+
+Deno.test("store: a user's file named latest is not replaced", () =>
+  inFolder(async (folder) => {
+    await Deno.writeTextFile(`${folder}/latest`, "mine");
+    pointTo(folder, `${folder}/latest`);
+    assert.equal(await Deno.readTextFile(`${folder}/latest`), "mine");
+  }));
+
+Deno.test("store: a file contains all writes in order", async () => {
+  const path = await Deno.makeTempFile();
+  const file = new StoredFile(path, assert.fail);
+  let expected = "";
+  for (let i = 0; i < 20_000; i++) {
+    file.write(`${i} ü\n`);
+    expected += `${i} ü\n`;
+    if (i % 7000 !== 0) continue;
+    file.writeBytes(new TextEncoder().encode("bytes\n"));
+    expected += "bytes\n";
+  }
+  file.close();
+  file.write("too late");
+  file.close();
+  assert.equal(await Deno.readTextFile(path), expected);
+  await Deno.remove(path);
+});
+
+Deno.test("store: Git ignores the store, and clean keeps its .gitignore", (t) =>
+  inFolder(async (folder) => {
+    const git = (...args: string[]) =>
+      new Deno.Command("git", { args, cwd: folder }).output();
+    await git("init");
+    await output(commands.simulate, { folder });
+    const { stdout } = await git("status", "--porcelain");
+    assert.equal(new TextDecoder().decode(stdout), "");
+    const { out } = await output("clean --keep 0", { folder });
+    assertMentions(out, 1, 0);
+    wording.assert(t, out);
+    assert.ok(Deno.statSync(`${folder}/store/.gitignore`).isFile);
+  }));
+
+Deno.test("store: other processes can detect a run in progress", (t) =>
+  inFolder(async (folder) => {
+    const running = output(`${commands.test}000`, { folder }); // 2000 s
+    const latest = () => Deno.readLinkSync(`${folder}/store/latest`);
+    const isSeen = () =>
+      existsSync(`${folder}/store/latest`) && isInProgress(latest());
+    await until("the run is in progress", isSeen);
+    try {
+      const { out } = await output("clean --keep 0", { folder });
+      assert.ok(existsSync(latest()));
+      wording.assert(t, out);
+    } finally {
+      // The folder's name ends with the process ID.
+      Deno.kill(Number(latest().split("-").at(-1)), "SIGINT");
+    }
+    assert.equal((await running).code, 130);
+    assert.equal(isSeen(), false);
+  }));
+
+Deno.test("store: --disk is rejected if the run's folder cannot be created", () =>
+  inFolder(async (folder) => {
+    const { code, err } = await output(`${commands.test} --disk`, {
+      before: "echo >store",
+      folder,
+    });
+    assert.equal(code, 2);
+    assertMentions(err, "--disk");
+  }));

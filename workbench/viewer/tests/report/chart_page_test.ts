@@ -1,0 +1,43 @@
+/** Tests the workloads' own charts in headless Chromium. */
+import assert from "node:assert/strict";
+import counter from "../../../../counter.ts";
+import {
+  seeReport,
+  show,
+  testPage,
+} from "../../../../dev/test_support/browser/pages.ts";
+import { simulateAndStore } from "../../../../dev/test_support/browser/reports.ts";
+
+const NARROW = { width: 1000, height: 900 };
+
+testPage(
+  "chart: a chart shrinks with the window, and a click selects a read",
+  async () => {
+    using run = await simulateAndStore(
+      counter,
+      "-w g-counter --node-count 3 --rate 20 --time-limit 2",
+    );
+    await using shown = await show(await run.report());
+    const { page, problems } = shown;
+    await seeReport(page, "g-counter");
+    const chart = page.getByRole("img", { name: /^The sums that were read/ })
+      .first();
+    await chart.locator("canvas").waitFor();
+
+    await page.setViewportSize(NARROW);
+    await page.waitForFunction(
+      "document.querySelector('.plot canvas').getBoundingClientRect().right <= innerWidth",
+    );
+
+    // The final reads have the latest time and the highest sum.
+    const area = chart.locator(".u-over");
+    const box = await area.boundingBox();
+    assert.ok(box);
+    await area.click({
+      position: { x: box.width * 0.99, y: box.height * 0.07 },
+    });
+    await page.getByRole("complementary", { name: "Selection" })
+      .locator("[data-f=read]").waitFor();
+    assert.deepEqual(problems, []);
+  },
+);

@@ -1,0 +1,37 @@
+/** Tests the values view for a history that names no nodes. */
+import assert from "node:assert/strict";
+import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
+import { history, op } from "../../../../dev/test_support/histories/history.ts";
+import { show, testPage } from "../../../../dev/test_support/browser/pages.ts";
+import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+testPage(
+  "values: without nodes, the view shows each value's outcome but no locations",
+  async (t) => {
+    using desk = new CheckFolder();
+    const events = history(
+      ...op(0, "add", 1),
+      ...op(1, "add", 2),
+      ...op(2, "read", null, [1, 2]),
+      ...op(2, "read", null, [1]),
+    );
+    desk.write(
+      "history.jsonl",
+      ...events.map((event) => JSON.stringify(event)),
+    );
+    const { out } = await desk.check("history.jsonl", "--model", "set-full");
+    const [path] = /\S+\.html\b/.exec(out) ?? [];
+    assert.ok(path, out);
+    await using shown = await show(`${desk.path}/${path}`);
+    const { page, problems } = shown;
+    const values = page.getByRole("region", { name: "The cluster" })
+      .getByRole("group", { name: "Spread of each value" });
+
+    const text = await values.innerText();
+    wording.assert(t, text);
+    assert.doesNotMatch(text, /NaN|\?|nodes/);
+    assert.deepEqual(problems, []);
+  },
+);

@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { inColumns } from "../../workloads/requests.ts";
+import { titleOf } from "../../diagram/selection_text.ts";
+import {
+  operationOf,
+  runOf,
+} from "../../../../dev/test_support/runs/documents.ts";
+import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+
+const wording = await loadWording(import.meta.url);
+
+Deno.test("requests: a bar shows the result, or the request if there is no result", (t) => {
+  const read = operationOf({
+    value: [["r", 0, null], ["r", "y", null]],
+    result: [["r", 0, 1], ["r", "y", null]],
+  });
+  wording.assert(t, titleOf(read));
+  wording.assert(t, titleOf({ ...read, type: "info" }));
+  wording.assert(t, titleOf(operationOf({ result: { a: 4, b: 5 } })));
+  wording.assert(t, titleOf(operationOf({ result: [] })));
+});
+
+Deno.test("requests: only concurrent requests share a column", () => {
+  const operations = [[0, 5], [1, 2], [3, 4], [6], [7, 8]].map((
+    [index, completed],
+  ) => operationOf({ index, completed }));
+  assert.deepEqual(
+    inColumns(runOf({ operations }), [4, 3, 2, 1, 0]).map((
+      { from, to },
+    ) => [from, to]),
+    [[0, 1], [0, 0], [1, 1], [2, 2], [2, 2]],
+  );
+});
