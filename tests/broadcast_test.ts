@@ -3,7 +3,7 @@ import fc from "../dev/test_support/fast_check.ts";
 import broadcast from "../broadcast.ts";
 import { canonicalJson, type Node } from "../lib/maelstrom.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/store/run.ts";
+import { simulate } from "../workbench/cluster/run/run.ts";
 import { type Answer, TestCluster } from "../workbench/cluster/testing.ts";
 import { trials, triedOf } from "../dev/test_support/tries.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import counter from "../counter.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/store/run.ts";
+import { simulate } from "../workbench/cluster/run/run.ts";
 import { TestCluster } from "../workbench/cluster/testing.ts";
 import { tries } from "../dev/test_support/tries.ts";
 import { assertMentions } from "../dev/test_support/assertions/mentions.ts";

@@ -3,7 +3,7 @@ import kafka from "../kafka.ts";
 import { type Body } from "../lib/maelstrom.ts";
 import { stringifyJson } from "../checkers/util/json.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/store/run.ts";
+import { simulate } from "../workbench/cluster/run/run.ts";
 import { TestCluster } from "../workbench/cluster/testing.ts";
 import { tries } from "../dev/test_support/tries.ts";
 

@@ -5,7 +5,7 @@ import { faultCycles } from "../workbench/cluster/nemeses/by_name.ts";
 import { type Victim } from "../workbench/cluster/nemeses/nemesis.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { Random } from "../workbench/cluster/clock/random.ts";
-import { simulate } from "../workbench/store/run.ts";
+import { simulate } from "../workbench/cluster/run/run.ts";
 import {
   type Answer,
   TestCluster,

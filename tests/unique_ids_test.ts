@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import uniqueIds from "../unique_ids.ts";
 import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/store/run.ts";
+import { simulate } from "../workbench/cluster/run/run.ts";
 
 Deno.test("unique_ids: IDs are unique under every fault", async () => {
   const flags =

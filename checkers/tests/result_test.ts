@@ -14,7 +14,7 @@ import { checkSetFull } from "../../checkers/sets/set_full.ts";
 import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
 import { toEdn } from "../../workbench/store/edn.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { type Node } from "../../lib/maelstrom.ts";
 import { parse } from "../../workbench/cli/commands/challenges/options.ts";
 import { textDraft } from "../../checkers/findings/build.ts";

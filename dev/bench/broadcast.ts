@@ -17,7 +17,8 @@ import {
 } from "../../workbench/cluster/network/journal.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { type TestResult } from "../../workbench/cluster/run/test_result.ts";
-import { runTest, simulate } from "../../workbench/store/run.ts";
+import { runTest } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { plotFrontier, type Point } from "./frontier.ts";
 import {
   published,

@@ -5,7 +5,7 @@
  */
 import counter from "../../counter.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { atMost, noTarget, type Row } from "./row.ts";
 import { busiestNode, valid } from "./runs.ts";
 

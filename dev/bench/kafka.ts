@@ -8,7 +8,8 @@ import { median } from "../../checkers/result.ts";
 import kafka from "../../kafka.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
 import { type TestResult } from "../../workbench/cluster/run/test_result.ts";
-import { runTest, simulate } from "../../workbench/store/run.ts";
+import { runTest } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { type Op, pairs } from "../../checkers/history.ts";
 import {
   published,

@@ -12,7 +12,7 @@ import { Site } from "../test_support/browser/site.ts";
 import { median } from "../../checkers/result.ts";
 import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
 import { LiveDocument } from "../../workbench/store/live_document.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { catalog } from "../../workbench/lab/site/lab_page.ts";
 import { checkRows } from "./exercise_check.ts";
 import { openPage, pollPage } from "./page.ts";

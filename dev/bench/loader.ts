@@ -7,7 +7,7 @@
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { type SimulatedProgram } from "../../workbench/cluster/run/simulation.ts";
 import { loadProgramFile } from "../../workbench/search/program_file.ts";
 import { atMost, type Row } from "./row.ts";

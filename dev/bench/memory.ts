@@ -9,7 +9,7 @@
 import { fileURLToPath } from "node:url";
 import { type Program } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { atMost, noTarget, type Row } from "./row.ts";
 
 const area = "memory";

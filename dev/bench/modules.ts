@@ -12,7 +12,7 @@ import {
   type BuiltProgram,
 } from "../../workbench/cli/build/build_program.ts";
 import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
 import { challenges } from "../../workbench/cluster/workloads/challenges.ts";
 import eagerBroadcast from "./nodes/eager_broadcast.ts";

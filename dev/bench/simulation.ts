@@ -18,7 +18,7 @@ import {
   challenges,
 } from "../../workbench/cluster/workloads/challenges.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { atLeast, atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

@@ -11,7 +11,7 @@ import {
   tracedRun,
 } from "../test_support/system/traced.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { atLeast, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

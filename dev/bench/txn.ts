@@ -5,7 +5,8 @@
  */
 import txn from "../../txn.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { runTest, simulate } from "../../workbench/store/run.ts";
+import { runTest } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import {
   published,
   quote,

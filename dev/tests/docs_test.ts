@@ -44,7 +44,8 @@ import { check, readHistory } from "../../checkers/mod.ts";
 import { challenges } from "../../workbench/cluster/workloads/challenges.ts";
 import { InProcessSeeds } from "../test_support/runs/seeds.ts";
 import { shortHash } from "../../workbench/search/verdict.ts";
-import { replay, runTest, simulate } from "../../workbench/store/run.ts";
+import { replay, runTest } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { mutants } from "../tools/mutants/list.ts";
 
 const root = new URL("../../", import.meta.url);

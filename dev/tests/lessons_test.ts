@@ -20,7 +20,7 @@ import {
   kindsOf,
   type TestResult,
 } from "../../workbench/cluster/run/test_result.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { tries } from "../test_support/tries.ts";
 

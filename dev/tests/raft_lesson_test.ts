@@ -8,7 +8,7 @@ import { pairs } from "../../checkers/history.ts";
 import { claimArguments, seedOf } from "../../lessons/lesson.ts";
 import { raft } from "../../lessons/raft/lesson.ts";
 import { type LogChange } from "../../workbench/cluster/revealed_logs/log_records.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
 
 const root = new URL("../../", import.meta.url);

@@ -19,7 +19,7 @@ import {
   parseRun,
 } from "../../workbench/cluster/run/run_flags.ts";
 import { Progress } from "../../workbench/terminal/progress.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
 import { type Answer, TestCluster } from "../../workbench/cluster/testing.ts";
 import { SeedPool } from "../../workbench/search/seed_pool.ts";

@@ -10,7 +10,7 @@ import {
   workloads,
 } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { tries } from "../../dev/test_support/tries.ts";
 import { kindsOf } from "../../workbench/cluster/run/test_result.ts";

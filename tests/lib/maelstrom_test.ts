@@ -18,7 +18,7 @@ import {
   string,
 } from "../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../dev/test_support/assertions/wording.ts";

@@ -12,7 +12,7 @@ import {
 } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
 import { history, op } from "../../dev/test_support/histories/history.ts";
 import {
   checkRwRegister,

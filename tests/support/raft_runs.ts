@@ -5,7 +5,8 @@
  */
 import type linKv from "../../beyond/lin_kv.ts";
 import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
-import { simulate, type Simulation } from "../../workbench/store/run.ts";
+import { simulate } from "../../workbench/cluster/run/run.ts";
+import { type Simulation } from "../../workbench/cluster/run/simulation.ts";
 
 export const runOf = (
   program: typeof linKv,

@@ -26,12 +26,9 @@ import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
 import { StuckNodeWatcher } from "./stuck_node.ts";
 import { loadProgramFile } from "./program_file.ts";
 import { figuresOfRun } from "./run_figures.ts";
-import {
-  loadCustomModules,
-  replay,
-  simulate,
-  type Simulation,
-} from "../store/run.ts";
+import { loadCustomModules, simulate } from "../cluster/run/run.ts";
+import { replay } from "../store/run.ts";
+import { type Simulation } from "../cluster/run/simulation.ts";
 import { type SimulatedProgram } from "../cluster/run/simulation.ts";
 import * as machineGuard from "./machine_guard.ts";
 import { LiveDocument } from "../store/live_document.ts";

@@ -1,44 +1,25 @@
 /**
- * Runs a test on real processes or in the simulator, checks its history, and
- * stores the results. This module needs the file system. The part that also
- * works without a file system is in `simulation.ts`.
+ * Runs a test on real processes or in the simulator, and stores its files.
  *
  * @module
  */
 import { messageOf } from "../../lib/errors.ts";
-import { executeRun } from "../cluster/run/lifecycle.ts";
-import { judge } from "../cluster/run/verdict.ts";
 import { type History } from "../../checkers/history.ts";
 import { type JournalSink } from "../cluster/network/journal.ts";
-import { nemeses } from "../cluster/nemeses/by_name.ts";
-import { checkedLatency, latencies } from "../cluster/latencies/by_name.ts";
-import { loadChoice } from "../cluster/user_module.ts";
-import {
-  DATA_FOLDER,
-  nodeArguments,
-  nodeEnvironment,
-  type RunOptions,
-} from "../cluster/run_options.ts";
 import { UnusableError } from "../cluster/nodes/node_host.ts";
-import { LogBudget } from "../cluster/nodes/log_limit.ts";
-import { ProcessNode } from "../cluster/nodes/process_node.ts";
-import { RealScheduler } from "../cluster/clock/scheduler.ts";
+import {
+  loadCustomModules,
+  runProcesses,
+  simulate,
+} from "../cluster/run/run.ts";
 import {
   type SimulatedProgram,
-  simulateLoaded,
   type Simulation,
   type SimulationSettings,
 } from "../cluster/run/simulation.ts";
-import { Store } from "../store/store.ts";
 import { type TestResult } from "../cluster/run/test_result.ts";
-import { Watchdog } from "../cluster/nodes/watchdog.ts";
-import { type Workload } from "../cluster/workloads/workload.ts";
-import { loadWorkload } from "../cluster/workloads/load.ts";
-
-export {
-  type Simulation,
-  type SimulationSettings,
-} from "../cluster/run/simulation.ts";
+import { DATA_FOLDER, type RunOptions } from "../cluster/run_options.ts";
+import { Store } from "./store.ts";
 
 /**
  * Runs a workload against node processes, in real time.
@@ -55,45 +36,26 @@ export async function runTest(
   const workload = await loadCustomModules(options);
   const store = Store.make(workload.name);
   const document = await newDocument();
-  await using watchdog = new Watchdog();
-  const scheduler = new RealScheduler();
-  const logBudget = new LogBudget(() => scheduler.now());
-  const folder = options.disk ? dataFolder(store) : undefined;
-  const outcome = await executeRun(workload, options, {
-    scheduler,
-    watch,
-    keepJournal: false,
+  if (options.disk) createDataFolder(store);
+  const { result, history } = await runProcesses(workload, options, {
+    storePath: store.path,
     journalSinks: [store.journal, document.onMessage],
-    host: (id, events) =>
-      new ProcessNode(id, {
-        bin: options.bin,
-        args: nodeArguments(options),
-        env: nodeEnvironment(options),
-        folder: folder && store.path,
-        wiped: options.wipe ? `${folder}/${encodeURIComponent(id)}` : undefined,
-        log: store.log(id),
-        logBudget,
-        logStderr: options.logStderr,
-        watchdog,
-      }, events),
-  }, signal).catch((error) => {
+    log: (id) => store.log(id),
+    signal,
+    watch,
+  }).catch((error) => {
     if (error instanceof UnusableError) store.discard(); // no results to keep
     throw error;
   });
-  scheduler.stop();
-  const result = judge(options, outcome, store.path);
-  store.finish(options, result, outcome.history);
-  return {
-    ...result,
-    ...document.diagnoseResult(options, result, outcome.history),
-  };
+  store.finish(options, result, history);
+  return { ...result, ...document.diagnoseResult(options, result, history) };
 }
 
-type LiveDocument = import("../store/live_document.ts").LiveDocument;
+type LiveDocument = import("./live_document.ts").LiveDocument;
 
 /** Imports the report builder on demand, so that `--help` starts quickly. */
 async function newDocument(): Promise<LiveDocument> {
-  const { LiveDocument } = await import("../store/live_document.ts");
+  const { LiveDocument } = await import("./live_document.ts");
   return new LiveDocument();
 }
 
@@ -102,35 +64,20 @@ async function newDocument(): Promise<LiveDocument> {
  *
  * @throws {UnusableError} if the folder cannot be created
  */
-function dataFolder(store: Store): string {
+function createDataFolder(store: Store): void {
   if (store.path === "") {
     throw new UnusableError(
       "--disk keeps the nodes' data in the run's folder, which could not be " +
         "created. Run the command in a writable directory.",
     );
   }
-  const path = `${store.path}/${DATA_FOLDER}`;
   try {
-    Deno.mkdirSync(path);
-    return path;
+    Deno.mkdirSync(`${store.path}/${DATA_FOLDER}`);
   } catch (error) {
     throw new UnusableError(
       `--disk: cannot create the nodes' data folder: ${messageOf(error)}`,
     );
   }
-}
-
-/**
- * Simulates a cluster in which every node runs the same program, in this
- * process and under virtual time.
- */
-export async function simulate(
-  options: RunOptions,
-  program: SimulatedProgram,
-  settings?: SimulationSettings,
-): Promise<Simulation> {
-  const workload = await loadCustomModules(options);
-  return await simulateLoaded(workload, options, program, settings);
 }
 
 /**
@@ -185,19 +132,4 @@ export async function replay(
     ...simulation,
     ...document.diagnoseResult(options, result, history),
   };
-}
-
-/**
- * Loads the custom workload, faults and latency distribution of a run.
- *
- * @returns the run's workload
- * @throws {RunError} if a file cannot be loaded
- */
-export async function loadCustomModules(
-  options: RunOptions,
-): Promise<Workload> {
-  await loadChoice(latencies, options.latencyDist);
-  checkedLatency(options.latencyDist, options.latency);
-  for (const nemesis of options.nemesis) await loadChoice(nemeses, nemesis);
-  return await loadWorkload(options.workload);
 }

@@ -10,13 +10,15 @@ import {
   closeSync,
   mkdirSync,
   openSync,
+  readdirSync,
   readlinkSync,
+  rmdirSync,
   rmSync,
   symlinkSync,
   writeFileSync,
   writeSync,
 } from "node:fs";
-import { relative, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import process from "node:process";
 import { messageOf } from "../../lib/errors.ts";
 import { CompactHistory } from "../../checkers/compact/compact_history.ts";
@@ -308,4 +310,20 @@ export function target(link: string): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * Deletes a run, and its workload's folder if that becomes empty.
+ *
+ * @param newest the new target of `store/latest`, if that link pointed to the
+ * deleted run
+ */
+export function removeRun(path: string, store: string, newest?: string): void {
+  rmSync(path, { recursive: true });
+  const folder = dirname(path);
+  if (readdirSync(folder).length === 0) rmdirSync(folder);
+  const latest = `${store}/latest`;
+  if (target(latest) !== path) return;
+  if (newest !== undefined) pointTo(newest, latest);
+  else rmSync(latest);
 }

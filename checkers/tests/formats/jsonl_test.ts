@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { MAX_LENGTH } from "../../../checkers/formats/format.ts";
 import { HistoryError, readHistory } from "../../../checkers/mod.ts";
 import { parseJson, stringifyJson } from "../../../checkers/util/json.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
 import {
   jsonLines,

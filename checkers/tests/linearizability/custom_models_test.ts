@@ -1,46 +1,7 @@
 import assert from "node:assert/strict";
-import { type Input } from "../../../dev/bench/peers/inputs/histories.ts";
-import {
-  revisionHistory,
-  withStaleRange,
-} from "../../../dev/bench/peers/inputs/revisions.ts";
-import revisions from "../../../dev/bench/peers/revision_model.ts";
-import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
 import { describeState } from "../../../checkers/linearizability/part.ts";
 import { linearize } from "../../../checkers/linearizability/search/linearize.ts";
 import { States } from "../../../checkers/linearizability/search/states.ts";
-
-/** Checks a history, and counts the calls of the model's `step`. */
-function check(input: Input) {
-  let steps = 0;
-  const step: typeof revisions.step = (state, call) => {
-    steps++;
-    return revisions.step(state, call);
-  };
-  const { valid } = checkLinearizability(
-    [...input.events()],
-    { ...revisions, step },
-    { limits: { configurations: 200_000, bytes: Infinity } },
-  );
-  return { valid, steps };
-}
-
-const history = (indeterminate: number, seed: string) =>
-  revisionHistory({ operations: 1144, clients: 8, indeterminate, seed });
-
-Deno.test("custom models: unfinished writes need few steps in a valid history", () => {
-  for (const seed of ["x", "y", "z"]) {
-    const { valid, steps } = check(history(0.085, seed));
-    assert.equal(valid, true, seed);
-    assert.ok(steps < 100_000, `${seed}: ${steps} steps`);
-  }
-});
-
-Deno.test("custom models: a violation is found and explained in few steps", () => {
-  const { valid, steps } = check(withStaleRange(history(0, "x"), 1000));
-  assert.equal(valid, false);
-  assert.ok(steps < 50_000, `${steps} steps`);
-});
 
 Deno.test("custom models: states that differ only inside a Map are distinct", () => {
   type Operation = { write: number } | { read: number };

@@ -13,7 +13,7 @@ import {
   optional,
 } from "../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
 const wording = await loadWording(import.meta.url);

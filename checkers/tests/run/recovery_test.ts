@@ -6,7 +6,7 @@ import { plain } from "../../../checkers/findings/sentence.ts";
 import uniqueIds from "../../../unique_ids.ts";
 import { ErrorCode, type Program, RpcError } from "../../../lib/maelstrom.ts";
 import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { notesOf } from "../../../workbench/cluster/run/test_result.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 

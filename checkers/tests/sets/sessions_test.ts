@@ -14,7 +14,7 @@ import {
   checkSetSessions,
 } from "../../../checkers/sets/sessions.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import {
   type Event,
   history,

@@ -7,7 +7,7 @@ import {
 } from "../../../checkers/txn/register/convergence.ts";
 import { type History, type Op } from "../../../checkers/history.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { findingTypes } from "../../../dev/test_support/evidence/findings.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 

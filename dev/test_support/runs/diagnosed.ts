@@ -7,7 +7,7 @@ import { type RunDocument } from "../../../workbench/analysis/run/document.ts";
 import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
 import { type JournalEvent } from "../../../workbench/cluster/network/journal.ts";
 import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { LiveDocument } from "../../../workbench/store/live_document.ts";
 import {
   formatProblem,

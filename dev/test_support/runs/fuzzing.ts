@@ -4,7 +4,7 @@
  * @module
  */
 import { type Program } from "../../../lib/maelstrom.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { inOrder, type SeedRunner } from "../../../workbench/search/seeds.ts";
 import {
   type SeedJob,

@@ -12,7 +12,7 @@ import {
   type JournalEvent,
 } from "../../../workbench/cluster/network/journal.ts";
 import { type RunOptions } from "../../../workbench/cluster/run_options.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import { LiveDocument } from "../../../workbench/store/live_document.ts";
 import { type TestResult } from "../../../workbench/cluster/run/test_result.ts";

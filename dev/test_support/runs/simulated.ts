@@ -4,7 +4,7 @@ import { type RunDocument } from "../../../workbench/analysis/run/document.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { type RunOptions } from "../../../workbench/cluster/run_options.ts";
 import { LiveDocument } from "../../../workbench/store/live_document.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { type TestResult } from "../../../workbench/cluster/run/test_result.ts";
 
 /**

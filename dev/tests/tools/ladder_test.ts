@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import listAppend from "../../../beyond/list_append.ts";
 import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { answered, claims, runOf } from "../../tools/ladder.ts";
 import { kindsOf } from "../../../workbench/cluster/run/test_result.ts";
 import { triedOf } from "../../test_support/tries.ts";

@@ -11,8 +11,7 @@ import {
 } from "../../../checkers/findings/finding.ts";
 import { say, token } from "../../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../run/document.ts";
-import { ValuesNow } from "../../viewer/ring/values_now.ts";
-import { slowest, type SpreadValue } from "../values/spread.ts";
+import { requiredSpread, slowest, type SpreadValue } from "../values/spread.ts";
 import { Message } from "./journal_view.ts";
 import {
   deliveredFact,
@@ -35,8 +34,7 @@ const MAX_EARLIER_HOPS = 3;
  * in the recorded messages. Returns undefined if there is no such value.
  */
 export function slowestStory(run: RunDocument): Finding | undefined {
-  const { values = [], valuesByMessage: valuesByMessage = [] } =
-    ValuesNow.of(run)?.spread ?? {};
+  const { values = [], valuesByMessage = [] } = requiredSpread(run) ?? {};
   const { messages: columns } = run;
   const traced = values.filter(isTraced);
   if (traced.length === 0 || columns?.sampling !== 1) return undefined;

@@ -9,7 +9,7 @@ import {
 } from "../../../checkers/findings/finding.ts";
 import { say, token } from "../../../checkers/findings/sentence.ts";
 import { type RunDocument } from "../run/document.ts";
-import { ValuesNow } from "../../viewer/ring/values_now.ts";
+import { requiredSpread } from "../values/spread.ts";
 import { explainLostValue } from "./values/lost_values.ts";
 
 /** Returns the finding about one of the {@linkcode lostValues} of a run. */
@@ -30,7 +30,7 @@ export function findingAbout(
 
 /** Returns the values that at least one node lacks at the end of a run. */
 export function lostValues(run: RunDocument): readonly (string | number)[] {
-  return (ValuesNow.of(run)?.spread.values ?? [])
+  return (requiredSpread(run)?.values ?? [])
     .filter(({ status }) => status === "lost" || status === "missing")
     .map(({ value }) => value);
 }

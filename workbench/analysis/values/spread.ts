@@ -116,6 +116,18 @@ const cache = new WeakMap<RunDocument, Spread>();
 export const spreadOfValues = (run: RunDocument): Spread =>
   cache.getOrInsertComputed(run, () => spread(run));
 
+/** The workloads and models in which every value must reach all nodes. */
+const SETS: ReadonlySet<string> = new Set(
+  ["broadcast", "g-set", "set", "set-full"],
+);
+
+/**
+ * Returns the spread of a run's values, or undefined if the workload does not
+ * require values to reach all nodes.
+ */
+export const requiredSpread = (run: RunDocument): Spread | undefined =>
+  SETS.has(run.workload) ? spreadOfValues(run) : undefined;
+
 function spread(run: RunDocument): Spread {
   const drafts = observe(run);
   const { nodes } = run;

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { lstatSync, readdirSync, rmdirSync, rmSync } from "node:fs";
-import { dirname, relative, resolve } from "node:path";
+import { lstatSync, readdirSync } from "node:fs";
+import { relative, resolve } from "node:path";
 import { counted } from "../../../checkers/findings/words.ts";
 import { number, type Values } from "../../flags/flags.ts";
 import { say } from "../../terminal/print.ts";
 import { Arguments, type Command } from "../../flags/arguments.ts";
 import { type CommandModule } from "../../flags/command_module.ts";
 import { isInProgress, RUN } from "../../store/run_folder.ts";
-import { pointTo, target } from "../../store/store.ts";
+import { removeRun } from "../../store/store.ts";
 import { workloadSpecs } from "../../cluster/workloads/mod.ts";
 
 const flags = {
@@ -104,22 +104,6 @@ export function clean(keep: number, store: string = resolve("store")): string {
       ]
       : []),
   ].join("\n");
-}
-
-/**
- * Deletes a run, and its workload's folder if that becomes empty.
- *
- * @param newest the new target of `store/latest`, if that link pointed to the
- * deleted run
- */
-export function removeRun(path: string, store: string, newest?: string): void {
-  rmSync(path, { recursive: true });
-  const folder = dirname(path);
-  if (entriesOf(folder).length === 0) rmdirSync(folder);
-  const latest = `${store}/latest`;
-  if (target(latest) !== path) return;
-  if (newest !== undefined) pointTo(newest, latest);
-  else rmSync(latest);
 }
 
 /** Lists the entries of a folder, or returns [] if the path is not a folder. */

@@ -11,7 +11,7 @@ import { Packet } from "../../../workbench/cluster/network/journal.ts";
 import { Knowledge } from "../../../workbench/cluster/knowledge.ts";
 import { UsageError } from "../../../workbench/flags/flags.ts";
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../run/run.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 

@@ -14,7 +14,7 @@ import { trace } from "../../../workbench/store/trace.ts";
 import { NEMESIS } from "../../../checkers/history.ts";
 import { SeedPool } from "../../../workbench/search/seed_pool.ts";
 import { codeOf } from "../../../dev/test_support/system/page_code.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../run/run.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 

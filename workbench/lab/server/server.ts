@@ -16,7 +16,7 @@ import { lstat, realpath } from "node:fs/promises";
 import { extname, relative } from "node:path";
 import { messageOf } from "../../../lib/errors.ts";
 import { type Listing } from "../../analysis/run/listing.ts";
-import { removeRun } from "../../cli/commands/clean.ts";
+import { removeRun } from "../../store/store.ts";
 import { bundle } from "../../bundles/bundle.ts";
 import { readStoredRun } from "../../store/stored_run.ts";
 import { render, saveReport } from "../../store/write_report.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ErrorCode, type Node, RpcError } from "../../../lib/maelstrom.ts";
-import { simulate } from "../../../workbench/store/run.ts";
+import { simulate } from "../../cluster/run/run.ts";
 import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
 import { inOrder, type Seeds } from "../../../workbench/search/seeds.ts";
 import { Shrinker } from "../../../workbench/search/shrinker.ts";

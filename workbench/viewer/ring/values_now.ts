@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Spread, spreadOfValues } from "../../analysis/values/spread.ts";
+import { requiredSpread, type Spread } from "../../analysis/values/spread.ts";
 import {
   ARRIVED,
   type RunDocument,
@@ -21,11 +21,6 @@ import {
   type Slot,
 } from "./moment.ts";
 
-/** The workloads and models in which every value must reach all nodes. */
-const SETS: ReadonlySet<string> = new Set(
-  ["broadcast", "g-set", "set", "set-full"],
-);
-
 export class ValuesNow {
   static readonly #cache = new WeakMap<RunDocument, ValuesNow | undefined>();
 
@@ -35,9 +30,8 @@ export class ValuesNow {
    */
   static of(run: RunDocument): ValuesNow | undefined {
     return ValuesNow.#cache.getOrInsertComputed(run, () => {
-      if (!SETS.has(run.workload)) return undefined;
-      const spread = spreadOfValues(run);
-      return spread.values.length === 0
+      const spread = requiredSpread(run);
+      return spread === undefined || spread.values.length === 0
         ? undefined
         : new ValuesNow(run, spread);
     });

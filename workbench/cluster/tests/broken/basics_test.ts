@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { tries } from "../../../../dev/test_support/tries.ts";
 import { brokenNodes } from "../../../../dev/test_support/broken/basic_nodes.ts";
 

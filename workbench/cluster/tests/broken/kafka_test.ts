@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import kafka from "../../../../kafka.ts";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 import {
   assertVerified,
   describeFindings,

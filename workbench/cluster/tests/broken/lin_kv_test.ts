@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { proxy } from "../../../../dev/test_support/nodes/lin_kv_proxy.ts";
 import {
   brokenNodes,

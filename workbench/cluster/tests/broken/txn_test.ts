@@ -3,7 +3,7 @@ import { type Program, type RegisterOp } from "../../../../lib/maelstrom.ts";
 import { checkListAppend } from "../../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../../checkers/txn/register/rw_register.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 import {
   assertVerified,
   describeFindings,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
-import { simulate } from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { tries } from "../../../../dev/test_support/tries.ts";
 
 /** A program that sleeps in a loop until its own clock reaches a deadline. */

@@ -9,7 +9,7 @@ import {
 import { Random } from "../../../../workbench/cluster/clock/random.ts";
 import { SimulatedDisk } from "../../../../workbench/cluster/disk/simulated_disk.ts";
 import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
-import { simulate } from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { TestCluster } from "../../../../workbench/cluster/testing.ts";
 import durableSet from "../../../../dev/test_support/nodes/durable_set.ts";
 import { exitReasonOf } from "../../../../checkers/run/faults.ts";

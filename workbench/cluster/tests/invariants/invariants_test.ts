@@ -4,7 +4,7 @@ import { type Node } from "../../../../lib/maelstrom.ts";
 import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
 import { type Invariant } from "../../../../workbench/cluster/invariants/invariant.ts";
 import { Invariants } from "../../../../workbench/cluster/invariants/invariants.ts";
-import { simulate } from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
 
 interface Count {
   value: number;

@@ -9,7 +9,7 @@ import {
   parseFaultScript,
 } from "../../../../workbench/cluster/nemeses/fault_script.ts";
 import { type RunOptions } from "../../../../workbench/cluster/run_options.ts";
-import { simulate } from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
 import {
   parseRun,
   wordsFor,

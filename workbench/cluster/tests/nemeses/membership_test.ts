@@ -18,7 +18,8 @@ import {
 } from "../../../../workbench/cluster/nemeses/nemesis.ts";
 import { type History, NEMESIS } from "../../../../checkers/history.ts";
 import { type RpcResult } from "../../../../workbench/cluster/network/rpc_client.ts";
-import { runTest, simulate } from "../../../../workbench/store/run.ts";
+import { runTest } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { SeedPool } from "../../../../workbench/search/seed_pool.ts";
 import { Shrinker } from "../../../../workbench/search/shrinker.ts";
 import rightRegisters, {

@@ -27,7 +27,7 @@ import {
   type NetworkOptions,
 } from "../../../../workbench/cluster/network/network.ts";
 import { NEMESIS } from "../../../../checkers/history.ts";
-import { simulate } from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
 import {
   type Event,
   history,

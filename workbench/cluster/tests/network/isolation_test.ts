@@ -14,10 +14,8 @@ import {
   type Packet,
 } from "../../../../workbench/cluster/network/journal.ts";
 import { Network } from "../../../../workbench/cluster/network/network.ts";
-import {
-  simulate,
-  type SimulationSettings,
-} from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
+import { type SimulationSettings } from "../../run/simulation.ts";
 
 const note = message("note", { list: json });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { plain } from "../../../../checkers/findings/sentence.ts";
 import { message, type Node } from "../../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
 const wording = await loadWording(import.meta.url);

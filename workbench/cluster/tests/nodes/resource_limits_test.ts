@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Program } from "../../../../lib/maelstrom.ts";
 import echo from "../../../../echo.ts";
-import { simulate } from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
 import {
   type Behavior,

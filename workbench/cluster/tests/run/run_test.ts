@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { message, type Node, type Program } from "../../../../lib/maelstrom.ts";
 import txn from "../../../../txn.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 
 function run(program: Program, flags: string) {
   return simulate(

@@ -10,7 +10,7 @@ import { type Node, type Program } from "../../../../lib/maelstrom.ts";
 import txn from "../../../../txn.ts";
 import uniqueIds from "../../../../unique_ids.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { proxy } from "../../../../dev/test_support/nodes/lin_kv_proxy.ts";
 import { tries } from "../../../../dev/test_support/tries.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
 import { UnsupportedError } from "../../../../workbench/cluster/nodes/node_host.ts";
-import { simulate } from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { folderWith } from "../../../../dev/test_support/system/files.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import {

@@ -12,7 +12,7 @@ import {
 } from "../../../../dev/test_support/nodes/wasm_node.ts";
 import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
 import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
-import { simulate as simulateRun } from "../../../../workbench/store/run.ts";
+import { simulate as simulateRun } from "../../run/run.ts";
 import { rejection } from "../../../../dev/test_support/system/command_output.ts";
 import { onPath } from "../../../../dev/test_support/system/on_path.ts";
 import {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
 import { DUPLICATE_IDS_NOTE } from "../../../../workbench/cluster/wasi/wasi_notes.ts";
-import { simulate } from "../../../../workbench/store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import {

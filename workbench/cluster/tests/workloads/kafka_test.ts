@@ -7,7 +7,7 @@ import {
 } from "../../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
 import { Random } from "../../clock/random.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { kafka } from "../../workloads/kafka.ts";
 
 const CONCURRENCY = 10;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import linKv from "../../../../beyond/lin_kv.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 

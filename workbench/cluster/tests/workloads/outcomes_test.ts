@@ -10,7 +10,7 @@ import {
   workloads,
 } from "../../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../run/run.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 
 /**

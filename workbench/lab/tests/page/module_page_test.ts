@@ -6,7 +6,7 @@ import { type Page } from "playwright-core";
 import { type Answer, type Job } from "../../run/protocol.ts";
 import { journalLine } from "../../../cluster/network/journal.ts";
 import { parseRun } from "../../../cluster/run/run_flags.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../../cluster/run/run.ts";
 import { wasmNode } from "../../../../dev/test_support/nodes/wasm_node.ts";
 import {
   injected,

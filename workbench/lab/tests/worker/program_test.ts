@@ -12,7 +12,7 @@ import { ProgramError } from "../../../cluster/loader/program_error.ts";
 import { stripTypes } from "../../../cluster/loader/strip_types.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
 import { journalLine } from "../../../cluster/network/journal.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../../cluster/run/run.ts";
 import { triedOf } from "../../../../dev/test_support/tries.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 

@@ -6,7 +6,7 @@
 import { type Stage } from "../../../../exercises/exercise.ts";
 import { findStage } from "../../../../exercises/exercises.ts";
 import { type Program } from "../../../../lib/maelstrom.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../../cluster/run/run.ts";
 import { figuresOfRun } from "../../run_figures.ts";
 import { inOrder, type Seeds } from "../../seeds.ts";
 import { type SeedJob, type Verdict, verdictOf } from "../../verdict.ts";

@@ -7,7 +7,8 @@ import { MAX_HOLD } from "../../../cluster/network/network.ts";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import { hasFixedSettings } from "../../fuzz/search_space.ts";
 import { drawJob, type FuzzJob } from "../../fuzz/swarm.ts";
-import { simulate, type Simulation } from "../../../store/run.ts";
+import { simulate } from "../../../cluster/run/run.ts";
+import { type Simulation } from "../../../cluster/run/simulation.ts";
 import { parseRun, wordsFor } from "../../../cluster/run/run_flags.ts";
 
 const spaceOf = (flags: string) =>

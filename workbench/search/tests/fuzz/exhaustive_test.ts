@@ -11,7 +11,8 @@ import {
   type ScheduleStep,
 } from "../../../cluster/schedule_steps.ts";
 import { ExhaustiveSearch } from "../../fuzz/exhaustive.ts";
-import { simulate, type Simulation } from "../../../store/run.ts";
+import { simulate } from "../../../cluster/run/run.ts";
+import { type Simulation } from "../../../cluster/run/simulation.ts";
 import { parseRun, wordsFor } from "../../../cluster/run/run_flags.ts";
 import { type Bounds } from "../../../cluster/run/schedule/explorer.ts";
 import { inOrder } from "../../seeds.ts";

@@ -21,7 +21,7 @@ import {
 } from "../../fuzz/fuzzer.ts";
 import { minimize } from "../../fuzz/minimize.ts";
 import { drawJob } from "../../fuzz/swarm.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../../cluster/run/run.ts";
 import { abortedVerdict, type SeedJob, type Verdict } from "../../verdict.ts";
 import { sequentialRunner } from "../../../../dev/test_support/runs/fuzzing.ts";
 import { tries } from "../../../../dev/test_support/tries.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import gSet from "../../../../beyond/g_set.ts";
 import { type Node } from "../../../../lib/maelstrom.ts";
 import { type FaultStep } from "../../../cluster/nemeses/fault_script.ts";
-import { simulate } from "../../../store/run.ts";
+import { simulate } from "../../../cluster/run/run.ts";
 import { parseRun } from "../../../cluster/run/run_flags.ts";
 import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
 

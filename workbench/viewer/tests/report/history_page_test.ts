@@ -60,7 +60,7 @@ for (const { model, events, seen } of cases) {
         const isWhole = await part.evaluate(
           (element, fold) => {
             const { right, bottom } = element.getBoundingClientRect();
-            const frame = element.closest(".requests, .ring, svg")
+            const frame = element.closest(".requests, .ring, svg")!
               .getBoundingClientRect();
             return right <= frame.right &&
               bottom <= Math.min(frame.bottom, fold);
