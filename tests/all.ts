@@ -5,12 +5,12 @@
  *
  * @module
  */
-import { findTestFiles } from "../dev/test_runner/list_tests.ts";
-import { testFiles } from "../dev/test_runner/test_files.ts";
+import { findTestFiles } from "../dev/test_support/runner/list_tests.ts";
+import { testFiles } from "../dev/test_support/runner/test_files.ts";
 import {
   hasAllPermissions,
   registerWithoutPermissions,
-} from "../dev/test_runner/without_permissions.ts";
+} from "../dev/test_support/runner/without_permissions.ts";
 
 const REQUIRED_VERSION = "2.9";
 

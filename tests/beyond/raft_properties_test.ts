@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import linKv from "../../beyond/lin_kv.ts";
-import { runOf } from "../support/raft_runs.ts";
+import { runOf } from "../../dev/test_support/scenarios/raft_runs.ts";
 import { tries } from "../../dev/test_support/tries.ts";
 
 const faults =

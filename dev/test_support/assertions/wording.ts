@@ -145,7 +145,7 @@ async function readSnapshots(path: string): Promise<string> {
   if (Deno.permissions.querySync({ name: "read" }).state === "granted") {
     return readIfExists(new URL(path, root)) ?? "";
   }
-  const { snapshotFiles } = await import("../../test_runner/snapshot_files.ts");
+  const { snapshotFiles } = await import("../runner/snapshot_files.ts");
   return (await snapshotFiles[path]?.())?.default ?? "";
 }
 

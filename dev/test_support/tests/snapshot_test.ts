@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { pathToFileURL } from "node:url";
-import { findSnapshotTests } from "../../test_runner/rewrite_snapshots.ts";
+import { findSnapshotTests } from "../runner/rewrite_snapshots.ts";
 import { assertFileText, assertSnapshot } from "../assertions/snapshot.ts";
 
 Deno.test("snapshots: a file is written only in rewrite mode", () => {

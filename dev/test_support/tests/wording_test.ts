@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { folderWith } from "../system/files.ts";
 import { assertMentions } from "../assertions/mentions.ts";
-import { ignoredTests } from "../../test_runner/slowest.ts";
+import { ignoredTests } from "../runner/slowest.ts";
 import { DURATIONS, loadWording, Wording } from "../assertions/wording.ts";
 import { normalize } from "../assertions/wording/normalize.ts";
 import { pruneSnapshotFile } from "../assertions/wording/prune.ts";

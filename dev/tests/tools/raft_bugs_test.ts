@@ -11,9 +11,9 @@ import { TestCluster } from "../../../workbench/cluster/testing.ts";
 import { type Bug } from "../../tools/mutants/bug.ts";
 import { mutate } from "../../tools/mutants/planting.ts";
 import { subtleRaftBugs } from "../../tools/mutants/subtle_raft.ts";
-import { play } from "../../../tests/support/golden.ts";
+import { play } from "../../test_support/scenarios/golden.ts";
 import { kindsOf } from "../../../workbench/cluster/run/test_result.ts";
-import { runOf } from "../../../tests/support/raft_runs.ts";
+import { runOf } from "../../test_support/scenarios/raft_runs.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 

@@ -23,7 +23,7 @@ import {
 } from "../../../workbench/cli/commands/challenges/table.ts";
 import { rejections } from "../../../dev/test_support/system/command_output.ts";
 import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
-import { hasAllPermissions } from "../../../dev/test_runner/without_permissions.ts";
+import { hasAllPermissions } from "../../../dev/test_support/runner/without_permissions.ts";
 
 const [echo] = select(["1"]);
 const [efficient] = select(["3d", "3e"]);

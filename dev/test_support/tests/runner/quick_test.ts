@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { quickTests } from "../../test_runner/quick.ts";
+import { quickTests } from "../../runner/quick.ts";
 
 Deno.test("quick: tests that start processes are excluded, even if they do so through a helper", () => {
   const quick = quickTests();

@@ -8,23 +8,23 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { folderWith } from "../test_support/system/files.ts";
+import { folderWith } from "../system/files.ts";
 import {
   findSnapshotFiles,
   findTestFiles,
   writeSnapshotList,
 } from "./list_tests.ts";
 import { ignoredTests } from "./slowest.ts";
-import { importsOf } from "../test_support/system/modules.ts";
-import { REWRITE_FLAG } from "../test_support/assertions/snapshot.ts";
-import { USAGE_LOG_FLAG } from "../test_support/assertions/wording.ts";
-import { pruneSnapshotFile } from "../test_support/assertions/wording/prune.ts";
-import { snapshotPathOf } from "../test_support/assertions/wording/snapshot_file.ts";
+import { importsOf } from "../system/modules.ts";
+import { REWRITE_FLAG } from "../assertions/snapshot.ts";
+import { USAGE_LOG_FLAG } from "../assertions/wording.ts";
+import { pruneSnapshotFile } from "../assertions/wording/prune.ts";
+import { snapshotPathOf } from "../assertions/wording/snapshot_file.ts";
 
-const root = new URL("../../", import.meta.url);
+const root = new URL("../../../", import.meta.url);
 
 const SNAPSHOT_MODULE = new URL(
-  "../test_support/assertions/snapshot.ts",
+  "../assertions/snapshot.ts",
   import.meta.url,
 ).href
   .slice(root.href.length);

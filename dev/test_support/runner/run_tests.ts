@@ -14,7 +14,7 @@ import { fileURLToPath } from "node:url";
 import { findTestFiles } from "./list_tests.ts";
 import { quickTests } from "./quick.ts";
 
-const root = new URL("../../", import.meta.url);
+const root = new URL("../../../", import.meta.url);
 
 /**
  * The number of files per thread. Browser tests are slow, so they get smaller

@@ -32,12 +32,12 @@
  * | heal                             | removes all drops and partitions       |
  * | kill, start, pause, resume n0 n1 | applies the action to these nodes      |
  */
-import { type Program } from "../../lib/maelstrom.ts";
-import { type Packet } from "../../workbench/cluster/network/journal.ts";
-import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
-import { TestCluster } from "../../workbench/cluster/testing.ts";
+import { type Program } from "../../../lib/maelstrom.ts";
+import { type Packet } from "../../../workbench/cluster/network/journal.ts";
+import { parseNumbers, stringifyJson } from "../../../checkers/util/json.ts";
+import { TestCluster } from "../../../workbench/cluster/testing.ts";
 
-const ROOT = new URL("../../", import.meta.url);
+const ROOT = new URL("../../../", import.meta.url);
 
 /** A parsed block of a trace file. */
 interface Block {

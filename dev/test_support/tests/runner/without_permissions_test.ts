@@ -1,14 +1,11 @@
 import assert from "node:assert/strict";
-import {
-  findSnapshotFiles,
-  findTestFiles,
-} from "../../test_runner/list_tests.ts";
-import { snapshotFiles } from "../../test_runner/snapshot_files.ts";
-import { testFiles } from "../../test_runner/test_files.ts";
-import { isDenial } from "../../test_runner/without_permissions.ts";
+import { findSnapshotFiles, findTestFiles } from "../../runner/list_tests.ts";
+import { snapshotFiles } from "../../runner/snapshot_files.ts";
+import { testFiles } from "../../runner/test_files.ts";
+import { isDenial } from "../../runner/without_permissions.ts";
 
-const RUNNER = import.meta.resolve("../../test_runner/without_permissions.ts");
-const FILE_LOCK = import.meta.resolve("../../../lib/file_lock.ts");
+const RUNNER = import.meta.resolve("../../runner/without_permissions.ts");
+const FILE_LOCK = import.meta.resolve("../../../../lib/file_lock.ts");
 
 Deno.test("without permissions: the generated list has every test file", () => {
   assert.deepEqual(

@@ -1,16 +1,16 @@
 /** The table of commands, their help, and their usage errors. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { workbenchCommands } from "../../../workbench/cli/command_table.ts";
-import { parseChallengeOptions } from "../../../workbench/cli/commands/challenges/options.ts";
+import { workbenchCommands } from "../../workbench/cli/command_table.ts";
+import { parseChallengeOptions } from "../../workbench/cli/commands/challenges/options.ts";
 import {
   Arguments,
   UnknownFlagError,
   usage,
-} from "../../../workbench/flags/arguments.ts";
-import { allSyntaxes } from "../../../dev/tests/command_syntaxes.ts";
-import { normalized } from "../../../dev/test_support/system/command_output.ts";
-import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
+} from "../../workbench/flags/arguments.ts";
+import { allSyntaxes } from "./command_syntaxes.ts";
+import { normalized } from "../test_support/system/command_output.ts";
+import { assertSnapshot } from "../test_support/assertions/snapshot.ts";
 
 // cspell:ignore simulat
 
@@ -22,7 +22,7 @@ async function execute(file: string, args: string) {
       "run",
       "--quiet", // hides download messages on the first run
       "--allow-all",
-      fileURLToPath(new URL(`../../../${file}`, import.meta.url)),
+      fileURLToPath(new URL(`../../${file}`, import.meta.url)),
       ...args.split(" "),
     ],
     env: { RUN_SH: "./run.sh" },

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { groupByThread } from "../../test_runner/run_tests.ts";
+import { groupByThread } from "../../runner/run_tests.ts";
 
 const main = fileURLToPath(
-  new URL("../../test_runner/run_tests.ts", import.meta.url),
+  new URL("../../runner/run_tests.ts", import.meta.url),
 );
 
 Deno.test("run_tests: each file is assigned to one thread, and browser tests run first", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { slowest } from "../../test_runner/slowest.ts";
+import { slowest } from "../../runner/slowest.ts";
 
 const tests = `
 Deno.test('quick "<&>"', () => {});

@@ -7,9 +7,9 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { findTestFiles } from "./list_tests.ts";
-import { importsOf } from "../test_support/system/modules.ts";
+import { importsOf } from "../system/modules.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
+const root = fileURLToPath(new URL("../../../", import.meta.url));
 
 const STARTS =
   /\b(Deno\.Command|SeedPool|ProcessNode)\b|"playwright-core"|\/(bundle|mutants)\.ts"/;

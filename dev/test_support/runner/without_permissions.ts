@@ -20,7 +20,7 @@ const SOLUTION_TESTS =
 /** Test files that must load, although single tests may need a permission. */
 const LIBRARY_TESTS = /^tests\/lib\//;
 
-const LIBRARY_URL = new URL("../../lib/", import.meta.url).href;
+const LIBRARY_URL = new URL("../../../lib/", import.meta.url).href;
 
 /** Deno's message. A denied import is a `TypeError`, so the class is no guide. */
 const DENIAL = /Requires \w+ access.*, run again with the --allow-\w+ flag/;

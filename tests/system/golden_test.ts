@@ -1,13 +1,13 @@
 /**
  * Compares the messages that the solutions exchange with the traces in
- * `tests/golden/`, whose format is described in `tests/support/golden.ts`. After
+ * `tests/golden/`, whose format is described in `dev/test_support/scenarios/golden.ts`. After
  * an intended change, run `deno task golden` and review the diff.
  */
 import assert from "node:assert/strict";
-import { play } from "./support/golden.ts";
-import { assertFileText } from "../dev/test_support/assertions/snapshot.ts";
+import { play } from "../../dev/test_support/scenarios/golden.ts";
+import { assertFileText } from "../../dev/test_support/assertions/snapshot.ts";
 
-const folder = new URL("golden/", import.meta.url);
+const folder = new URL("../golden/", import.meta.url);
 const files = [...Deno.readDirSync(folder)].map(({ name }) => name).toSorted();
 
 for (const file of files) {

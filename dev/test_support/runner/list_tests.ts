@@ -6,7 +6,7 @@
  * @module
  */
 import { existsSync, readdirSync } from "node:fs";
-import { modulesBelow } from "../test_support/system/modules.ts";
+import { modulesBelow } from "../system/modules.ts";
 
 /** Returns the sorted paths of all test files, relative to the project. */
 export function findTestFiles(): string[] {
@@ -28,7 +28,7 @@ function formatList(paths: readonly string[]): string {
 
 /** Returns the sorted paths of all `.snap` files, relative to the project. */
 export function findSnapshotFiles(): string[] {
-  const folder = new URL("../../tests/snapshots/", import.meta.url);
+  const folder = new URL("../../../tests/snapshots/", import.meta.url);
   if (!existsSync(folder)) return [];
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".snap"))
