@@ -25,7 +25,8 @@
 export { check, type CheckOptions } from "./models/check_history.ts";
 export { type ModelInfo, type ModelOption, models } from "./models/listing.ts";
 export { type Converter, type RecordOrigin } from "./formats/convert.ts";
-export { type FormatInfo, formats, HistoryError } from "./formats/read.ts";
+export { type FormatInfo, formats } from "./formats/read.ts";
+export { HistoryError } from "./formats/format.ts";
 export { type Assumption } from "./normalize/assumptions.ts";
 export { type MapEntries } from "./normalize/mapping.ts";
 export {

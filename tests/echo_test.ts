@@ -4,8 +4,9 @@ import { parseTestOptions } from "../workbench/cli/commands/test.ts";
 import { simulate } from "../workbench/cluster/run/run.ts";
 import { TestCluster } from "../workbench/cluster/testing.ts";
 import { loadWording } from "../dev/test_support/assertions/wording.ts";
+import snapshots from "./snapshots/echo_test.snap" with { type: "text" };
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url, snapshots);
 
 Deno.test("echo: every request is answered at once, even during partitions", async () => {
   const flags = "-w echo --bin - --node-count 3 --rate 50 --time-limit 10 " +

@@ -21,7 +21,7 @@ import { textDraft } from "../../checkers/findings/build.ts";
 import { loadWording } from "../../dev/test_support/assertions/wording.ts";
 import { history, op } from "../../dev/test_support/histories/history.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const anomaly = (type: string, ...explanation: string[]) => ({
   type,

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { openTracer } from "../../workbench/cluster/tracer/open_tracer.ts";
 import {
   type RuntimeName,
   RUNTIMES,
@@ -50,9 +51,7 @@ function cpuTime(): number {
 
 /** Simulates a run and returns its virtual duration, in ms. */
 async function simulateTraced(run: SimulatedRun): Promise<number> {
-  // The tracer loads only on Linux on x86-64.
-  const { Tracer } = await import("../../workbench/cluster/tracer/tracer.ts");
-  using tracer = new Tracer(run);
+  using tracer = await openTracer(run);
   const { history } = valid(await simulate(run, tracer));
   return history[history.length - 1].time / NANOSECONDS_PER_MS;
 }

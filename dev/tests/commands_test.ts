@@ -52,6 +52,7 @@ Deno.test("commands: each suggests the nearest flag for a misspelled one", () =>
 Deno.test("commands: the help of each command matches its snapshot", () => {
   const text = allSyntaxes.map(usage).join("\n\n");
   assertSnapshot(
+    import.meta.url,
     "cli_commands/usage",
     normalized(text).replaceAll("deno task", "./run.sh"),
   );
@@ -62,7 +63,7 @@ Deno.test("commands: --help begins with the list of commands", async () => {
   const challenges = await execute(CHALLENGES, "--help");
   assert.deepEqual([workbench.code, challenges.code], [0, 0]);
   assert.ok(challenges.out.startsWith(workbench.out));
-  assertSnapshot("cli_commands/help", challenges.out);
+  assertSnapshot(import.meta.url, "cli_commands/help", challenges.out);
 });
 
 Deno.test("commands: the value of --maelstrom is optional, and arguments after -- go to the node", () => {
@@ -95,5 +96,5 @@ Deno.test("commands: a usage error goes to stderr and exits with 2", async () =>
     assert.deepEqual({ code, out }, { code: 2, out: "" }, args);
     messages.push(`${file} ${args}\n${err}`);
   }
-  assertSnapshot("cli_commands/errors", messages.join("\n"));
+  assertSnapshot(import.meta.url, "cli_commands/errors", messages.join("\n"));
 });

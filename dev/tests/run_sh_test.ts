@@ -109,7 +109,7 @@ Deno.test("run.sh: an unknown argument prints one sentence and exits with 2", ()
       assert.deepEqual({ code, out }, { code: 2, out: "" }, err);
       messages.push(normalized(err));
     }
-    assertSnapshot("run_sh/errors", messages.join("\n"));
+    assertSnapshot(import.meta.url, "run_sh/errors", messages.join("\n"));
   }));
 
 Deno.test("run.sh: help names every challenge and exits 0", () =>
@@ -176,7 +176,7 @@ Deno.test("run.sh: --bin tests another program and explains its failure", () =>
     const text = normalized(out, machine.folder)
       .replaceAll(/ +\d+ s\b/g, " N s")
       .replace(/(seed +)\w+/, "$1SEED");
-    assertSnapshot("run_sh/failed_challenge", text);
+    assertSnapshot(import.meta.url, "run_sh/failed_challenge", text);
     const json = JSON.parse((await runSh(machine, [...args, "--json"])).out);
     assert.deepEqual([json.valid, json.passed, json.failed], [false, 0, 1]);
     assert.equal(json.stories[0].challenge, "1");

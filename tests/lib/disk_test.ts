@@ -9,8 +9,9 @@ import {
   string,
 } from "../../lib/maelstrom.ts";
 import { loadWording } from "../../dev/test_support/assertions/wording.ts";
+import snapshots from "../snapshots/lib/disk_test.snap" with { type: "text" };
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url, snapshots);
 
 /** An in-memory disk whose files the tests can inspect and modify. */
 class MemoryDisk implements Disk {

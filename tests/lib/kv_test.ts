@@ -11,8 +11,9 @@ import {
 import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../dev/test_support/assertions/wording.ts";
+import snapshots from "../snapshots/lib/kv_test.snap" with { type: "text" };
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url, snapshots);
 
 /**
  * Creates a node that handles an `ask` message by calling `ask` and replying

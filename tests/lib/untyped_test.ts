@@ -6,8 +6,11 @@ import assert from "node:assert/strict";
 import { json, message } from "../../lib/maelstrom.ts";
 import { TestCluster } from "../../workbench/cluster/testing.ts";
 import { loadWording } from "../../dev/test_support/assertions/wording.ts";
+import snapshots from "../snapshots/lib/untyped_test.snap" with {
+  type: "text",
+};
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url, snapshots);
 
 Deno.test("untyped: a request that declares no reply accepts any reply", async () => {
   const news = message("news", { value: json });

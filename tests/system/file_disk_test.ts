@@ -3,7 +3,7 @@ import { crc32 } from "node:zlib";
 import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const script =
   new URL("../../dev/test_support/nodes/durable_set.ts", import.meta.url)

@@ -25,7 +25,7 @@ import { loadWording } from "../../dev/test_support/assertions/wording.ts";
 
 // cspell:ignore ehco wiat żółw
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 const PROBE = path("../../dev/test_support/nodes/probe.ts");

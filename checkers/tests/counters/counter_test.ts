@@ -7,7 +7,7 @@ import { type Op } from "../../../checkers/history.ts";
 import { history, op } from "../../../dev/test_support/histories/history.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("counter: a final read that is not a possible sum is invalid", () => {
   const read = (value: number) =>

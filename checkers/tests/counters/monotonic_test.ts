@@ -12,7 +12,7 @@ import {
 } from "../../../dev/test_support/histories/history.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 type Counts = Readonly<Record<string, number>>;
 interface Read {

@@ -25,7 +25,7 @@ import {
 } from "../../../dev/test_support/histories/history.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** A history, with the type of its first finding and of that finding's cause. */
 type Case = readonly [

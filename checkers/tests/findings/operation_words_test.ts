@@ -33,5 +33,5 @@ Deno.test("only a successful operation is described as having happened", () => {
       return plain(describeOperation({ invoke, complete }, { values: [] }));
     })
   );
-  assertSnapshot("operation_words/outcomes", lines.join("\n"));
+  assertSnapshot(import.meta.url, "operation_words/outcomes", lines.join("\n"));
 });

@@ -7,7 +7,7 @@ import { type History } from "../../../checkers/history.ts";
 import { check, type CheckOptions } from "../../../checkers/mod.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 type Fields = Record<string, unknown>;
 

@@ -104,6 +104,10 @@ Deno.test("finding text: JSON has plain strings and the finding's references", (
 
 Deno.test("finding text: layout", () => {
   const drafts = [draft("lost", "a", 12), ...many.slice(1)];
-  assertSnapshot("finding_text/short", format(drafts));
-  assertSnapshot("finding_text/verbose", format(many.slice(0, 2), true));
+  assertSnapshot(import.meta.url, "finding_text/short", format(drafts));
+  assertSnapshot(
+    import.meta.url,
+    "finding_text/verbose",
+    format(many.slice(0, 2), true),
+  );
 });

@@ -9,7 +9,7 @@ import {
 import { HistoryError } from "../../../checkers/mod.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const files = formats.map(({ example }) =>
   typeof example === "string" ? new TextEncoder().encode(example) : example

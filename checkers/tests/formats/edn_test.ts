@@ -10,7 +10,7 @@ import {
 } from "../../../dev/test_support/histories/histories.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("edn: every kind of form that Clojure prints is parsed", () => {
   const forms: [string, unknown][] = [

@@ -8,7 +8,7 @@ import {
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("histories: each format's example is detected, whatever the chunk size", async () => {
   for (const { name, example } of formats) {

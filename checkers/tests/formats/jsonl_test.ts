@@ -11,7 +11,7 @@ import {
 } from "../../../dev/test_support/histories/histories.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const events = [
   { type: "invoke", process: 0, f: "write", value: ["x", "é"] },

@@ -15,7 +15,7 @@ import { HistoryError } from "../../../checkers/mod.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const texts = formats.flatMap(({ name, example }) =>
   typeof example === "string" ? [{ name, example }] : []

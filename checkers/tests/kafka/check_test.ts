@@ -15,7 +15,7 @@ import {
 } from "../../../dev/test_support/evidence/findings.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 type Pairs = readonly (readonly [offset: number, message: unknown])[];
 

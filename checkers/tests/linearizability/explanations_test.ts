@@ -224,7 +224,11 @@ Deno.test("the findings match their snapshot", () => {
   const texts = Object.entries(examples).map(([name, example]) =>
     [`# ${name}`, ...formatFindings(findingsOf(example))].join("\n")
   );
-  assertSnapshot("linearizability/explanations", texts.join("\n\n"));
+  assertSnapshot(
+    import.meta.url,
+    "linearizability/explanations",
+    texts.join("\n\n"),
+  );
 });
 
 Deno.test("each finding for a keyed set names its key", () => {

@@ -16,7 +16,7 @@ import { transitiveImportsOf } from "../../../dev/test_support/system/modules.ts
 import { readText } from "../../../dev/test_support/histories/histories.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /**
  * Builds a history of operations that do not overlap, each by a new process.

@@ -8,7 +8,7 @@ import {
 import { HistoryError } from "../../../checkers/mod.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const invoke = { type: "invoke", process: 0, f: "read", value: null };
 const ok = { type: "ok", process: 0, f: "read", value: 3 };

@@ -20,7 +20,7 @@ import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
 // cspell:ignore tjepsen
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** Returns sequential whole operations on one key, with further fields. */
 function operations(...records: readonly object[]): string {

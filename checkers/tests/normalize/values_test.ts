@@ -11,7 +11,7 @@ import {
 } from "../../../dev/test_support/histories/history.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /**
  * Returns the verdict and notes for a small history, or the reason why it was

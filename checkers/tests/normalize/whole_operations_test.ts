@@ -9,7 +9,7 @@ import {
 } from "../../../dev/test_support/histories/histories.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const eventsOf = async (records: readonly unknown[]) =>
   summarizeEvents((await readText(jsonLines(records))).history);

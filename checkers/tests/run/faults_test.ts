@@ -7,7 +7,7 @@ import {
 import { NEMESIS, type Op } from "../../../checkers/history.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** Times depend on how many events earlier tests created. */
 const TIMES = /\d+\.000 s/g;

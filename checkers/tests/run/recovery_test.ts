@@ -10,7 +10,7 @@ import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { notesOf } from "../../../workbench/cluster/run/test_result.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 type Step = Partial<Op> & { readonly at: number };
 

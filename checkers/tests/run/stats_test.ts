@@ -6,7 +6,7 @@ import { toEdn } from "../../../workbench/store/edn.ts";
 import { history, op } from "../../../dev/test_support/histories/history.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("stats: the result is unknown if some type of operation never succeeded", (t) => {
   const events = history(

@@ -8,7 +8,7 @@ import {
 } from "../../../dev/test_support/histories/history.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("set: every final read must contain the elements known before recovery", () => {
   const final = { final: true };

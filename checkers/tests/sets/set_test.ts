@@ -14,7 +14,7 @@ import { concurrent, isLinearizable } from "../oracles/linear_orders.ts";
 import { trials, tries } from "../../../dev/test_support/tries.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const last = (...events: readonly Event[]) => checkSet(history(...events));
 

@@ -11,7 +11,7 @@ import { simulate } from "../../../workbench/cluster/run/run.ts";
 import { findingTypes } from "../../../dev/test_support/evidence/findings.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** Builds a history of committed transactions, each from a different client. */
 function history(

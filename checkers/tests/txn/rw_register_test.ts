@@ -16,7 +16,7 @@ import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
 // cspell:ignore wcycle
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const check = (model: string, text: string) =>
   checkRwRegister(transactionHistory(text), { consistencyModels: [model] });

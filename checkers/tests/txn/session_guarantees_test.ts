@@ -7,7 +7,7 @@ import { randomTransactions } from "../oracles/txn_histories.ts";
 import { trials, tries } from "../../../dev/test_support/tries.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const check = (model: string, history: History) =>
   checkRwRegister(history, { consistencyModels: [model] });

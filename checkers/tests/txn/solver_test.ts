@@ -30,7 +30,7 @@ import { transactionHistory } from "../../../dev/test_support/histories/history.
 import { tries } from "../../../dev/test_support/tries.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const levels: readonly Level[] = ["serializable", "snapshot-isolation"];
 

@@ -3,7 +3,7 @@ import { checkListAppend, checkRwRegister } from "../oracles/txn_checkers.ts";
 import { transactionHistory } from "../../../dev/test_support/histories/history.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 interface Example {
   readonly history: string;

@@ -11,7 +11,7 @@ import { trials } from "../../../dev/test_support/tries.ts";
 import { describeFindings } from "../../../dev/test_support/evidence/findings.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const check = (model: string, text: string) =>
   checkRwRegister(transactionHistory(text), { consistencyModels: [model] });

@@ -1,6 +1,6 @@
 /**
  * Snapshots of wording. A test compares the text that a user would read with a
- * file in `tests/snapshots/`, and `deno task snapshots` rewrites those files.
+ * file in its package's `tests/snapshots/`, and `deno task snapshots` rewrites those files.
  *
  * @module
  */
@@ -9,25 +9,29 @@ import assert from "node:assert/strict";
 /** The script argument that makes a test write snapshots instead of comparing. */
 export const REWRITE_FLAG = "--rewrite";
 
-const snapshotFolder = new URL("../../../tests/snapshots/", import.meta.url);
-
 const SNAPSHOT_NAME = /^[\w-][\w.-]*(\/[\w-][\w.-]*)*$/;
 
 /**
  * Asserts that a text equals `tests/snapshots/NAME.txt`. Trailing newlines are
  * not compared.
  *
+ * @param testUrl the test file's `import.meta.url`, which selects the package
  * @param name a path without extension that no other assertion uses, such as
  * `kafka/lost_write`. Use one folder for each test file.
  */
-export function assertSnapshot(name: string, text: string): void {
+export function assertSnapshot(
+  testUrl: string,
+  name: string,
+  text: string,
+): void {
   if (!SNAPSHOT_NAME.test(name)) {
     throw new TypeError(
       `Invalid snapshot name "${name}". Use letters, digits, "_", "-" and ` +
         `".", with "/" between folders.`,
     );
   }
-  const file = new URL(`${name}.txt`, snapshotFolder);
+  const tests = testUrl.slice(0, testUrl.lastIndexOf("/tests/"));
+  const file = new URL(`${tests}/tests/snapshots/${name}.txt`);
   assertFileText(file, text.replace(/\n*$/, "\n"));
 }
 

@@ -1,9 +1,10 @@
 /**
- * Snapshots of messages, with one file in `tests/snapshots/` for each test file.
+ * Snapshots of messages, with one file for each test file in the
+ * `tests/snapshots/` of its package.
  * `deno task snapshots` rewrites them.
  *
  * ```ts
- * const wording = await loadWording(import.meta.url);
+ * const wording = loadWording(import.meta.url);
  *
  * Deno.test("an empty text is rejected", (t) => {
  *   wording.throws(t, () => parse(""), SyntaxError);
@@ -140,15 +141,6 @@ function topLevelName(test: TestName): string {
   return test.parent === undefined ? test.name : topLevelName(test.parent);
 }
 
-/** Reads a snapshot file, or imports it if reading is not permitted. */
-async function readSnapshots(path: string): Promise<string> {
-  if (Deno.permissions.querySync({ name: "read" }).state === "granted") {
-    return readIfExists(new URL(path, root)) ?? "";
-  }
-  const { snapshotFiles } = await import("../runner/snapshot_files.ts");
-  return (await snapshotFiles[path]?.())?.default ?? "";
-}
-
 function writeSnapshots(
   path: string,
   entries: Entries,
@@ -165,10 +157,18 @@ function writeSnapshots(
   }
 }
 
-/** Loads the snapshots of a test file. Pass its `import.meta.url`. */
-export async function loadWording(testUrl: string): Promise<Wording> {
+/**
+ * Loads the snapshots of a test file.
+ *
+ * @param testUrl the file's `import.meta.url`
+ * @param source the text of its snapshot file. A test that runs without
+ * permissions cannot read that file, so it imports the text and passes it.
+ */
+export function loadWording(testUrl: string, source?: string): Wording {
   const path = snapshotPathOf(testUrl.slice(root.href.length));
-  const entries = parseEntries(await readSnapshots(path));
+  const entries = parseEntries(
+    source ?? readIfExists(new URL(path, root)) ?? "",
+  );
   if (!Deno.args.includes(REWRITE_FLAG)) return new Wording(path, entries);
   return new Wording(
     path,

@@ -215,7 +215,7 @@ function sharedSum(node: Node): void {
 const loss = "--p-loss 0.1";
 const partitions = "--nemesis partition --nemesis-interval 2";
 
-export const brokenNodes: readonly BrokenNode[] = [
+export const brokenBasicNodes: readonly BrokenNode[] = [
   {
     name: "echo truncates the payload",
     flags: echoFlags,

@@ -27,7 +27,7 @@ export interface BrokenNode {
   readonly isAllowed?: boolean;
 }
 
-export const brokenNodes: Record<string, BrokenNode> = {
+export const brokenKafkaNodes: Record<string, BrokenNode> = {
   "one in 20 acknowledged messages is never written": {
     anomaly: "lost-write",
     program: forgetsMessages,

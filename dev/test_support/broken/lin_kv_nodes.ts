@@ -53,7 +53,7 @@ function local(
   };
 }
 
-export const brokenNodes: Record<string, Program> = {
+export const brokenLinKvNodes: Record<string, Program> = {
   "stale reads: a sequential store": proxy((node) => node.seqKv),
   "lost writes: a last-write-wins store": proxy((node) => node.lwwKv),
   "split brain: each node has its own store": local(() => {}),

@@ -5,17 +5,11 @@
  *
  * @module
  */
-import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { folderWith } from "../system/files.ts";
-import {
-  findSnapshotFiles,
-  findTestFiles,
-  writeSnapshotList,
-} from "./list_tests.ts";
+import { findSnapshotFiles, findTestFiles } from "./find_tests.ts";
 import { ignoredTests } from "./slowest.ts";
-import { importsOf } from "../system/modules.ts";
 import { REWRITE_FLAG } from "../assertions/snapshot.ts";
 import { USAGE_LOG_FLAG } from "../assertions/wording.ts";
 import { pruneSnapshotFile } from "../assertions/wording/prune.ts";
@@ -23,26 +17,14 @@ import { snapshotPathOf } from "../assertions/wording/snapshot_file.ts";
 
 const root = new URL("../../../", import.meta.url);
 
-const SNAPSHOT_MODULE = new URL(
-  "../assertions/snapshot.ts",
-  import.meta.url,
-).href
-  .slice(root.href.length);
-
-/** Returns the test files that import `snapshot.ts`, directly or indirectly. */
+/** Returns the test files that assert snapshots. */
 export function findSnapshotTests(): string[] {
   return findTestFiles().filter(usesSnapshots);
 }
 
 function usesSnapshots(testFile: string): boolean {
-  const modules = new Set([testFile]);
-  for (const path of modules) {
-    // Programs that are quoted in a test can import files that do not exist.
-    if (path.startsWith("tests/") && existsSync(new URL(path, root))) {
-      for (const imported of importsOf(path)) modules.add(imported);
-    }
-  }
-  return modules.has(SNAPSHOT_MODULE);
+  const source = Deno.readTextFileSync(new URL(testFile, root));
+  return /\b(loadWording|assertSnapshot|assertFileText)\(/.test(source);
 }
 
 /** Returns the test files that the arguments name, directly or by folder. */
@@ -110,7 +92,6 @@ async function rewrite(tests: readonly string[]): Promise<number> {
     env: { RUN_SH: "" },
   }).spawn().status;
   if (code === 0) prune(tests, usageLog, junit);
-  writeSnapshotList();
   return code;
 }
 

@@ -2,8 +2,7 @@
  * Runs many test files in each thread, so that their shared imports are loaded
  * once. `deno test` would load them again for every file.
  *
- * `--quick` skips the files that start processes. Other arguments are passed to
- * `deno test`.
+ * The arguments are passed to `deno test`.
  *
  * @module
  */
@@ -11,8 +10,7 @@ import { existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
-import { findTestFiles } from "./list_tests.ts";
-import { quickTests } from "./quick.ts";
+import { findTestFiles } from "./find_tests.ts";
 
 const root = new URL("../../../", import.meta.url);
 
@@ -49,8 +47,8 @@ const chunks = <T>(all: readonly T[], size: number): T[][] =>
  * Writes one module per thread that imports its test files, and returns the
  * paths.
  */
-function write(folder: string, isQuick: boolean): string[] {
-  return groupByThread(isQuick ? quickTests() : findTestFiles()).map(
+function write(folder: string): string[] {
+  return groupByThread(findTestFiles()).map(
     (paths, i) => {
       const file = `${folder}/${i}.ts`;
       const urls = paths.map((path) => new URL(path, root).href);
@@ -63,13 +61,10 @@ function write(folder: string, isQuick: boolean): string[] {
   );
 }
 
-async function run(args: readonly string[]): Promise<number> {
-  const flags = args.filter((arg) => arg !== "--quick");
+async function run(flags: readonly string[]): Promise<number> {
   const folder = Deno.makeTempDirSync({ prefix: "tests_" });
   try {
-    const files = flags.some(existsSync)
-      ? []
-      : write(folder, flags.length < args.length);
+    const files = flags.some(existsSync) ? [] : write(folder);
     const child = new Deno.Command(Deno.execPath(), {
       args: [
         "test",

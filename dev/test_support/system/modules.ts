@@ -6,41 +6,48 @@
 const root = new URL("../../../", import.meta.url);
 
 /**
- * Lists the modules in a folder as paths relative to the project root.
+ * Lists the files in a folder as paths relative to the project root.
  *
  * @param folder a path such as `lib/`, or an empty string for top-level files
  * only
  */
-export function modulesBelow(folder: string): string[] {
+export function filesBelow(folder: string): string[] {
   return [...Deno.readDirSync(new URL(folder || ".", root))].flatMap(
-    (entry) => {
-      const path = `${folder}${entry.name}`;
-      if (entry.isDirectory) {
-        return folder === "" ? [] : modulesBelow(`${path}/`);
-      }
-      return /\.tsx?$/.test(path) ? [path] : [];
+    ({ name, isDirectory }) => {
+      if (!isDirectory) return [folder + name];
+      return folder === "" ? [] : filesBelow(`${folder}${name}/`);
     },
   );
 }
 
-/**
- * Returns the static and dynamic imports of a module. Project modules appear as
- * paths and packages as names.
- */
-export function importsOf(path: string): string[] {
-  const url = new URL(path, root);
-  const text = Deno.readTextFileSync(url);
+/** Lists the TypeScript files among {@linkcode filesBelow}. */
+export const modulesBelow = (folder: string): string[] =>
+  filesBelow(folder).filter((path) => /\.tsx?$/.test(path));
+
+/** Returns the specifiers of a module's static and dynamic imports. */
+export function specifiersOf(path: string): string[] {
+  const text = Deno.readTextFileSync(new URL(path, root));
   const found = [
     ...text.matchAll(
       /^(?:import|export)\b(?:[^"';]*?\bfrom)? ?"([^"]+)";/gms,
     ),
-    ...text.matchAll(/^[^*`"/]*\bimport\("(\.[^"]+)"\)/gm),
+    ...text.matchAll(/^[^*`"/]*\bimport\(\s*"([.@][^"]+)",?\s*\)/gm),
   ];
-  return found.map(([, name]) =>
-    name.startsWith(".")
-      ? new URL(name, url).href.slice(root.href.length)
-      : name
-  );
+  return found.map(([, specifier]) => specifier);
+}
+
+/**
+ * Returns the imports of a module. The project's modules appear as paths, and
+ * others as their specifiers.
+ */
+export function importsOf(path: string): string[] {
+  return specifiersOf(path).map((specifier) => {
+    if (!/^(\.|@glomers\/)/.test(specifier)) return specifier;
+    const url = specifier.startsWith(".")
+      ? new URL(specifier, new URL(path, root)).href
+      : import.meta.resolve(specifier);
+    return url.slice(root.href.length);
+  });
 }
 
 /** Returns the transitive imports of a module, including type imports. */

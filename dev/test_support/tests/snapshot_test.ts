@@ -22,12 +22,15 @@ Deno.test("snapshots: a file is written only in rewrite mode", () => {
 
 Deno.test("snapshots: a name must stay inside the snapshot folder", () => {
   for (const name of ["../name", "/name", "two words", ""]) {
-    assert.throws(() => assertSnapshot(name, "text"), TypeError);
+    assert.throws(
+      () => assertSnapshot(import.meta.url, name, "text"),
+      TypeError,
+    );
   }
 });
 
 Deno.test("snapshots: the tests that use them are found by their imports", () => {
   const names = findSnapshotTests().map((path) => path.split("/").at(-1));
   assert.ok(names.includes("golden_test.ts"));
-  assert.ok(!names.includes("quick_test.ts"));
+  assert.ok(!names.includes("slowest_test.ts"));
 });

@@ -13,7 +13,7 @@ import {
   parseEntries,
 } from "../assertions/wording/snapshot_file.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const first = { name: "first" };
 

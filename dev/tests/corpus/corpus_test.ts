@@ -77,7 +77,7 @@ for (const [group, members] of groups) {
     const texts = (await summaries())
       .filter(({ paragraphs }) => paragraphs.length > 0)
       .map(({ name, paragraphs }) => [`# ${name}`, ...paragraphs].join("\n"));
-    assertSnapshot(`corpus/${group}`, texts.join("\n\n"));
+    assertSnapshot(import.meta.url, `corpus/${group}`, texts.join("\n\n"));
   });
 }
 

@@ -6,9 +6,12 @@
 import { claimArguments } from "../../../lessons/lesson.ts";
 import { lessons } from "../../../lessons/lessons.ts";
 import { ErrorCode, type Program, RpcError } from "../../../lib/maelstrom.ts";
-import * as basic from "../../test_support/broken/basic_nodes.ts";
-import * as kafka from "../../test_support/broken/kafka_cases.ts";
-import * as linKv from "../../test_support/broken/lin_kv_nodes.ts";
+import { brokenBasicNodes } from "../../test_support/broken/basic_nodes.ts";
+import { brokenKafkaNodes } from "../../test_support/broken/kafka_cases.ts";
+import {
+  brokenLinKvNodes,
+  singleNodeStore,
+} from "../../test_support/broken/lin_kv_nodes.ts";
 import {
   brokenNodesOf,
   type Workload,
@@ -101,21 +104,21 @@ const unhelpfulNodeCases: readonly RunCase[] = [
 ];
 
 export const brokenNodeCases: readonly RunCase[] = [
-  ...basic.brokenNodes.map(({ name, flags, broken }) =>
+  ...brokenBasicNodes.map(({ name, flags, broken }) =>
     brokenNodeCase(
       caseName("basic", frozenKey(name)),
       `${BASIC_FLAGS} ${flags}`,
       () => broken,
     )
   ),
-  ...Object.entries(kafka.brokenNodes).map(([name, { flags = "", program }]) =>
+  ...Object.entries(brokenKafkaNodes).map(([name, { flags = "", program }]) =>
     brokenNodeCase(
       caseName("kafka", frozenKey(name)),
       `${KAFKA_FLAGS} ${flags}`,
       () => program,
     )
   ),
-  ...Object.entries(linKv.brokenNodes).map(([name, program]) =>
+  ...Object.entries(brokenLinKvNodes).map(([name, program]) =>
     brokenNodeCase(
       caseName("lin-kv", frozenKey(name)),
       LIN_KV_FLAGS,
@@ -126,7 +129,7 @@ export const brokenNodeCases: readonly RunCase[] = [
     brokenNodeCase(
       caseName("lin-kv", `forgets after a kill and replies ${reply}`),
       `${LIN_KV_FLAGS} --seed forgets --nemesis kill --nemesis-interval 0.3`,
-      () => linKv.singleNodeStore(reply),
+      () => singleNodeStore(reply),
     )
   ),
   ...transactionalCases("txn-list-append"),

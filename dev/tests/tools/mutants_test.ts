@@ -13,7 +13,7 @@ import { huntWithTests } from "../../tools/mutants/run_tests.ts";
 import { assertMentions } from "../../test_support/assertions/mentions.ts";
 import { loadWording } from "../../test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const root = new URL("../../../", import.meta.url);
 

@@ -15,7 +15,10 @@ import {
   type SoakOptions,
 } from "../../../dev/tools/soak.ts";
 import { type Subject } from "../../../dev/tools/subjects.ts";
-import * as seeds from "../../../dev/test_support/runs/seeds.ts";
+import {
+  InProcessSeeds,
+  printed as capturePrinted,
+} from "../../../dev/test_support/runs/seeds.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -24,7 +27,7 @@ const root = fileURLToPath(new URL("../../../", import.meta.url));
  * machine.
  */
 async function printed(run: () => Promise<number> | number) {
-  const { code, text } = await seeds.printed(run);
+  const { code, text } = await capturePrinted(run);
   const lines = text.split("\n")
     .filter((line) => !/^seed base|^\d+\/\d+ seeds/.test(line))
     .map((line) => line.replace(/, [\d,]+ per second$/, ""));
@@ -49,9 +52,7 @@ const forgetful: Subject = {
 
 function soakAll(options: Partial<SoakOptions>) {
   const defaults = { seeds: 22, base: "test", subjects: [forgetful] };
-  return printed(() =>
-    soak({ ...defaults, ...options }, new seeds.InProcessSeeds())
-  );
+  return printed(() => soak({ ...defaults, ...options }, new InProcessSeeds()));
 }
 
 Deno.test("merge: four shards of a soak print the same as an unsharded soak", () =>
@@ -77,7 +78,7 @@ const simulate = (more: string) =>
       `${flags} ${more}`.split(" ").filter(Boolean),
       new AbortController().signal,
       () => "",
-      () => new seeds.InProcessSeeds(),
+      () => new InProcessSeeds(),
     )
   );
 
@@ -116,7 +117,11 @@ Deno.test("merge: missing, duplicate and mismatched shards are rejected", () =>
         `${folder}/no.json`,
       ]]
     ) messages.push(await rejection(() => merge(paths)));
-    assertSnapshot("cli_merge/errors", normalized(messages.join("\n"), folder));
+    assertSnapshot(
+      import.meta.url,
+      "cli_merge/errors",
+      normalized(messages.join("\n"), folder),
+    );
     const unreadable = await rejection(() => merge(["/nowhere.json"]));
     assert.ok(unreadable.includes("/nowhere.json"));
   }));

@@ -8,8 +8,11 @@ import {
 } from "../../../lib/maelstrom.ts";
 import { TestCluster } from "../../../workbench/cluster/testing.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import snapshots from "../../snapshots/lib/blocks/groups_test.snap" with {
+  type: "text",
+};
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url, snapshots);
 
 /**
  * Starts a one-node cluster that runs `program` and returns the node and the

@@ -7,8 +7,11 @@ import { Random } from "../../../workbench/cluster/clock/random.ts";
 import { SimulatedDisk } from "../../../workbench/cluster/disk/simulated_disk.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import snapshots from "../../snapshots/lib/blocks/raft_log_test.snap" with {
+  type: "text",
+};
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url, snapshots);
 
 const perfect = {
   diskLatency: 1,

@@ -23,7 +23,6 @@ import {
 } from "../../../workbench/cli/commands/challenges/table.ts";
 import { rejections } from "../../../dev/test_support/system/command_output.ts";
 import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
-import { hasAllPermissions } from "../../../dev/test_support/runner/without_permissions.ts";
 
 const [echo] = select(["1"]);
 const [efficient] = select(["3d", "3e"]);
@@ -121,6 +120,7 @@ Deno.test("challenges: one run is compared with the targets of both 3d and 3e", 
   assert.equal(both.verdict, "missed 3d");
   assert.equal(both.explanation.length, 2);
   assertSnapshot(
+    import.meta.url,
     "cli_challenges/missed_target",
     [table([both]), ...formatTargets([both]), explain(both, false)].join("\n"),
   );
@@ -135,7 +135,11 @@ Deno.test("challenges: one run is compared with the targets of both 3d and 3e", 
 Deno.test("challenges: injected faults are listed", () => {
   const faultCounts = ["2 kills", "1 partition"];
   const line = judge(efficient, { ...frugal, faultCounts }, 1);
-  assertSnapshot("cli_challenges/faults", faults([line]).join("\n"));
+  assertSnapshot(
+    import.meta.url,
+    "cli_challenges/faults",
+    faults([line]).join("\n"),
+  );
   assert.deepEqual(faults([judge(efficient, frugal, 1)]), []);
 });
 
@@ -166,7 +170,7 @@ Deno.test("challenges: the table aligns the figures and marks absent ones", () =
     ),
     judge(efficient, { ...frugal, valid: false, operations: 10 }, 21),
   ]);
-  assertSnapshot("cli_challenges/table", text);
+  assertSnapshot(import.meta.url, "cli_challenges/table", text);
 });
 
 Deno.test("run_challenges: --bin requires a challenge and an existing file", () => {
@@ -176,9 +180,7 @@ Deno.test("run_challenges: --bin requires a challenge and an existing file", () 
   assert.equal(parse(["1", "--bin", here]).bin, here);
 });
 
-Deno.test("run_challenges: a wrong command line is rejected with a reason", {
-  ignore: !hasAllPermissions,
-}, async () => {
+Deno.test("run_challenges: a wrong command line is rejected with a reason", async () => {
   const lines = [
     "3e --max-wait 9",
     "1 --node-count 3",
@@ -196,7 +198,11 @@ Deno.test("run_challenges: a wrong command line is rejected with a reason", {
     "beyond --bin echo.ts",
     "beyond --maelstrom",
   ];
-  assertSnapshot("cli_challenges/errors", await rejections(lines, parse));
+  assertSnapshot(
+    import.meta.url,
+    "cli_challenges/errors",
+    await rejections(lines, parse),
+  );
 });
 
 Deno.test("run_challenges: beyond runs one solution per workload under faults", () => {
@@ -227,7 +233,6 @@ Deno.test("run_challenges: beyond selects its runs by workload name", () => {
 
 Deno.test(
   "run_challenges: beyond ignores $MAELSTROM",
-  { ignore: !hasAllPermissions },
   () => {
     assert.equal(parse(["beyond"], import.meta.filename).maelstrom, undefined);
     assert.ok(parse(["1"], import.meta.filename).maelstrom);

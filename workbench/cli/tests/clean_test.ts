@@ -88,7 +88,7 @@ Deno.test("clean: a run in progress is recognized by its lock, not by its proces
     {},
     (store, remaining) => {
       using _hold = lockRun(`${store}/echo/${run(1)}`);
-      assertSnapshot("cli_clean/in_progress", clean(0, store));
+      assertSnapshot(import.meta.url, "cli_clean/in_progress", clean(0, store));
       assert.deepEqual(remaining(), [`echo/${run(1)}`]);
     },
   ));
@@ -117,7 +117,11 @@ Deno.test("clean: entries that are not runs are kept and listed", async () => {
 });
 
 Deno.test("clean: a missing store is not an error", () => {
-  assertSnapshot("cli_clean/no_store", clean(10, "/no/such/store"));
+  assertSnapshot(
+    import.meta.url,
+    "cli_clean/no_store",
+    clean(10, "/no/such/store"),
+  );
 });
 
 Deno.test("clean: --keep is a number of runs, ten by default", async () => {
@@ -126,6 +130,7 @@ Deno.test("clean: --keep is a number of runs, ten by default", async () => {
   assert.deepEqual(parseCleanOptions(["--keep=3"]), { keep: 3 });
   const lines = ["--keep", "--keep -1", "--keep all", "store", "--keep 1 echo"];
   assertSnapshot(
+    import.meta.url,
     "cli_clean/errors",
     await rejections(lines, parseCleanOptions),
   );

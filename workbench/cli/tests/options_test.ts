@@ -117,7 +117,11 @@ Deno.test("options: Maelstrom's workload flags are accepted by every workload, w
   });
   const warnings = flagsWithoutEffect(["-w", "kafka", ...flags.split(" ")]);
   assert.equal(warnings.length, 3);
-  assertSnapshot("cli_options/without_effect", warnings.join("\n"));
+  assertSnapshot(
+    import.meta.url,
+    "cli_options/without_effect",
+    warnings.join("\n"),
+  );
 });
 
 Deno.test("options: an alias and the original name mean the same", () => {
@@ -240,7 +244,11 @@ Deno.test("options: simulate rejects invalid combinations of flags", async () =>
   ];
   const parse = (args: string[]) =>
     parseSimulateOptions(["--program", "x.ts", ...args]);
-  assertSnapshot("cli_options/simulate_errors", await rejections(lines, parse));
+  assertSnapshot(
+    import.meta.url,
+    "cli_options/simulate_errors",
+    await rejections(lines, parse),
+  );
   await rejection(() => parseSimulateOptions(["-w", "echo"]));
 });
 
@@ -295,7 +303,7 @@ Deno.test("options: test rejects invalid flags with a reason", async () => {
     "-w lin-kv --allow-loss-on-kill",
   ];
   const text = await rejections(lines, (args) => parse(args.join(" ")));
-  assertSnapshot("cli_options/test_errors", text);
+  assertSnapshot(import.meta.url, "cli_options/test_errors", text);
   const unreadable = await rejection(() => parse("--nodes-file /nowhere"));
   assert.ok(unreadable.includes("/nowhere"));
 });
@@ -367,6 +375,7 @@ Deno.test("options: a fault script is read, and the replay command names its fil
       parse(`--fault-script ${file}`)
     );
     assertSnapshot(
+      import.meta.url,
       "cli_options/fault_script_errors",
       `${unknownNode}\n${unknownAction}`.replaceAll(file, "FILE"),
     );

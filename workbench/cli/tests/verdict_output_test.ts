@@ -66,7 +66,11 @@ for (
   Deno.test(`verdict output: ${name}`, async () => {
     const output = await simulate(args);
     assert.equal(output.code, code, output.text);
-    assertSnapshot(`cli_verdicts/${name}`, normalized(output.text));
+    assertSnapshot(
+      import.meta.url,
+      `cli_verdicts/${name}`,
+      normalized(output.text),
+    );
   });
 }
 

@@ -11,7 +11,7 @@ import { VirtualScheduler } from "../../../workbench/cluster/clock/scheduler.ts"
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /**
  * A node that replies to `init` after a delay, unless it is paused or killed.

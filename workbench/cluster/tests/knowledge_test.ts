@@ -15,7 +15,7 @@ import { simulate } from "../run/run.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const X = 100_000_123_456_789;
 const Y = 100_001_123_456_789;

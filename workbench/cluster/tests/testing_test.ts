@@ -12,7 +12,7 @@ import { TestCluster } from "../testing.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const { echo } = workloads.echo;
 const slow = message("slow", {}, { echo: json });

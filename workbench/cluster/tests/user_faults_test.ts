@@ -18,7 +18,7 @@ import { simulate } from "../run/run.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** Writes the documented examples to files and passes their paths to a test. */
 async function withExamples(

@@ -18,7 +18,7 @@ import { loadWorkload } from "../../../workbench/cluster/workloads/load.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const wanted: ExportRequirements<string> = {
   flag: "word",

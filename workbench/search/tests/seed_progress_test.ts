@@ -9,7 +9,7 @@ import {
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("seed timeout: a loop, a message storm, a long run and a slow check have different explanations", (t) => {
   const reach = { time: 1500, messages: 900, ofClients: 30, isOver: false };

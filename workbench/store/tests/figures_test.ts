@@ -7,7 +7,7 @@ import {
 import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const measured = {
   msgsPerOp: 31.5,

@@ -10,7 +10,7 @@ import {
 } from "../../../dev/test_support/system/stores.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /**
  * Reads the sample run after replacing some files. An undefined value deletes

@@ -7,7 +7,7 @@ import { until } from "../../../dev/test_support/system/processes.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 

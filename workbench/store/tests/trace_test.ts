@@ -9,7 +9,7 @@ import {
 } from "../../../dev/test_support/histories/history.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("trace: columns are aligned, and only active faults have an end line", (t) => {
   const journal = new Journal(true);

@@ -16,7 +16,7 @@ import { folderWith } from "../../../dev/test_support/system/files.ts";
 import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const ROOT = new URL("../../../", import.meta.url);
 const FLAGS = "-w broadcast --node-count 2 --time-limit 2";

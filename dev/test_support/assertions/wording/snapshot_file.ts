@@ -47,6 +47,6 @@ function formatText(text: string): string[] {
 /** Returns the project path of the snapshot file of a test file. */
 export function snapshotPathOf(testPath: string): string {
   return testPath
-    .replace(/^tests\//, "tests/snapshots/")
+    .replace(/(?<=^|\/)tests\//, "tests/snapshots/")
     .replace(/\.tsx?$/, ".snap");
 }

@@ -20,7 +20,7 @@ import {
 import { idsFrom } from "./buggy_nodes.ts";
 import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const ONE_STORE = "-w lin-kv --node-count 1 --concurrency 4n --rate 100";
 const STORES =

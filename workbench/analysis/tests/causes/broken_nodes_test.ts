@@ -24,7 +24,7 @@ import {
 } from "./buggy_nodes.ts";
 import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const BROADCAST = "-w broadcast --node-count 5 --rate 10 --latency 20";
 const COUNTER = "-w g-counter --node-count 3 --rate 30";

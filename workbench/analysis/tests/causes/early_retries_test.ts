@@ -14,7 +14,7 @@ import { type Messages } from "../../run/document.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const BROADCAST = "-w broadcast --node-count 5 --rate 10";
 

@@ -7,7 +7,7 @@ import { loadWording } from "../../../../dev/test_support/assertions/wording.ts"
 import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
 import { batcher, flooder } from "./gossip_nodes.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const LOAD = "-w broadcast --node-count 5 --rate 30 --latency 50 " +
   "--time-limit 4 --seed 2";

@@ -20,7 +20,7 @@ import { runOf } from "../../../../dev/test_support/runs/documents.ts";
 import { awaitsForever, broadcaster } from "./buggy_nodes.ts";
 import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const LOAD = "-w broadcast --node-count 5 --rate 10 --latency 20 " +
   "--time-limit 5 --seed lesson/1";

@@ -7,7 +7,7 @@ import { Recording } from "../../run/recording.ts";
 import { bandsOf } from "../../../viewer/diagram/bands.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const ms = 1e6;
 

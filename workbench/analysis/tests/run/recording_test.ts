@@ -6,7 +6,7 @@ import { type Op } from "../../../../checkers/history.ts";
 import { Recording } from "../../run/recording.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** Returns a recording of the given network events. */
 function record(

@@ -12,10 +12,10 @@ import {
   type Chunks,
   type FilePart,
   type FormatInfo,
-  HistoryError,
   readRecords,
   type Records,
 } from "../../../../checkers/formats/read.ts";
+import { HistoryError } from "../../../../checkers/formats/format.ts";
 import { convertRecords } from "../../../../checkers/formats/convert.ts";
 import {
   mergeRecords,

@@ -9,7 +9,11 @@ import { workloadSpecs } from "../../../cluster/workloads/mod.ts";
 import { type Workload } from "../../../cluster/workloads/workload.ts";
 import { type Judge } from "../../../../checkers/models/definition.ts";
 import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
-import * as schemas from "../../../../checkers/models/schemas.ts";
+import {
+  casRegister as casRegisterSchema,
+  listAppend as listAppendSchema,
+  rwRegister as rwRegisterSchema,
+} from "../../../../checkers/models/schemas.ts";
 import { type Schema } from "../../../../checkers/normalize/schema.ts";
 
 /** Returns the checks of a workload, given its name or file. */
@@ -23,9 +27,9 @@ export function judgeOfWorkload(name: string): Judge | undefined {
  * the models.
  */
 const schemaOf: Readonly<Record<string, Schema>> = {
-  "lin-kv": { ...schemas.casRegister, keys: "required", versions: false },
-  "txn-list-append": schemas.listAppend,
-  "txn-rw-register": schemas.rwRegister,
+  "lin-kv": { ...casRegisterSchema, keys: "required", versions: false },
+  "txn-list-append": listAppendSchema,
+  "txn-rw-register": rwRegisterSchema,
 };
 
 /**

@@ -13,6 +13,7 @@ export const readdirSync = real("readdirSync");
 export const readFileSync = real("readFileSync");
 export const realpathSync = real("realpathSync");
 export const renameSync = real("renameSync");
+export const rmdirSync = real("rmdirSync");
 
 /** The number of bytes that a stream reads at once, as in Node.js. */
 const CHUNK_SIZE = 1 << 16;

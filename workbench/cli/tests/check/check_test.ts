@@ -61,7 +61,7 @@ Deno.test("check: a valid history exits with 0, and an invalid one exits with 1 
   desk.write("good.jsonl", ...register(1)).write("bad.jsonl", ...register(9));
   const good = await desk.check("good.jsonl", "--no-report");
   assert.equal(good.code, 0, good.out + good.err);
-  assertSnapshot("cli_check/valid", normalized(good.out));
+  assertSnapshot(import.meta.url, "cli_check/valid", normalized(good.out));
   desk.write(
     "bad.jsonl",
     ...register(1),
@@ -70,9 +70,9 @@ Deno.test("check: a valid history exits with 0, and an invalid one exits with 1 
   );
   const bad = await desk.check("bad.jsonl");
   assert.equal(bad.code, 1, bad.out + bad.err);
-  assertSnapshot("cli_check/invalid", normalized(bad.out));
+  assertSnapshot(import.meta.url, "cli_check/invalid", normalized(bad.out));
   const verbose = await desk.check("bad.jsonl", "--verbose");
-  assertSnapshot("cli_check/verbose", normalized(verbose.out));
+  assertSnapshot(import.meta.url, "cli_check/verbose", normalized(verbose.out));
   const page = "store/latest/report.html";
   assert.match(
     Deno.readTextFileSync(`${desk.path}/${page}`),
@@ -101,7 +101,7 @@ Deno.test("check: several files print a line each and a total, and the worst ver
     "none.jsonl",
   );
   assert.equal(code, 2, out);
-  assertSnapshot("cli_check/many", normalized(out));
+  assertSnapshot(import.meta.url, "cli_check/many", normalized(out));
 });
 
 Deno.test("check: unusable input prints an error without a stack trace and exits with 2", async () => {
@@ -133,6 +133,7 @@ Deno.test("check: unusable input prints an error without a stack trace and exits
   desk.write("history.jsonl", ...register(1));
   messages.push(await rejection(() => checkCommand([desk.path])));
   assertSnapshot(
+    import.meta.url,
     "cli_check/errors",
     normalized(messages.join("\n"), desk.path),
   );

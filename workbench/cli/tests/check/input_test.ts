@@ -68,5 +68,9 @@ Deno.test("input: usage errors name their cause", async () => {
     assert.equal(code, 2);
     messages.push(normalized(err));
   }
-  assertSnapshot("cli_check/input_errors", messages.join("\n"));
+  assertSnapshot(
+    import.meta.url,
+    "cli_check/input_errors",
+    messages.join("\n"),
+  );
 });

@@ -21,6 +21,6 @@ Deno.test("check: a valid history that contradicts real-time order gets a note",
     return JSON.parse(out).notes;
   };
   const [note, ...others] = await notesFor(1);
-  assertSnapshot("cli_check/real_time", note);
+  assertSnapshot(import.meta.url, "cli_check/real_time", note);
   assert.deepEqual(await notesFor(2), others);
 });

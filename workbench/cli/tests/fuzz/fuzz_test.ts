@@ -99,7 +99,11 @@ Deno.test("fuzz: the output of each kind of search", () =>
       outputs.push(`$ fuzz ${flags}\n${portable(text)}`);
     }
     assert.ok(!existsSync(`${folder}/store/latest/report.html`));
-    await assertSnapshot("cli_fuzz/output", outputs.join("\n"));
+    await assertSnapshot(
+      import.meta.url,
+      "cli_fuzz/output",
+      outputs.join("\n"),
+    );
   }));
 
 Deno.test("fuzz: shards try different runs", () =>
@@ -186,5 +190,9 @@ Deno.test("fuzz: invalid command lines are rejected", async () => {
     () => parseFuzzOptions(["--program", "echo.ts"]),
     /-w is required/,
   );
-  await assertSnapshot("cli_fuzz/errors", await rejections(lines, run));
+  await assertSnapshot(
+    import.meta.url,
+    "cli_fuzz/errors",
+    await rejections(lines, run),
+  );
 });

@@ -7,7 +7,7 @@ import { type Program } from "../../../../lib/maelstrom.ts";
 import { parseTestOptions } from "../../../cli/commands/test.ts";
 import { simulate } from "../../run/run.ts";
 import { tries } from "../../../../dev/test_support/tries.ts";
-import { brokenNodes } from "../../../../dev/test_support/broken/basic_nodes.ts";
+import { brokenBasicNodes } from "../../../../dev/test_support/broken/basic_nodes.ts";
 
 /**
  * The number of seeds. The twin must pass with every seed, and the broken node
@@ -67,7 +67,7 @@ const trueCauses: Readonly<Partial<Record<string, string>>> = {
   "a counter only increases": "only-increments",
 };
 
-for (const { name, flags, broken, twin } of brokenNodes) {
+for (const { name, flags, broken, twin } of brokenBasicNodes) {
   Deno.test(`the broken node is caught: ${name}`, async () => {
     for (let seed = 0; seed < SEEDS; seed++) {
       const { valid, workload } = await run(broken, flags, seed);

@@ -16,7 +16,7 @@ import {
 } from "../../../../dev/test_support/evidence/findings.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 import {
-  brokenNodes,
+  brokenKafkaNodes,
   localCommits,
   longLogFlags,
 } from "../../../../dev/test_support/broken/kafka_cases.ts";
@@ -25,7 +25,7 @@ import {
   type Pair,
 } from "../../../../dev/test_support/broken/kafka_nodes.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 function run(program: Program, flags = "") {
   const args =
@@ -118,7 +118,7 @@ Deno.test("kafka: the final phase is long enough to poll a long log one message 
 
 for (
   const [name, { anomaly, program, flags = "", isAllowed }] of Object.entries(
-    brokenNodes,
+    brokenKafkaNodes,
   )
 ) {
   Deno.test(`kafka: ${name}: ${anomaly}`, async () => {
@@ -138,16 +138,17 @@ for (
 
 const beginnerBugs: Record<string, Program> = {
   "poll-ignores-offset": node((logs) => ({ read: (key) => logs.read(key, 0) })),
-  "poll-starts-early": brokenNodes["polls start one offset too early"].program,
+  "poll-starts-early":
+    brokenKafkaNodes["polls start one offset too early"].program,
   "poll-starts-late": node((logs) => ({
     read: (key, from) => logs.read(key, from + 1),
   })),
   "offsets-shifted": node((logs) => ({
     append: async (key, message) => await logs.append(key, message) + 1,
   })),
-  "changed-types": brokenNodes["numbers become strings"].program,
+  "changed-types": brokenKafkaNodes["numbers become strings"].program,
   "definite-error-took-effect":
-    brokenNodes["a rejected send takes effect"].program,
+    brokenKafkaNodes["a rejected send takes effect"].program,
 };
 
 for (const [cause, program] of Object.entries(beginnerBugs)) {
@@ -159,7 +160,7 @@ for (const [cause, program] of Object.entries(beginnerBugs)) {
 }
 
 Deno.test("kafka: polls that skip only sometimes are not diagnosed as off by one", async () => {
-  const { program } = brokenNodes["polls return the newest messages only"];
+  const { program } = brokenKafkaNodes["polls return the newest messages only"];
   const { workload } = await run(program, "--time-limit 3");
   assert.equal(findingTypes(workload)[0], "poll-skip");
   assert.equal(workload.findings?.[0].cause, undefined);

@@ -8,7 +8,7 @@ import { parseTestOptions } from "../../../cli/commands/test.ts";
 import { simulate } from "../../run/run.ts";
 import { proxy } from "../../../../dev/test_support/nodes/lin_kv_proxy.ts";
 import {
-  brokenNodes,
+  brokenLinKvNodes,
   singleNodeStore,
 } from "../../../../dev/test_support/broken/lin_kv_nodes.ts";
 
@@ -43,7 +43,7 @@ function run(program: Program, seed: string, ...flags: string[]) {
   );
 }
 
-for (const [name, program] of Object.entries(brokenNodes)) {
+for (const [name, program] of Object.entries(brokenLinKvNodes)) {
   Deno.test(`lin-kv: not linearizable: ${name}`, async () => {
     const { workload } = await run(program, "broken");
     assert.equal(workload.valid, false);

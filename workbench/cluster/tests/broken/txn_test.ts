@@ -14,9 +14,12 @@ import {
   brokenNodesOf,
   type Workload,
 } from "../../../../dev/test_support/broken/txn_cases.ts";
-import * as nodes from "../../../../dev/test_support/broken/txn_nodes.ts";
+import {
+  oneRegister,
+  scalars,
+} from "../../../../dev/test_support/broken/txn_nodes.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const workloads = {
   "txn-list-append": checkListAppend,
@@ -69,7 +72,7 @@ for (const workload of ["txn-list-append", "txn-rw-register"] as const) {
 
   Deno.test(`${workload}: a node that keeps its state in one lin-kv register is valid`, async () => {
     const result = await run(
-      nodes.oneRegister(),
+      oneRegister(),
       workload,
       // Duplication is off. If a successful cas were delivered twice and only
       // the second reply arrived, the node would apply the transaction twice.
@@ -84,7 +87,7 @@ for (const workload of ["txn-list-append", "txn-rw-register"] as const) {
 
 Deno.test("txn-list-append: a read that returns no list is invalid", async (t) => {
   const { valid, workload, history } = await run(
-    nodes.scalars(),
+    scalars(),
     "txn-list-append",
     "--rate 50 --time-limit 5",
   );

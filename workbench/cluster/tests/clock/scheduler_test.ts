@@ -7,7 +7,7 @@ import {
 } from "../../../../workbench/cluster/clock/scheduler.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("time queue: items are ordered by time and then by insertion, even after removals", () => {
   const step = fc.oneof(

@@ -21,7 +21,7 @@ import {
 
 // cspell:ignore safelost
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const perfect = {
   diskLatency: 1,

@@ -6,7 +6,7 @@ import {
 import { type Op } from "../../../../checkers/history.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 class Copy implements RevealedKafka {
   readonly logs = new Map<string, unknown[]>();

@@ -12,7 +12,7 @@ import {
 import { transactionHistory } from "../../../../dev/test_support/histories/history.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /**
  * Creates an invariant and a factory for fake nodes that report writes to it.

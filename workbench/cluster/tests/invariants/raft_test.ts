@@ -12,7 +12,7 @@ import {
 import { type Op } from "../../../../checkers/history.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const members = ["n0", "n1", "n2"];
 

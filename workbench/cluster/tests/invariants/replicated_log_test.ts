@@ -9,7 +9,7 @@ import {
 } from "../../../../workbench/cluster/invariants/state_machine.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** Creates a copy that has applied these entries, in segments of two. */
 function copy(entries: readonly unknown[], isReady = true): RevealedLog {

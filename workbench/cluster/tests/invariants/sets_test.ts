@@ -4,7 +4,7 @@ import { SetsInvariant } from "../../../../workbench/cluster/invariants/sets.ts"
 import { type History } from "../../../../checkers/history.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 function nodes({ isLasting = false } = {}) {
   const sets = new SetsInvariant();

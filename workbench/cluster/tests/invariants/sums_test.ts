@@ -4,7 +4,7 @@ import { SumsInvariant } from "../../../../workbench/cluster/invariants/sums.ts"
 import { type History, type Op } from "../../../../checkers/history.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 function nodes() {
   const sums = new SumsInvariant();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Invariants } from "../../../../workbench/cluster/invariants/invariants.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 type Write = [key: string, value: unknown, time: number, origin: string];
 

@@ -9,7 +9,7 @@ import { scriptsFor } from "./fault_scripts.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const nodes = ["n0", "n1", "n2"];
 

@@ -31,7 +31,7 @@ import {
   NUMBERS,
 } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 

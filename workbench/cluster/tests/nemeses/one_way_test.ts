@@ -20,7 +20,7 @@ import {
   NUMBERS,
 } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const ids = ["n0", "n1", "n2", "n3", "n4"];
 

@@ -37,7 +37,7 @@ import { trials } from "../../../../dev/test_support/tries.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 

@@ -9,7 +9,7 @@ import { VirtualScheduler } from "../../../../workbench/cluster/clock/scheduler.
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** Creates a network of `n0`, `n1` and `c0` that records arrivals. */
 function network(options: Partial<NetworkOptions> = {}) {

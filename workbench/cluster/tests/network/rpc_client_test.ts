@@ -5,7 +5,7 @@ import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
 import { simulate } from "../../run/run.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** Simulates one node that replies to `read` with the given fields. */
 async function simulateReply(answer: Record<string, unknown>) {

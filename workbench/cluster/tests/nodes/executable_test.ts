@@ -9,7 +9,7 @@ import { runTest } from "../../../../workbench/store/run.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /** Runs a node that never starts, and checks that the advice is reported. */
 async function adviceFor(text: string): Promise<string> {

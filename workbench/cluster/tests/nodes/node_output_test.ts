@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { parseEnvelope } from "../../../../workbench/cluster/nodes/node_output.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("node output: a line that is not a message is rejected with its likely cause", (t) => {
   const valid = '{"src": "n0", "dest": "c1", "body": {"type": "x"}}';

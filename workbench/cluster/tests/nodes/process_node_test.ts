@@ -14,7 +14,7 @@ import {
 
 // cspell:ignore grüße
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const lines = fileURLToPath(
   new URL("../../../../dev/test_support/nodes/lines.sh", import.meta.url),

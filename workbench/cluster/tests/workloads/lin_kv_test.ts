@@ -6,7 +6,7 @@ import { simulate } from "../../run/run.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const run = (flags: string) =>
   simulate(parseTestOptions(`--bin - -w lin-kv ${flags}`.split(" ")), linKv);

@@ -27,7 +27,7 @@ import { loadWording } from "../../../../dev/test_support/assertions/wording.ts"
 
 // cspell:ignore cuont
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const root = new URL("../../../../", import.meta.url);
 const workload = codeOf("docs/extending.md", "max_register.ts");

@@ -20,7 +20,7 @@ import { simulate } from "../../run/run.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 function isAccepted(workload: Workload, type: string, reply: unknown): boolean {
   const rpcs = new Map(Object.entries(workloads[workload]));

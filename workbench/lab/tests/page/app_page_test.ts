@@ -23,7 +23,7 @@ import {
 } from "../../../../dev/test_support/browser/lab.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 const broadcast =

@@ -13,7 +13,7 @@ import {
 } from "../../../../dev/test_support/browser/lab.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const flags = "-w broadcast --program lessons/broadcast/2_until_heard.ts " +
   "--node-count 5 --rate 10 --time-limit 5 --latency 20 --seed ring";

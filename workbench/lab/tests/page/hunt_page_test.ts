@@ -13,7 +13,7 @@ import {
 import { createHash } from "node:crypto";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /**
  * A run whose program sends each value once, so a lost message loses the value.

@@ -18,7 +18,7 @@ import {
 import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const NAME = "node.wasm";
 const ids = "-w unique-ids --node-count 3 --rate 30 --time-limit 5 " +

@@ -17,7 +17,7 @@ import tellAll from "../../../../lessons/broadcast/1_tell_all.ts";
 import { sequentialRunner } from "../../../../dev/test_support/runs/fuzzing.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const plan = planOf(
   "-w broadcast --program broadcast.ts --node-count 5 --time-limit 4 --seed s"

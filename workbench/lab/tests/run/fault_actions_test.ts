@@ -3,7 +3,7 @@ import { menuOf } from "../../run/fault_actions.ts";
 import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("fault actions: a link's menu includes the message in flight on that link", (t) => {
   const { messages } = lostValueRun();

@@ -4,7 +4,7 @@ import { LiveCluster } from "../../run/live_cluster.ts";
 import { liveCaption } from "../../run/live_caption.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const rims = (live: LiveCluster) =>
   live.moment().nodes.map(({ rim }) => Array.isArray(rim) ? rim : []);

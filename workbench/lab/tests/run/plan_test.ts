@@ -15,7 +15,7 @@ import { commandFor } from "../../../cluster/run/run_flags.ts";
 import { UsageError } from "../../../flags/flags.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const plan = planOf(
   "-w broadcast --program broadcast.ts --node-count 3 --seed x -- --durable"

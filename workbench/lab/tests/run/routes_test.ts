@@ -14,7 +14,7 @@ import { exercises } from "../../../../exercises/exercises.ts";
 import { lessons } from "../../../../lessons/lessons.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const planIn = async (hash: string) => {
   const place = await placeIn(hash);

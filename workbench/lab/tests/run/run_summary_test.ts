@@ -14,7 +14,7 @@ import {
 import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("run summary: the headline is the first finding or the number of lost values", () => {
   const findings = ["first", "second"].map((text) =>

@@ -11,7 +11,7 @@ import { type SimulatedRun } from "../../../cluster/run_options.ts";
 import { abortedVerdict, type Verdict } from "../../../search/verdict.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const { run } = planOf(
   "-w broadcast --program broadcast.ts --seed s -- --durable --max-wait 7"

@@ -9,7 +9,7 @@ import {
 } from "../../../../dev/test_support/system/stores.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const main = fileURLToPath(
   new URL("../../../../glomers.ts", import.meta.url),

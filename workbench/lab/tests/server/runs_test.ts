@@ -13,7 +13,7 @@ import {
 import { findingOf } from "../../../../dev/test_support/runs/documents.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const NEWER = "kafka/2026-11-26T030000.000Z-999999999";
 

@@ -13,7 +13,7 @@ import { loadWording } from "../../../../dev/test_support/assertions/wording.ts"
 
 // cspell:ignore fetc fpasswd
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const HOST = "127.0.0.1:8400";
 

@@ -16,7 +16,7 @@ import { simulate } from "../../../cluster/run/run.ts";
 import { triedOf } from "../../../../dev/test_support/tries.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const root = new URL("../../../../", import.meta.url);
 const read = (path: string) => readFileSync(new URL(path, root), "utf8");

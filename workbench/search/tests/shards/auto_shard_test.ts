@@ -3,7 +3,7 @@ import { detectShard } from "../../../../workbench/search/shards/auto_shard.ts";
 import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const shardFor = (variables: Readonly<Record<string, string>>) =>
   detectShard((name) => variables[name]);

@@ -12,7 +12,7 @@ import {
 import { faultOf, runOf } from "../../../../dev/test_support/runs/documents.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const unheard = { n0: ["n1"], n1: ["n0", "n2"], n2: ["n1"] };
 

@@ -19,7 +19,7 @@ import {
 } from "../../../../dev/test_support/runs/documents.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /**
  * A frame with one pixel per ms and 40 pixels per unit. The lanes and their gap

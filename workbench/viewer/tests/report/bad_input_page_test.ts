@@ -17,7 +17,7 @@ import {
 import { simulateAndStore } from "../../../../dev/test_support/browser/reports.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const HOSTILE = "</script><script>hacked = true</script><img src=x " +
   "onerror='hacked = true'><!--<script>";

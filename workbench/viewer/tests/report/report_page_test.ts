@@ -13,7 +13,10 @@ import {
 } from "../../../../lib/maelstrom.ts";
 import txn from "../../../../txn.ts";
 import uniqueIds from "../../../../unique_ids.ts";
-import * as txnNodes from "../../../../dev/test_support/broken/txn_nodes.ts";
+import {
+  oneRegister,
+  torn,
+} from "../../../../dev/test_support/broken/txn_nodes.ts";
 import forgetful from "../../../../dev/test_support/nodes/forgetful.ts";
 import { proxy } from "../../../../dev/test_support/nodes/lin_kv_proxy.ts";
 import { findLowContrastText } from "../../../../dev/test_support/browser/contrast.ts";
@@ -299,7 +302,7 @@ const sets = "--nemesis partition --nemesis-interval 2";
 const transactions = {
   flags: "--consistency-models read-committed --concurrency 4n --rate 20",
   right: txn,
-  broken: txnNodes.torn(),
+  broken: torn(),
 };
 
 const workloads: Readonly<Record<string, Pair>> = {
@@ -343,7 +346,7 @@ const workloads: Readonly<Record<string, Pair>> = {
     right: proxy((node) => node.linKv),
     broken: staleKv,
   },
-  "txn-list-append": { ...transactions, right: txnNodes.oneRegister() },
+  "txn-list-append": { ...transactions, right: oneRegister() },
   "txn-rw-register": {
     ...transactions,
     flags: `${transactions.flags}0 --key-count 4`,

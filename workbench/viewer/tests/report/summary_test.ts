@@ -21,7 +21,7 @@ import {
 } from "../../../../dev/test_support/runs/documents.ts";
 import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 /**
  * Returns a figure with a meaningless display name, so lookups must use its ID.

@@ -5,7 +5,7 @@ import { history, op } from "../../../../dev/test_support/histories/history.ts";
 import { show, testPage } from "../../../../dev/test_support/browser/pages.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 testPage(
   "values: without nodes, the view shows each value's outcome but no locations",

@@ -9,7 +9,7 @@ import {
 import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const load = "--node-count 3 --rate 50 --time-limit 6 --seed 1 " +
   "--nemesis partition --nemesis-interval 2";

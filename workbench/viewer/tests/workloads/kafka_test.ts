@@ -15,7 +15,7 @@ import {
 import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const flags = "-w kafka --node-count 2 --concurrency 2n --rate 100 " +
   "--time-limit 8 --latency 2 --seed broken";

@@ -7,7 +7,7 @@ import {
 } from "../../../../dev/test_support/runs/documents.ts";
 import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 Deno.test("requests: a bar shows the result, or the request if there is no result", (t) => {
   const read = operationOf({

@@ -8,7 +8,10 @@ import {
 import { compose } from "../../../analysis/run/compose.ts";
 import { checkListAppend } from "../../../../checkers/txn/list/list_append.ts";
 import { checkRwRegister } from "../../../../checkers/txn/register/rw_register.ts";
-import * as nodes from "../../../../dev/test_support/broken/txn_nodes.ts";
+import {
+  oneRegister,
+  torn,
+} from "../../../../dev/test_support/broken/txn_nodes.ts";
 import { transactionHistory } from "../../../../dev/test_support/histories/history.ts";
 import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
 
@@ -117,7 +120,7 @@ const flags = "--node-count 3 --concurrency 4n --seed a --time-limit 8";
 for (const workload of ["txn-list-append", "txn-rw-register"]) {
   Deno.test(`transactions: ${workload}: each anomaly of a broken node has reasons and marked micro-operations`, async () => {
     const { run, result } = await simulated(
-      nodes.torn(),
+      torn(),
       `-w ${workload} ${flags} --rate 100`,
     );
     assert.equal(result.workload.valid, false);
@@ -142,7 +145,7 @@ for (const workload of ["txn-list-append", "txn-rw-register"]) {
 
   Deno.test(`transactions: ${workload}: a correct node has no anomalies to draw`, async () => {
     const { run, result } = await simulated(
-      nodes.oneRegister(),
+      oneRegister(),
       `-w ${workload} ${flags} --rate 10`,
     );
     assert.equal(result.workload.valid, true, result.explanation.join());

@@ -15,7 +15,7 @@ import {
 import { loadWording } from "../../../../../dev/test_support/assertions/wording.ts";
 import * as nodes from "./buggy_nodes.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const COMMON = "--seed a --time-limit 6 --rate 5 --latency 20";
 const BROADCAST = "-w broadcast --node-count 3";

@@ -17,7 +17,7 @@ import {
   replicatedRegisters,
 } from "./buggy_nodes.ts";
 
-const wording = await loadWording(import.meta.url);
+const wording = loadWording(import.meta.url);
 
 const ONE_LOG = "-w kafka --node-count 1 --concurrency 2 --rate 100";
 const CLUSTER = "--node-count 2 --concurrency 2n --rate 100 --latency 10";

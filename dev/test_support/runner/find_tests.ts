@@ -1,0 +1,18 @@
+/**
+ * Finds the test files and snapshot files of all packages.
+ *
+ * @module
+ */
+import { filesBelow } from "../system/modules.ts";
+
+/** The folders that contain tests, at any depth. */
+const FOLDERS = ["tests/", "checkers/", "workbench/", "dev/"];
+
+const findFiles = (pattern: RegExp): string[] =>
+  FOLDERS.flatMap(filesBelow).filter((path) => pattern.test(path)).toSorted();
+
+/** Returns the sorted paths of all test files, relative to the project. */
+export const findTestFiles = (): string[] => findFiles(/_test\.tsx?$/);
+
+/** Returns the sorted paths of all `.snap` files, relative to the project. */
+export const findSnapshotFiles = (): string[] => findFiles(/\.snap$/);
