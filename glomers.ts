@@ -5,19 +5,11 @@
  *
  * @module
  */
-import { loadOrExit } from "./workbench/cli/quick_start/load.ts";
-import { tryQuickStart } from "./workbench/cli/quick_start/quick_start.ts";
-
-const load = <Module>(path: string): Promise<Module> =>
-  loadOrExit(new URL(path, import.meta.url));
+import { loadOrExit, tryQuickStart } from "@glomers/cli/quick-start";
 
 await tryQuickStart(Deno.args);
 
-const { runWorkbench } = await load<typeof import("./workbench/cli/main.ts")>(
-  "./workbench/cli/main.ts",
+const { runWorkbench } = await loadOrExit<typeof import("@glomers/cli")>(
+  import.meta.resolve("@glomers/cli"),
 );
-await runWorkbench(() =>
-  load<typeof import("./workbench/lab/server/lab.ts")>(
-    "./workbench/lab/server/lab.ts",
-  )
-);
+await runWorkbench(() => loadOrExit(import.meta.resolve("@glomers/lab")));

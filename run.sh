@@ -151,21 +151,15 @@ if ! has_deno; then
   fi
 fi
 
-# This configuration has only the four small packages needed to test a node.
-# The packages for reports are downloaded when the first report is written, and
-# Deno's bundler when the first history is checked.
-judge=$root/workbench/judge.json
-
 # Commands use this path when they print a command line for the user.
 export RUN_SH="$0"
 
-# Checks whether the working directory is part of an exercise project.
-in_project() {
-  folder=$(pwd -P)
-  until [ -e "$folder/glomers.json" ]; do
-    [ -n "$folder" ] || return 1
-    folder=${folder%/*}
-  done
+# Runs one of the project's modules in the caller's working directory.
+run_module() {
+  module=$root/$1
+  shift
+  exec deno run --quiet --frozen --allow-all --config "$root/deno.json" \
+    "$module" "$@"
 }
 
 case ${1-} in
@@ -184,22 +178,7 @@ deno | deno\ *)
   ;;
 workbench | workbench\ * | lab | lab\ *)
   [ "$1" = lab ] || shift
-  case ${1-} in
-  test | check | merge | clean) config=$judge ;;
-  *) config=$root/deno.json ;;
-  esac
-  # A history of transactions is kept as objects, so the collections that V8
-  # runs in a small heap free nothing. Registers and Kafka events are stored
-  # compactly and do not need a larger heap. The sizes are in MB, and the user's
-  # own flags take precedence.
-  case $* in
-  check\ *list-append* | check\ *rw-register*)
-    heap=--min-semi-space-size=32,--initial-old-space-size=256
-    export DENO_V8_FLAGS="${DENO_V8_FLAGS-$heap}"
-    ;;
-  esac
-  exec deno run --quiet --frozen --allow-all --config "$config" \
-    "$root/glomers.ts" "$@"
+  run_module glomers.ts "$@"
   ;;
 soak | soak\ * | mutants | mutants\ * | limits | limits\ * | \
   ladder | ladder\ * | scenarios | scenarios\ * | bench | bench\ *)
@@ -211,14 +190,9 @@ soak | soak\ * | mutants | mutants\ * | limits | limits\ * | \
   ;;
 compile)
   cd "$root"
-  exec deno run --quiet --frozen --allow-all --config "$judge" \
-    workbench/cli/commands/compile.ts bin
+  run_module workbench/cli/commands/compile.ts bin
   ;;
 *)
-  # In an exercise project, a stage is simulated, which needs all packages.
-  config=$judge
-  if in_project; then config=$root/deno.json; fi
-  exec deno run --quiet --frozen --allow-all --config "$config" \
-    "$root/workbench/cli/quick_start/challenges.ts" "$@"
+  run_module workbench/cli/quick_start/challenges.ts "$@"
   ;;
 esac

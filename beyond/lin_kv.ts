@@ -36,6 +36,7 @@ import {
   RoundTrip,
   RpcError,
   run,
+  type Shape,
   string,
   tuple,
 } from "../lib/maelstrom.ts";
@@ -45,13 +46,13 @@ import {
  * `to`.
  */
 export type Op = [f: string, key: unknown, value: unknown, to: unknown];
-export const op = tuple<Op>(string, json, json, json);
+export const op: Shape<Op> = tuple<Op>(string, json, json, json);
 const isWrite = ([f]: Op): boolean => f !== "read";
 type NumberedOp = [number: number, op: Op];
 
 /** An error code and its text, or `NO_ERROR` and the operation's result. */
 export type Result = [error: number, value: unknown];
-export const result = tuple<Result>(integer, json);
+export const result: Shape<Result> = tuple<Result>(integer, json);
 const NO_ERROR = -1;
 const abandoned: Result = [
   ErrorCode.timeout,
@@ -66,22 +67,27 @@ interface BatchResults {
  * A batch of one node's writes. Each write has a sequence number, and the
  * numbering begins again at 1 whenever the node restarts.
  */
-const batch = object({
+interface Batch {
   /**
    * The sender's node ID. A sender without a disk cannot count its restarts, so
    * it uses its incarnation ID instead, which changes on every restart.
    */
-  by: string,
+  readonly by: string;
   /** The number of times that the sender has started. */
-  life: natural,
+  readonly life: number;
   /**
    * The sequence number of the sender's oldest write in flight. The sender no
    * longer needs the results of earlier writes.
    */
+  readonly since: number;
+  readonly writes: NumberedOp[];
+}
+const batch: Shape<Batch> = object({
+  by: string,
+  life: natural,
   since: natural,
   writes: array(tuple<NumberedOp>(natural, op)),
 });
-type Batch = Of<typeof batch>;
 
 /** Client operations for the leader, sent directly or through a relay. */
 const forward = message("forward", {

@@ -178,4 +178,8 @@ interface RawJson {
   isRawJSON(value: unknown): boolean;
 }
 
-export const { rawJSON, isRawJSON } = JSON as typeof JSON & RawJson;
+const withRawJson = JSON as typeof JSON & RawJson;
+/** `JSON.rawJSON`. */
+export const rawJSON: RawJson["rawJSON"] = withRawJson.rawJSON;
+/** `JSON.isRawJSON`. */
+export const isRawJSON: RawJson["isRawJSON"] = withRawJson.isRawJSON;

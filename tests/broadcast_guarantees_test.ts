@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import broadcast from "../broadcast.ts";
 import { type Run, type VersionVector } from "../lib/maelstrom.ts";
-import { TestCluster } from "../workbench/cluster/testing.ts";
+import { TestCluster } from "@glomers/cluster/testing";
 
 /** The time within which all nodes converge after the last fault, in ms. */
 const RECOVERY = 10_000;

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
-import fc from "../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import broadcast from "../broadcast.ts";
 import { canonicalJson, type Node } from "../lib/maelstrom.ts";
-import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/cluster/run/run.ts";
-import { type Answer, TestCluster } from "../workbench/cluster/testing.ts";
-import { trials, triedOf } from "../dev/test_support/tries.ts";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { type Answer, TestCluster } from "@glomers/cluster/testing";
+import { trials, triedOf } from "@glomers/test-support";
 
 /** Runs the workload on 25 nodes under virtual time. */
 function workload(seed: string, ...flags: string[]) {
-  const options = parseTestOptions([
+  const options = parseRun([
     "-w",
     "broadcast",
-    "--bin",
+    "--program",
     "-",
     "--node-count",
     "25",

@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import counter from "../counter.ts";
-import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/cluster/run/run.ts";
-import { TestCluster } from "../workbench/cluster/testing.ts";
-import { tries } from "../dev/test_support/tries.ts";
-import { assertMentions } from "../dev/test_support/assertions/mentions.ts";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { TestCluster } from "@glomers/cluster/testing";
+import { assertMentions, tries } from "@glomers/test-support";
 
 function run(seed: number, flags: string) {
-  const args = ["--bin", "-", "--seed", `${seed}`, ...flags.split(" ")];
-  return simulate(parseTestOptions(args), counter);
+  const args = ["--program", "-", "--seed", `${seed}`, ...flags.split(" ")];
+  return simulate(parseRun(args), counter);
 }
 
 const FAULTS = "--nemesis partition,kill,pause --nemesis-interval 3 " +

@@ -1,17 +1,18 @@
 import assert from "node:assert/strict";
 import echo from "../echo.ts";
-import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/cluster/run/run.ts";
-import { TestCluster } from "../workbench/cluster/testing.ts";
-import { loadWording } from "../dev/test_support/assertions/wording.ts";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { TestCluster } from "@glomers/cluster/testing";
+import { loadWording } from "@glomers/test-support";
 import snapshots from "./snapshots/echo_test.snap" with { type: "text" };
 
 const wording = loadWording(import.meta.url, snapshots);
 
 Deno.test("echo: every request is answered at once, even during partitions", async () => {
-  const flags = "-w echo --bin - --node-count 3 --rate 50 --time-limit 10 " +
+  const flags =
+    "-w echo --program - --node-count 3 --rate 50 --time-limit 10 " +
     "--nemesis partition --nemesis-interval 2 --availability total --seed echo";
-  const result = await simulate(parseTestOptions(flags.split(" ")), echo);
+  const result = await simulate(parseRun(flags.split(" ")), echo);
   assert.equal(result.valid, true, result.explanation.join("\n"));
   assert.equal(result.latencies["1"], 0);
   assert.equal(result.net.servers.msgsPerOp, 0);

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import kafka from "../kafka.ts";
 import { type Body } from "../lib/maelstrom.ts";
-import { stringifyJson } from "../checkers/util/json.ts";
-import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { simulate } from "../workbench/cluster/run/run.ts";
-import { TestCluster } from "../workbench/cluster/testing.ts";
-import { tries } from "../dev/test_support/tries.ts";
+import { stringifyJson } from "@glomers/checkers/util";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { TestCluster } from "@glomers/cluster/testing";
+import { tries } from "@glomers/test-support";
 
 function run(seed: number, flags: string) {
-  const options = parseTestOptions([
+  const options = parseRun([
     "-w",
     "kafka",
-    "--bin",
+    "--program",
     "-",
     "--concurrency",
     "2n",
@@ -467,8 +467,8 @@ for (
   ]
 ) {
   Deno.test(`kafka: ${description} does not lose every slot to a busy writer`, async () => {
-    const options = parseTestOptions(
-      ("-w kafka --bin - --node-count 3 --concurrency 8n --time-limit 20 " +
+    const options = parseRun(
+      ("-w kafka --program - --node-count 3 --concurrency 8n --time-limit 20 " +
         "--rate 200 --latency 20 --nemesis-interval 4 --key-count 1 " +
         `--max-writes-per-key 10000 --recovers-within 5 ${flags}`).split(" "),
     );

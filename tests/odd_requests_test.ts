@@ -7,7 +7,7 @@
  * Peer messages are either correct or malformed. The solutions do not tolerate
  * Byzantine faults, so well-formed but false messages are not generated.
  */
-import fc from "../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import assert from "node:assert/strict";
 import gSet from "../beyond/g_set.ts";
 import broadcast from "../broadcast.ts";
@@ -25,9 +25,9 @@ import {
 } from "../lib/maelstrom.ts";
 import txn from "../txn.ts";
 import uniqueIds from "../unique_ids.ts";
-import { copyJson, stringifyJson } from "../checkers/util/json.ts";
-import { TestCluster } from "../workbench/cluster/testing.ts";
-import { tries } from "../dev/test_support/tries.ts";
+import { copyJson, stringifyJson } from "@glomers/checkers/util";
+import { TestCluster } from "@glomers/cluster/testing";
+import { tries } from "@glomers/test-support";
 
 // --------------------------------------------------------------- unusual JSON
 

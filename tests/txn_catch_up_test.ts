@@ -1,10 +1,7 @@
 /** A node of `txn.ts` that falls behind gets about one copy from each peer. */
 import assert from "node:assert/strict";
 import txn from "../txn.ts";
-import {
-  TestCluster,
-  type TestClusterOptions,
-} from "../workbench/cluster/testing.ts";
+import { TestCluster, type TestClusterOptions } from "@glomers/cluster/testing";
 
 const KEYS = 2000;
 /** A message of at least this many characters carries most of the keys. */

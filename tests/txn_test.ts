@@ -1,17 +1,16 @@
 import assert from "node:assert/strict";
 import { type RegisterOp } from "../lib/maelstrom.ts";
 import txn from "../txn.ts";
-import { faultCycles } from "../workbench/cluster/nemeses/by_name.ts";
-import { type Victim } from "../workbench/cluster/nemeses/nemesis.ts";
-import { parseTestOptions } from "../workbench/cli/commands/test.ts";
-import { Random } from "../workbench/cluster/clock/random.ts";
-import { simulate } from "../workbench/cluster/run/run.ts";
+import { faultCycles, type Victim } from "@glomers/cluster/faults";
+import { parseRun } from "@glomers/cluster/options";
+import { Random } from "@glomers/cluster";
+import { simulate } from "@glomers/cluster/run";
 import {
   type Answer,
   TestCluster,
   type TestClusterOptions,
-} from "../workbench/cluster/testing.ts";
-import { tries } from "../dev/test_support/tries.ts";
+} from "@glomers/cluster/testing";
+import { tries } from "@glomers/test-support";
 
 /** Parses reads and writes such as `r x` and `w x 1`. */
 function operations(text: string): RegisterOp[] {
@@ -356,10 +355,10 @@ for (
   Deno.test(`txn: ${models} under ${nemesis}, loss, duplication, reordering`, async () => {
     for (let seed = 0; seed < tries(5); seed++) {
       const result = await simulate(
-        parseTestOptions([
+        parseRun([
           "-w",
           "txn-rw-register",
-          "--bin",
+          "--program",
           "-",
           "--node-count",
           "5",
@@ -421,8 +420,8 @@ for (
 ) {
   Deno.test(`txn: total availability and read committed, ${name}`, async () => {
     const result = await simulate(
-      parseTestOptions(
-        `-w txn-rw-register --bin - --seed test ${flags} --concurrency 2n --rate 1000 --time-limit 6 --consistency-models read-committed --availability total --nemesis-interval 1.5`
+      parseRun(
+        `-w txn-rw-register --program - --seed test ${flags} --concurrency 2n --rate 1000 --time-limit 6 --consistency-models read-committed --availability total --nemesis-interval 1.5`
           .split(" "),
       ),
       txn,
@@ -436,9 +435,9 @@ for (
 Deno.test("txn: an idle node sends no more in a large cluster than in a cluster of ten", async () => {
   async function sentByEach(nodes: number): Promise<number> {
     const sentIn = async (seconds: number) => {
-      const flags = "-w txn-rw-register --bin - --seed test --rate 0.1 " +
+      const flags = "-w txn-rw-register --program - --seed test --rate 0.1 " +
         `--node-count ${nodes} --time-limit ${seconds}`;
-      const { net } = await simulate(parseTestOptions(flags.split(" ")), txn);
+      const { net } = await simulate(parseRun(flags.split(" ")), txn);
       return net.servers.sendCount;
     };
     return (await sentIn(8) - await sentIn(2)) / nodes;

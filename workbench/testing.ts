@@ -3,4 +3,4 @@
  *
  * @module
  */
-export * from "./cluster/testing.ts";
+export * from "@glomers/cluster/testing";

@@ -19,29 +19,9 @@ import { type Draft } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
 import { counted, displayValue, eventName } from "../findings/words.ts";
 import { type History, type Op, pairs } from "../history.ts";
-import { compare, integerOf, isInteger } from "../util/integers.ts";
+import { integerOf, isInteger } from "../util/integers.ts";
+import { acceptableSums, type Range } from "../util/sums.ts";
 import { stringifyJson } from "../util/json.ts";
-
-/** An inclusive range of consecutive sums. */
-export type Range = readonly [lower: bigint, upper: bigint];
-
-/**
- * Returns every total that results from adding a subset of `maybe` to
- * `definite`.
- */
-export function acceptableSums(
-  definite: bigint,
-  maybe: readonly bigint[],
-): Range[] {
-  let acceptable: Range[] = [[definite, definite]];
-  for (const delta of maybe) {
-    acceptable = merge([
-      ...acceptable,
-      ...acceptable.map(([a, b]): Range => [a + delta, b + delta]),
-    ]);
-  }
-  return acceptable;
-}
 
 /** An add that did not fail. */
 interface Add {
@@ -334,15 +314,4 @@ function outOfBoundsDraft(
     } returned ${read.value}, but the adds ` +
       `that had begun and did not fail allow only ${range}.`,
   );
-}
-
-/** Sorts ranges and merges those that overlap or are adjacent. */
-function merge(ranges: Range[]): Range[] {
-  const result: [bigint, bigint][] = [];
-  for (const [a, b] of ranges.sort((x, y) => compare(x[0], y[0]))) {
-    const last = result.at(-1);
-    if (last && a <= last[1] + 1n) last[1] = b > last[1] ? b : last[1];
-    else result.push([a, b]);
-  }
-  return result;
 }

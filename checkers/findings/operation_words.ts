@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ErrorCode } from "../../lib/errors.ts";
+import { ErrorCode } from "@glomers/maelstrom/basics";
 import { codeOf, isRefused, mentionsTimeout } from "../run/failures.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { valueAtKey } from "../util/keyed.ts";

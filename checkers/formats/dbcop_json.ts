@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { isObject } from "../../lib/shapes.ts";
+import { isObject } from "@glomers/maelstrom/basics";
 import {
   HistoryError,
   MAX_LENGTH,

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { isObject } from "../../lib/shapes.ts";
+import { isObject } from "@glomers/maelstrom/basics";
 import { EdnEndError, EdnError, EdnReader } from "./edn.ts";
 import { EdnScanner } from "./edn_scanner.ts";
 import {

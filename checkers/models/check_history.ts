@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { messageOf } from "../../lib/errors.ts";
-import { camel, type Flag } from "../../workbench/flags/flags.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { camel, type Flag } from "@glomers/flags";
 import { refuseDeepRecords } from "../formats/nesting.ts";
 import { formats } from "../formats/read.ts";
 import { type History } from "../history.ts";

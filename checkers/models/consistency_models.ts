@@ -1,5 +1,5 @@
 import { consistencyModelNames } from "../dependencies/consistency_models.ts";
-import { type Flag, someOf } from "../../workbench/flags/flags.ts";
+import { type Flag, someOf } from "@glomers/flags";
 
 /** The flag that selects the consistency models for transactions. */
 export const consistencyModels: Flag<readonly string[]> = someOf(

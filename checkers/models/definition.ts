@@ -5,7 +5,7 @@
  */
 import { type CheckResult } from "../result.ts";
 import { type CompactHistory } from "../compact/compact_history.ts";
-import { type Flags, type Values } from "../../workbench/flags/flags.ts";
+import { type Flags, type Values } from "@glomers/flags";
 import { type History } from "../history.ts";
 import { type Schemaless } from "../normalize/normalize.ts";
 import { examplesOf, type Schema } from "../normalize/schema.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Flags } from "../../workbench/flags/flags.ts";
+import { type Flags } from "@glomers/flags";
 import { type History } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
 import { byKey, looksKeyed } from "../util/keyed.ts";

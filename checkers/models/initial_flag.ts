@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Flag } from "../../workbench/flags/flags.ts";
+import { type Flag } from "@glomers/flags";
 import { parseJson, stringifyJson } from "../util/json.ts";
 
 /** The option value that allows each key to have a different initial value. */

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { quoted } from "../../workbench/flags/flags.ts";
+import { quoted } from "@glomers/flags";
 import { stringifyJson } from "../util/json.ts";
 import { type Inferred } from "../linearizability/initial_values.ts";
 import { type CheckResult } from "../result.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { camel } from "../../workbench/flags/flags.ts";
+import { camel } from "@glomers/flags";
 import { functionsOf } from "./definition.ts";
 import { judges } from "./by_name.ts";
 

@@ -17,7 +17,7 @@ import { checkSet } from "../sets/set.ts";
 import { checkSetFull } from "../sets/set_full.ts";
 import { checkG2, checkSequential } from "../workloads/g2_and_sequential.ts";
 import { checkUniqueIds } from "../workloads/unique_ids.ts";
-import { list, number, optional, toggle } from "../../workbench/flags/flags.ts";
+import { list, number, optional, toggle } from "@glomers/flags";
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { counterStarts } from "./counter_initial_values.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Flags } from "../../workbench/flags/flags.ts";
+import { type Flags } from "@glomers/flags";
 import { type History, NEMESIS, type Op, pairs } from "../history.ts";
 import { canonicalJson } from "../util/json.ts";
 import { byKey, looksKeyed } from "../util/keyed.ts";

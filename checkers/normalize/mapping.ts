@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { quoted } from "../../workbench/flags/flags.ts";
+import { quoted } from "@glomers/flags";
 import { fold, nameInPath, type Role, ROLES } from "../formats/field_names.ts";
 import { HistoryError } from "../formats/format.ts";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ErrorCode, errorName } from "../../lib/errors.ts";
+import { ErrorCode, errorName } from "@glomers/maelstrom/basics";
 import { fold } from "../formats/field_names.ts";
 import { isInteger } from "../util/integers.ts";
 import { type Meaning } from "./mapping.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isObject } from "../../lib/shapes.ts";
+import { isObject } from "@glomers/maelstrom/basics";
 import { type Fields } from "../formats/format.ts";
 import { floatText } from "../util/json.ts";
 

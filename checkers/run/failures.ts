@@ -1,4 +1,4 @@
-import { ErrorCode, errorName } from "../../lib/errors.ts";
+import { ErrorCode, errorName } from "@glomers/maelstrom/basics";
 import { seconds } from "../findings/words.ts";
 import { type History, NEMESIS, type Op, pairs } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { ErrorCode } from "../../lib/errors.ts";
+import { ErrorCode } from "@glomers/maelstrom/basics";
 import { codeOf } from "./failures.ts";
 import { exitReasonOf, faultPeriods } from "./faults.ts";
 import {

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { ErrorCode } from "../../lib/errors.ts";
+import { ErrorCode } from "@glomers/maelstrom/basics";
 import { eventStep } from "../findings/steps.ts";
 import { eventFact } from "../findings/facts.ts";
 import { type Draft, type Step } from "../findings/finding.ts";

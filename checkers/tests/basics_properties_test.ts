@@ -3,11 +3,11 @@
  * verdicts.
  */
 import assert from "node:assert/strict";
-import fc from "../../dev/test_support/fast_check.ts";
-import { checkCounter } from "../../checkers/counters/counter.ts";
-import { checkSetFull } from "../../checkers/sets/set_full.ts";
-import { checkUniqueIds } from "../../checkers/workloads/unique_ids.ts";
-import { type History, type Op, type OpType } from "../../checkers/history.ts";
+import fc from "@glomers/test-support/fast-check";
+import { checkCounter } from "../counters/counter.ts";
+import { checkSetFull } from "../sets/set_full.ts";
+import { checkUniqueIds } from "../workloads/unique_ids.ts";
+import { type History, type Op, type OpType } from "../history.ts";
 
 /** Builds a history of operations that do not overlap. */
 function sequential(

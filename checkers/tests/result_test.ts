@@ -8,18 +8,20 @@ import {
   formatMaelstromVerdict,
   toStoredResult,
   withStricterFindings,
-} from "../../checkers/result.ts";
-import { checkConvergence } from "../../checkers/txn/register/convergence.ts";
-import { checkSetFull } from "../../checkers/sets/set_full.ts";
-import { checkRwRegister } from "../../checkers/txn/register/rw_register.ts";
-import { toEdn } from "../../workbench/store/edn.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { type Node } from "../../lib/maelstrom.ts";
-import { parse } from "../../workbench/cli/commands/challenges/options.ts";
-import { textDraft } from "../../checkers/findings/build.ts";
-import { loadWording } from "../../dev/test_support/assertions/wording.ts";
-import { history, op } from "../../dev/test_support/histories/history.ts";
+} from "../result.ts";
+import { checkConvergence } from "../txn/register/convergence.ts";
+import { checkSetFull } from "../sets/set_full.ts";
+import { checkRwRegister } from "../txn/register/rw_register.ts";
+import { toEdn } from "@glomers/store";
+import {
+  parseChallengeRequest as parse,
+  parseTestOptions,
+} from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
+import { type Node } from "@glomers/maelstrom";
+import { textDraft } from "../findings/build.ts";
+import { loadWording } from "@glomers/test-support";
+import { history, op } from "@glomers/test-support/histories";
 
 const wording = loadWording(import.meta.url);
 

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { isObject } from "../../lib/shapes.ts";
+import { isObject } from "@glomers/maelstrom/basics";
 import { canonical, weakerThan } from "../dependencies/consistency_models.ts";
 import { uncheckable, UncheckableError } from "../findings/anomalies.ts";
 import { type Recheck } from "../findings/failed_writes.ts";

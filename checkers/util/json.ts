@@ -5,9 +5,14 @@
  *
  * @module
  */
-import { isRawJSON, parse, rawJSON, stringify } from "../../lib/json.ts";
+import {
+  isRawJSON,
+  parse,
+  rawJSON,
+  stringify,
+} from "@glomers/maelstrom/basics";
 
-export { canonicalJson } from "../../lib/json.ts";
+export { canonicalJson } from "@glomers/maelstrom/basics";
 
 /**
  * Patterns that detect floats in JSON text. `mayBeFloat` is a fast filter that

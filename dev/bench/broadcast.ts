@@ -5,25 +5,22 @@
  *
  * @module
  */
-import broadcast from "../../broadcast.ts";
-import { type Program } from "../../lib/maelstrom.ts";
+import { broadcast } from "@glomers/maelstrom/programs";
+import { type Program } from "@glomers/maelstrom";
 // Sends each value directly to every node, which gives the lowest possible
 // latency.
-import direct from "../test_support/nodes/forgetful.ts";
-import { median } from "../../checkers/result.ts";
+import { forgetful as direct } from "@glomers/test-support/nodes";
+import { median } from "@glomers/checkers/history";
 import {
   involvesClient,
   type Journal,
-} from "../../workbench/cluster/network/journal.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { type TestResult } from "../../workbench/cluster/run/test_result.ts";
-import { runTest } from "../../workbench/store/run.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
+  type TestResult,
+} from "@glomers/cluster";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { runTest } from "@glomers/store/run";
+import { simulate } from "@glomers/cluster/run";
 import { plotFrontier, type Point } from "./frontier.ts";
-import {
-  published,
-  quote,
-} from "../../workbench/cluster/workloads/published.ts";
+import { published, quote } from "@glomers/cluster/workloads";
 import { atMost, noTarget, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import counter from "../../counter.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
+import { counter } from "@glomers/maelstrom/programs";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
 import { atMost, noTarget, type Row } from "./row.ts";
 import { busiestNode, valid } from "./runs.ts";
 

@@ -4,9 +4,8 @@
  * @module
  */
 import { type Browser, type Page } from "playwright-core";
-import { median } from "../../checkers/result.ts";
-import { retryingBroadcast } from "../test_support/browser/retrying_broadcast.ts";
-import { type Site } from "../test_support/browser/site.ts";
+import { median } from "@glomers/checkers/history";
+import { retryingBroadcast, type Site } from "@glomers/test-support/browser";
 import { openPage } from "./page.ts";
 import { atMost, type Row } from "./row.ts";
 

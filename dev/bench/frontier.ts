@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { published } from "../../workbench/cluster/workloads/published.ts";
+import { published } from "@glomers/cluster/workloads";
 import * as panels from "./panels.ts";
 import { type PanelPoint } from "./panels.ts";
 

@@ -10,9 +10,9 @@ import { type Bug } from "../tools/mutants/bug.ts";
 import { mutants as allMutants } from "../tools/mutants/list.ts";
 import { ProjectCopy, root } from "../tools/mutants/planting.ts";
 import { subtleRaftBugs } from "../tools/mutants/subtle_raft.ts";
-import { median } from "../../checkers/result.ts";
-import { isFailure } from "../../workbench/search/fuzz/fuzzer.ts";
-import { SeedPool } from "../../workbench/search/seed_pool.ts";
+import { median } from "@glomers/checkers/history";
+import { isFailure } from "@glomers/search/fuzz";
+import { SeedPool } from "@glomers/search/pool";
 import { atLeast, noTarget, type Row } from "./row.ts";
 import {
   COMMON_LIMIT,
@@ -90,7 +90,7 @@ async function measureAll(bugs: readonly Bug[]): Promise<Map<Bug, Times>> {
     timeout: 60,
   });
   const lane = async () => {
-    await using copy = await ProjectCopy.create(["tools", "bench"]);
+    await using copy = await ProjectCopy.create();
     for (const bug of queue) {
       const times = await measure(bug, copy, control);
       results.set(bug, times);

@@ -4,17 +4,13 @@
  *
  * @module
  */
-import { median } from "../../checkers/result.ts";
-import kafka from "../../kafka.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { type TestResult } from "../../workbench/cluster/run/test_result.ts";
-import { runTest } from "../../workbench/store/run.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { type Op, pairs } from "../../checkers/history.ts";
-import {
-  published,
-  quote,
-} from "../../workbench/cluster/workloads/published.ts";
+import { median, type Op, pairs } from "@glomers/checkers/history";
+import { kafka } from "@glomers/maelstrom/programs";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { type TestResult } from "@glomers/cluster";
+import { runTest } from "@glomers/store/run";
+import { simulate } from "@glomers/cluster/run";
+import { published, quote } from "@glomers/cluster/workloads";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 import { busiestNode, valid } from "./runs.ts";
 

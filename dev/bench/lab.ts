@@ -5,15 +5,13 @@
  * @module
  */
 import { type Browser, type Page } from "playwright-core";
-import broadcast from "../../broadcast.ts";
-import { type Job, type Outcome } from "../../workbench/lab/run/protocol.ts";
-import { CHROMIUM, launch, skipped } from "../test_support/browser/chromium.ts";
-import { Site } from "../test_support/browser/site.ts";
-import { median } from "../../checkers/result.ts";
-import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
-import { LiveDocument } from "../../workbench/store/live_document.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { catalog } from "../../workbench/lab/site/lab_page.ts";
+import { broadcast } from "@glomers/maelstrom/programs";
+import { catalog, type Job, type Outcome } from "@glomers/lab/site";
+import { CHROMIUM, launch, Site, skipped } from "@glomers/test-support/browser";
+import { median } from "@glomers/checkers/history";
+import { parseRun } from "@glomers/cluster/options";
+import { LiveDocument } from "@glomers/store/document";
+import { simulate } from "@glomers/cluster/run";
 import { checkRows } from "./exercise_check.ts";
 import { openPage, pollPage } from "./page.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";

@@ -5,9 +5,9 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { median } from "../../checkers/result.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { runTest } from "../../workbench/store/run.ts";
+import { median } from "@glomers/checkers/history";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { runTest } from "@glomers/store/run";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

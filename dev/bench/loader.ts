@@ -6,10 +6,10 @@
  */
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { type SimulatedProgram } from "../../workbench/cluster/run/simulation.ts";
-import { loadProgramFile } from "../../workbench/search/program_file.ts";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
+import { type SimulatedProgram } from "@glomers/cluster/simulation";
+import { loadProgramFile } from "@glomers/search/worker";
 import { atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

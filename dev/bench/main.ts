@@ -9,15 +9,11 @@
  *
  * @module
  */
-import { runCommand } from "../../workbench/cli/command.ts";
-import {
-  Arguments,
-  type Command,
-  usage,
-} from "../../workbench/flags/arguments.ts";
-import { toggle, UsageError } from "../../workbench/flags/flags.ts";
-import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
-import { linesOf } from "../../checkers/util/lines.ts";
+import { runCommand } from "@glomers/cli";
+import { Arguments, type Command, usage } from "@glomers/flags/command";
+import { toggle, UsageError } from "@glomers/flags";
+import { RunError } from "@glomers/cluster/errors";
+import { linesOf } from "@glomers/checkers/util";
 import { updatePage } from "./results_page.ts";
 import { formatValue, type Row } from "./row.ts";
 

@@ -7,9 +7,9 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { type Program } from "../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
+import { type Program } from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
 import { atMost, noTarget, type Row } from "./row.ts";
 
 const area = "memory";

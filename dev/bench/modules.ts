@@ -6,15 +6,12 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { type Program } from "../../lib/maelstrom.ts";
-import {
-  buildProgram,
-  type BuiltProgram,
-} from "../../workbench/cli/build/build_program.ts";
-import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
-import { challenges } from "../../workbench/cluster/workloads/challenges.ts";
+import { type Program } from "@glomers/maelstrom";
+import { buildProgram, type BuiltProgram } from "@glomers/cli/commands";
+import { RunError } from "@glomers/cluster/errors";
+import { simulate } from "@glomers/cluster/run";
+import { parseRun } from "@glomers/cluster/options";
+import { challenges } from "@glomers/cluster/workloads";
 import eagerBroadcast from "./nodes/eager_broadcast.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 import { measure } from "./simulation.ts";

@@ -8,15 +8,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { Cluster } from "../../workbench/cluster/cluster.ts";
-import { Journal } from "../../workbench/cluster/network/journal.ts";
-import { Network } from "../../workbench/cluster/network/network.ts";
-import { ProcessNode } from "../../workbench/cluster/nodes/process_node.ts";
-import { Random } from "../../workbench/cluster/clock/random.ts";
-import { RpcClient } from "../../workbench/cluster/network/rpc_client.ts";
-import { RealScheduler } from "../../workbench/cluster/clock/scheduler.ts";
-import { StoredFile } from "../../workbench/store/store.ts";
-import { Watchdog } from "../../workbench/cluster/nodes/watchdog.ts";
+import {
+  Cluster,
+  Network,
+  RealScheduler,
+  RpcClient,
+} from "@glomers/cluster/simulation";
+import { Journal, Random } from "@glomers/cluster";
+import { ProcessNode } from "@glomers/cluster/run";
+import { StoredFile } from "@glomers/store";
+import { Watchdog } from "@glomers/cluster/system";
 import { atLeast, noTarget, type Row } from "./row.ts";
 
 const area = "network";

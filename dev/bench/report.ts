@@ -6,11 +6,15 @@
  */
 import { fileURLToPath } from "node:url";
 import { type Browser, type Page } from "playwright-core";
-import { median } from "../../checkers/result.ts";
-import { readStoredRun } from "../../workbench/store/stored_run.ts";
-import { CHROMIUM, launch, skipped } from "../test_support/browser/chromium.ts";
-import { simulateAndStore } from "../test_support/browser/reports.ts";
-import echo from "../../echo.ts";
+import { median } from "@glomers/checkers/history";
+import { readStoredRun } from "@glomers/store/report";
+import {
+  CHROMIUM,
+  launch,
+  simulateAndStore,
+  skipped,
+} from "@glomers/test-support/browser";
+import { echo } from "@glomers/maelstrom/programs";
 import flood from "./nodes/flood.ts";
 import { openPage, pollPage } from "./page.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { cpus } from "node:os";
-import { markdown as markdownTable } from "../../workbench/terminal/table.ts";
+import { markdown as markdownTable } from "@glomers/terminal";
 import { measuredAt } from "../tools/measured_at.ts";
 import { documented, type Selection } from "./documented.ts";
 import { formatValue, type Row } from "./row.ts";

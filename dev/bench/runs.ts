@@ -6,8 +6,8 @@
 import {
   involvesClient,
   type Journal,
-} from "../../workbench/cluster/network/journal.ts";
-import { type TestResult } from "../../workbench/cluster/run/test_result.ts";
+  type TestResult,
+} from "@glomers/cluster";
 
 /** Returns the result of a valid run, and throws for any other verdict. */
 export function valid<R extends Pick<TestResult, "valid" | "explanation">>(

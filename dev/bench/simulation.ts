@@ -7,18 +7,10 @@
  */
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import {
-  message,
-  type Node,
-  type Program,
-  string,
-} from "../../lib/maelstrom.ts";
-import {
-  type Challenge,
-  challenges,
-} from "../../workbench/cluster/workloads/challenges.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
+import { message, type Node, type Program, string } from "@glomers/maelstrom";
+import { type Challenge, challenges } from "@glomers/cluster/workloads";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
 import { atLeast, atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

@@ -3,11 +3,8 @@
  *
  * @module
  */
-import { markdown } from "../../workbench/terminal/table.ts";
-import {
-  type Published,
-  published,
-} from "../../workbench/cluster/workloads/published.ts";
+import { markdown } from "@glomers/terminal";
+import { type Published, published } from "@glomers/cluster/workloads";
 
 /** Returns the table of sources as Markdown. */
 export function sources(): string {

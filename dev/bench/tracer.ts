@@ -4,15 +4,14 @@
  *
  * @module
  */
-import { openTracer } from "../../workbench/cluster/tracer/open_tracer.ts";
+import { openTracer, simulate } from "@glomers/cluster/run";
 import {
   type RuntimeName,
   RUNTIMES,
   skipReason,
   tracedRun,
-} from "../test_support/system/traced.ts";
-import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
+} from "@glomers/test-support/system";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import { atLeast, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

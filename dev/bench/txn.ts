@@ -3,14 +3,11 @@
  *
  * @module
  */
-import txn from "../../txn.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { runTest } from "../../workbench/store/run.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import {
-  published,
-  quote,
-} from "../../workbench/cluster/workloads/published.ts";
+import { txn } from "@glomers/maelstrom/programs";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { runTest } from "@glomers/store/run";
+import { simulate } from "@glomers/cluster/run";
+import { published, quote } from "@glomers/cluster/workloads";
 import { atMost, noTarget, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

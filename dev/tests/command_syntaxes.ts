@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { syntax as bench } from "../../dev/bench/main.ts";
-import { command as lab } from "../../workbench/lab/server/lab.ts";
-import { syntax as ladder } from "../../dev/tools/ladder.ts";
-import { syntax as limits } from "../../dev/tools/limits.ts";
-import { syntax as mutants } from "../../dev/tools/mutants.ts";
-import { syntax as scenarios } from "../../dev/tools/scenarios.ts";
-import { syntax as soak } from "../../dev/tools/soak.ts";
-import { workbenchCommands } from "../../workbench/cli/command_table.ts";
-import { challengeSyntax } from "../../workbench/cli/commands/challenges/options.ts";
-import { type Command } from "../../workbench/flags/arguments.ts";
+import { syntax as bench } from "../bench/main.ts";
+import { command as lab } from "@glomers/lab";
+import { syntax as ladder } from "../tools/ladder.ts";
+import { syntax as limits } from "../tools/limits.ts";
+import { syntax as mutants } from "../tools/mutants.ts";
+import { syntax as scenarios } from "../tools/scenarios.ts";
+import { syntax as soak } from "../tools/soak.ts";
+import { workbenchCommands } from "@glomers/cli";
+import { challengeSyntax } from "@glomers/cli/commands";
+import { type Command } from "@glomers/flags/command";
 
 const modules = await Promise.all(
   workbenchCommands.flatMap(({ load }) => load?.() ?? []),

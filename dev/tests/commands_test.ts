@@ -1,16 +1,12 @@
 /** The table of commands, their help, and their usage errors. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { workbenchCommands } from "../../workbench/cli/command_table.ts";
-import { parseChallengeOptions } from "../../workbench/cli/commands/challenges/options.ts";
-import {
-  Arguments,
-  UnknownFlagError,
-  usage,
-} from "../../workbench/flags/arguments.ts";
+import { workbenchCommands } from "@glomers/cli";
+import { parseChallengeOptions } from "@glomers/cli/commands";
+import { Arguments, UnknownFlagError, usage } from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
-import { normalized } from "../test_support/system/command_output.ts";
-import { assertSnapshot } from "../test_support/assertions/snapshot.ts";
+import { normalized } from "@glomers/test-support/system";
+import { assertSnapshot } from "@glomers/test-support";
 
 // cspell:ignore simulat
 

@@ -2,9 +2,19 @@
  * Checks the tables, code, commands and links in the docs against the product.
  */
 import assert from "node:assert/strict";
-import { formatFindings } from "../../checkers/findings/text.ts";
-import { modelFlags } from "../../workbench/cli/commands/check/options.ts";
-import { languages } from "../../workbench/cli/project/languages.ts";
+import { formatFindings } from "@glomers/checkers/findings";
+import {
+  challengeTable as table,
+  languages,
+  modelFlags,
+  pagesWithParts,
+  parseChallengeRequest as parseChallenges,
+  parseFuzzOptions,
+  parseSimulateOptions,
+  parseTestOptions,
+  simulateSyntax,
+  testCommand,
+} from "@glomers/cli/commands";
 import {
   ErrorCode,
   errorName,
@@ -14,38 +24,26 @@ import {
   RpcError,
   string,
   workloads,
-} from "../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
-import { pagesWithParts } from "../../workbench/cli/commands/doc.ts";
-import {
-  parseSimulateOptions,
-  simulateSyntax,
-} from "../../workbench/cli/commands/simulate/options.ts";
-import {
-  command as testCommand,
-  parseTestOptions,
-} from "../../workbench/cli/commands/test.ts";
 import { parseLadderOptions } from "../tools/ladder.ts";
 import { parseLimitsOptions } from "../tools/limits.ts";
 import { parseMutantsOptions } from "../tools/mutants.ts";
 import { parseScenariosOptions } from "../tools/scenarios.ts";
-import { parseFuzzOptions } from "../../workbench/cli/commands/fuzz/options.ts";
 import { parseSoakOptions } from "../tools/soak.ts";
-import { acceptedNames, Arguments } from "../../workbench/flags/arguments.ts";
+import { acceptedNames, Arguments } from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
-import { workloadFlags } from "../../workbench/cluster/run/run_flags.ts";
-import { parse as parseChallenges } from "../../workbench/cli/commands/challenges/options.ts";
-import { table } from "../../workbench/cli/commands/challenges/table.ts";
-import { createServices } from "../../workbench/cluster/network/services.ts";
-import { Random } from "../../workbench/cluster/clock/random.ts";
-import { codeOf } from "../test_support/system/page_code.ts";
-import { check, readHistory } from "../../checkers/mod.ts";
-import { challenges } from "../../workbench/cluster/workloads/challenges.ts";
-import { InProcessSeeds } from "../test_support/runs/seeds.ts";
-import { shortHash } from "../../workbench/search/verdict.ts";
-import { replay, runTest } from "../../workbench/store/run.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
+import { workloadFlags } from "@glomers/cluster/options";
+import { createServices } from "@glomers/cluster/simulation";
+import { Random } from "@glomers/cluster";
+import { codeOf, filesBelow } from "@glomers/test-support/system";
+import { check, readHistory } from "@glomers/checkers";
+import { challenges } from "@glomers/cluster/workloads";
+import { InProcessSeeds } from "@glomers/test-support/runs";
+import { shortHash } from "@glomers/search";
+import { replay, runTest } from "@glomers/store/run";
+import { simulate } from "@glomers/cluster/run";
 import { mutants } from "../tools/mutants/list.ts";
 
 const root = new URL("../../", import.meta.url);
@@ -431,6 +429,8 @@ const pages = [
   "CONTRIBUTING.md",
   "CHANGELOG.md",
   "lessons/README.md",
+  ...["checkers/", "workbench/"].flatMap(filesBelow)
+    .filter((path) => path.endsWith("/README.md")),
   ...["docs", "docs/data"].flatMap((folder) =>
     [...Deno.readDirSync(new URL(folder, root))]
       .filter(({ name }) => name.endsWith(".md"))
@@ -518,6 +518,7 @@ function checkCommand(page: string, line: readonly string[]): void {
     assert.ok(verb === "test" || verb === "check", verb);
     if (file.startsWith("mine/")) return; // The reader creates this file.
     assert.equal(verb, "test");
+    if (Deno.statSync(new URL(file, root)).isDirectory) return;
     const words = /--filter "(.*)"/.exec(args.join(" "))?.[1] ?? "";
     assert.ok(/^Deno\.test\(.*/m.test(read(file)), `no test in ${file}`);
     assert.ok(read(file).includes(words), `no test of ${words} in ${file}`);
@@ -706,6 +707,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "filter",
     "dry-run",
     "set-version",
+    "allow-slow-types",
     "version",
     "global",
     "allow-all",
@@ -739,7 +741,7 @@ Deno.test("docs: the files and folders that the overview pages mention exist", (
   for (const page of ["README.md", "CONTRIBUTING.md", "docs/architecture.md"]) {
     for (
       const [, path] of prose(page).matchAll(
-        /`((?:lib|workbench|tests|bench|docs)\/[\w./]*)`/g,
+        /`((?:lib|checkers|workbench|tests|dev|docs)\/[\w./]*)`/g,
       )
     ) {
       assert.ok(Deno.statSync(new URL(path, root)), `${page}: ${path}`);
@@ -747,24 +749,13 @@ Deno.test("docs: the files and folders that the overview pages mention exist", (
   }
 });
 
-Deno.test("docs: the architecture page lists files in the right folders", () => {
-  const items = prose("docs/architecture.md").split(/\n(?=- |\n)/)
-    .map((item) => /^- `([\w/]+\/)`: (.*)$/s.exec(item))
-    .filter((match) => match !== null);
-  assert.ok(items.length >= 8);
-  for (const [, folder, text] of items) {
-    for (const [, name] of text.matchAll(/`(\w+(?:\/|\.ts))`/g)) {
-      const paths = [`${folder}${name}`, name];
-      const isThere = paths.some((path) => {
-        try {
-          return Deno.statSync(new URL(path, root));
-        } catch {
-          return false;
-        }
-      });
-      assert.ok(isThere, `docs/architecture.md: no ${name} in ${folder}`);
-    }
-  }
+Deno.test("docs: the architecture page describes every package", () => {
+  const page = prose("docs/architecture.md");
+  const { workspace }: { workspace: string[] } = JSON.parse(read("deno.json"));
+  assert.deepEqual(
+    workspace.filter((folder) => !page.includes(`**\`${folder.slice(2)}/\`**`)),
+    [],
+  );
 });
 
 Deno.test("docs: no list is split by an empty line", () => {

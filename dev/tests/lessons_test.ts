@@ -8,21 +8,17 @@ import {
   claimArguments,
   type Figures,
   type Lesson,
+  lessons,
   seedOf,
   type Step,
-} from "../../lessons/lesson.ts";
-import { lessons } from "../../lessons/lessons.ts";
-import { type Program } from "../../lib/maelstrom.ts";
-import { parseSimulateOptions } from "../../workbench/cli/commands/simulate/options.ts";
-import { formatFaultScript } from "../../workbench/cluster/nemeses/fault_script.ts";
-import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
-import {
-  kindsOf,
-  type TestResult,
-} from "../../workbench/cluster/run/test_result.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
-import { tries } from "../test_support/tries.ts";
+} from "@glomers/maelstrom/lessons";
+import { type Program } from "@glomers/maelstrom";
+import { parseSimulateOptions } from "@glomers/cli/commands";
+import { formatFaultScript } from "@glomers/cluster/faults";
+import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
+import { kindsOf, type TestResult } from "@glomers/cluster";
+import { simulate } from "@glomers/cluster/run";
+import { tries } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const read = (path: string) => readFileSync(root + path, "utf8");

@@ -5,7 +5,8 @@ import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { TRIES_ALL } from "../test_support/tries.ts";
+import { TRIES_ALL } from "@glomers/test-support";
+import config from "../../deno.json" with { type: "json" };
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
@@ -20,29 +21,21 @@ const copied = [
   "deno.lock",
   "dev/tools/lint_programs.ts",
   "dev/tools/lint_style.ts",
-  "workbench/viewer/deno.json",
-  "workbench/lab/deno.json",
+  ...config.workspace.map((folder) => `${folder}/deno.json`),
 ];
-const folders = [
-  "lib",
-  "checkers",
-  "workbench",
-  "viewer",
-  "lab",
-  "package",
-  "lessons",
-  "exercises",
-  "beyond",
-  "bench",
-  "tools",
-  "docs",
-];
+const folders = ["lib", "beyond", "tests/lib", "tests/beyond"];
+const exported = [".", ...config.workspace].flatMap((folder) => {
+  const { exports = {} } = JSON.parse(
+    Deno.readTextFileSync(`${root}${folder}/deno.json`),
+  );
+  return Object.values<string>(exports).map((file) => `${folder}/${file}`);
+});
 const files = {
-  "echo.ts": "export {};\n",
   ...Object.fromEntries(
-    folders.map((folder) => [`${folder}/stub.ts`, "export {};\n"]),
+    ["echo.ts", ...folders.map((folder) => `${folder}/stub.ts`), ...exported]
+      .map((file) => [file, "export {};\n"]),
   ),
-  "tests/all.ts": 'Deno.test("this passes", () => {});\n',
+  "tests/echo_test.ts": 'Deno.test("this passes", () => {});\n',
   "mine/right_test.ts": 'Deno.test("this passes, too", () => {});\n',
   "mine/careless_test.ts": careless,
 };

@@ -1,127 +1,153 @@
 /**
- * Checks the layering of the code. A module may import only from its own layer
- * or a lower one, and there are no import cycles.
+ * Checks the boundaries of the workspace's packages. A package imports another
+ * only by name, and neither modules nor packages depend on each other in a
+ * cycle.
  */
 import assert from "node:assert/strict";
-import { importsOf, modulesBelow } from "../test_support/system/modules.ts";
+import {
+  importsOf,
+  modulesBelow,
+  specifiersOf,
+} from "@glomers/test-support/system";
+import root from "../../deno.json" with { type: "json" };
+
+const ROOT = new URL("../../", import.meta.url);
+
+const read = (path: string): string =>
+  Deno.readTextFileSync(new URL(path, ROOT));
+
+/** The folders of the packages, longest first. The root package is last. */
+const packages: readonly string[] = [
+  ...root.workspace.map((folder) => `${folder.slice("./".length)}/`)
+    .toSorted((a, b) => b.length - a.length),
+  "",
+];
+
+const packageOf = (path: string): string =>
+  packages.find((folder) => path.startsWith(folder))!;
+
+const modules: readonly string[] = [
+  "",
+  ...["beyond", "checkers", "dev", "exercises", "lessons", "lib", "tests"]
+    .map((folder) => `${folder}/`),
+  "workbench/",
+].flatMap(modulesBelow);
+
+const known: ReadonlySet<string> = new Set(modules);
+
+const isTest = (path: string): boolean => /(^|\/)tests\//.test(path);
 
 /**
- * The path prefixes of each layer, lowest first. The longest matching prefix
- * wins, so a folder's entry point can be above the rest of the folder.
+ * Returns whether an import is the one exception to the rule. A node program
+ * runs without configuration, so it must import the library by its path.
  */
-const levels = {
-  "node library": ["lib/", "lib/blocks/", "lib/maelstrom.ts"],
-  "programs": ["", "beyond/", "lessons/", "exercises/"],
-  "checkers": [
-    "checkers/",
-    "checkers/formats/",
-    "checkers/normalize/",
-    "checkers/models/",
-    "checkers/mod.ts",
-  ],
-  "viewer": ["workbench/viewer/"],
-  "workbench": [
-    "workbench/cluster/",
-    "workbench/cluster/workloads/",
-    "workbench/bundles/",
-    "workbench/store/",
-    "workbench/cluster/run/",
-    "workbench/search/",
-    "workbench/search/fuzz/",
-    "workbench/",
-    "workbench/cli/",
-  ],
-  "the lab": ["workbench/lab/"],
-  "tools for maintainers": ["dev/tools/"],
-  "all commands": ["glomers.ts"],
-};
-const parts = Object.values(levels).flat();
+const isProgramImport = (importer: string, target: string): boolean =>
+  /\/(nodes|programs)\//.test(importer) &&
+  /^(lib\/maelstrom|beyond\/\w+|\w+)\.ts$/.test(target);
 
-/** Returns the position of a module in the layer order. */
-function heightOf(path: string): number {
-  const lengths = parts.map((part) => path.startsWith(part) ? part.length : -1);
-  return lengths.indexOf(Math.max(...lengths));
+/** Returns a message for each import that uses a path into another package. */
+function intrusions(importer: string, specifiers: readonly string[]): string[] {
+  return specifiers
+    .filter((specifier) => specifier.startsWith("."))
+    .map((specifier) => new URL(specifier, new URL(importer, ROOT)).href)
+    .map((url) => url.slice(ROOT.href.length))
+    // Programs that are quoted in a test can import files that do not exist.
+    .filter((target) => known.has(target))
+    .filter((target) => packageOf(target) !== packageOf(importer))
+    .filter((target) => !isProgramImport(importer, target))
+    .map((target) =>
+      `${importer} imports ${target} by its path. Import it from an entry ` +
+      `point that ${packageOf(target)}deno.json exports.`
+    );
 }
 
-/** Returns whether an import refers to a project file rather than a package. */
-const isOurs = (path: string) => /\.tsx?$/.test(path);
+type Graph = ReadonlyMap<string, readonly string[]>;
 
-type Imports = ReadonlyMap<string, readonly string[]>;
-
-/** Returns an error message for each import from a higher layer. */
-const upwards = (imports: Imports): string[] =>
-  [...imports].flatMap(([path, targets]) =>
-    targets.filter((target) =>
-      isOurs(target) && heightOf(target) > heightOf(path)
-    ).map((
-      target,
-    ) =>
-      `${path} imports ${target}, which is in a higher layer. Move the ` +
-      `shared code down, or have ${target} pass it in.`
-    )
-  );
-
-/** Returns an import cycle, or an empty list if there is none. */
-function cycle(imports: Imports): string[] {
+/** Returns a cycle in a graph, or an empty list if there is none. */
+function cycleIn(graph: Graph): string[] {
   const done = new Set<string>();
-  const visit = (path: string, way: readonly string[]): string[] => {
-    if (way.includes(path)) return [...way.slice(way.indexOf(path)), path];
-    if (done.has(path)) return [];
-    for (const next of imports.get(path) ?? []) {
-      const found = visit(next, [...way, path]);
+  const visit = (node: string, path: readonly string[]): string[] => {
+    if (path.includes(node)) return [...path.slice(path.indexOf(node)), node];
+    if (done.has(node)) return [];
+    for (const next of graph.get(node) ?? []) {
+      const found = visit(next, [...path, node]);
       if (found.length > 0) return found;
     }
-    done.add(path);
+    done.add(node);
     return [];
   };
-  for (const path of imports.keys()) {
-    const found = visit(path, []);
+  for (const node of graph.keys()) {
+    const found = visit(node, []);
     if (found.length > 0) return found;
   }
   return [];
 }
 
-const ours = [
-  "",
-  "dev/package/",
-  "dev/bench/",
-  ...parts.filter((part) => part.endsWith("/")),
-];
-const imports: Imports = new Map(
-  ours.flatMap(modulesBelow).map((path) => [path, importsOf(path)]),
+const sources: Graph = new Map(
+  modules.filter((path) => !isTest(path)).map((path) => [
+    path,
+    importsOf(path).filter((target) => known.has(target)),
+  ]),
 );
 
-Deno.test("modules: no module imports from a higher layer", () => {
-  const lower = [...imports].filter(([path]) =>
-    !/^(package|bench)\//.test(path)
+Deno.test("packages: no import reaches into another package", () => {
+  assert.deepEqual(
+    modules.flatMap((path) => intrusions(path, specifiersOf(path))),
+    [],
   );
-  assert.ok(imports.get("workbench/store/run.ts")?.includes("lib/errors.ts"));
-  assert.deepEqual(upwards(new Map(lower)), []);
 });
 
-Deno.test("modules: an import from a higher layer is reported", () => {
-  const lab = new Map([["viewer/a.ts", ["lib/node.ts", "lab/b.ts"]]]);
-  assert.deepEqual(upwards(lab), [
-    "viewer/a.ts imports lab/b.ts, which is in a higher layer. Move the " +
-    "shared code down, or have lab/b.ts pass it in.",
-  ]);
-  const door = new Map([["lib/node.ts", ["lib/maelstrom.ts"]]]);
-  assert.equal(upwards(door).length, 1);
+Deno.test("packages: a path into another package is reported", () => {
+  const importer = "workbench/viewer/report/report.tsx";
+  assert.deepEqual(
+    intrusions(importer, ["./summary.ts", "@glomers/flags"]),
+    [],
+  );
+  for (const path of ["../../flags/api/mod.ts", "../../../lib/maelstrom.ts"]) {
+    assert.equal(intrusions(importer, [path]).length, 1, path);
+  }
+});
+
+Deno.test("packages: they depend on each other in one direction", () => {
+  // The root package also has the command and the documented import paths,
+  // which are above all other packages.
+  const isFacade = (path: string): boolean =>
+    packageOf(path) === "" && /^(glomers\.ts|workbench\/)/.test(path);
+  const graph = new Map(packages.map((folder) => [
+    folder,
+    [...sources]
+      .filter(([path]) => packageOf(path) === folder && !isFacade(path))
+      .flatMap(([, targets]) => targets.map(packageOf))
+      .filter((target) => target !== folder),
+  ]));
+  assert.ok(graph.get("workbench/viewer/")?.includes("workbench/analysis/"));
+  assert.deepEqual(cycleIn(graph), []);
+});
+
+Deno.test("packages: every entry point has a module comment", () => {
+  const entryPoints = packages.flatMap((folder) => {
+    const { exports = {} } = JSON.parse(read(`${folder}deno.json`));
+    return Object.values<string>(exports).map((file) => folder + file);
+  });
+  assert.ok(entryPoints.length > packages.length);
+  assert.deepEqual(
+    entryPoints.filter((path) => !read(path).includes("@module")),
+    [],
+  );
 });
 
 Deno.test("modules: there are no import cycles, even for types", () => {
-  assert.deepEqual(cycle(imports), []);
+  assert.deepEqual(cycleIn(sources), []);
 });
 
 Deno.test("modules: a cycle of two modules is detected", () => {
-  const imports = new Map([["a", ["b"]], ["b", ["c"]], ["c", ["b"]]]);
-  assert.deepEqual(cycle(imports), ["b", "c", "b"]);
+  const graph = new Map([["a", ["b"]], ["b", ["c"]], ["c", ["b"]]]);
+  assert.deepEqual(cycleIn(graph), ["b", "c", "b"]);
 });
 
 Deno.test("property tests import fast-check through the module that seeds it", () => {
-  const importers = modulesBelow("tests/")
-    .filter((path) =>
-      importsOf(path).some((name) => /(^|\/)fast-check$/.test(name))
-    );
-  assert.deepEqual(importers, ["dev/test_support/fast_check.ts"]);
+  assert.deepEqual(
+    modules.filter((path) => specifiersOf(path).includes("fast-check")),
+    ["dev/test_support/fast_check.ts"],
+  );
 });

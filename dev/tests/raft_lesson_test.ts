@@ -4,12 +4,11 @@
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { pairs } from "../../checkers/history.ts";
-import { claimArguments, seedOf } from "../../lessons/lesson.ts";
-import { raft } from "../../lessons/raft/lesson.ts";
-import { type LogChange } from "../../workbench/cluster/revealed_logs/log_records.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
+import { pairs } from "@glomers/checkers/history";
+import { claimArguments, raft, seedOf } from "@glomers/maelstrom/lessons";
+import { type LogChange } from "@glomers/cluster";
+import { simulate } from "@glomers/cluster/run";
+import { parseRun } from "@glomers/cluster/options";
 
 const root = new URL("../../", import.meta.url);
 

@@ -5,10 +5,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { maintainerCommands } from "../../workbench/cli/command_table.ts";
-import { normalized } from "../test_support/system/command_output.ts";
-import { assertSnapshot } from "../test_support/assertions/snapshot.ts";
-import { lineIn } from "../test_support/system/processes.ts";
+import { maintainerCommands } from "@glomers/cli";
+import { lineIn, normalized } from "@glomers/test-support/system";
+import { assertSnapshot } from "@glomers/test-support";
 
 // cspell:ignore cuont frobnicate seedz tset
 
@@ -272,7 +271,6 @@ async function copyOfProject(machine: Machine): Promise<string> {
   });
   await Deno.copyFile(join(ROOT, "run.sh"), join(project, "run.sh"));
   await Deno.writeTextFile(join(project, "deno.json"), "{}");
-  await Deno.writeTextFile(join(project, "workbench/judge.json"), "{}");
   await Deno.writeTextFile(
     join(project, "workbench/cli/quick_start/challenges.ts"),
     `const { stdout } = await new Deno.Command("/usr/bin/env", {
@@ -511,15 +509,3 @@ Deno.test("echo.ts: the shebang starts the node, which exits when stdin closes",
       body: { type: "init_ok", in_reply_to: 1 },
     });
   }));
-
-Deno.test("run.sh: judge.json uses the project's versions and omits the large packages", () => {
-  const importsIn = (file: string): Record<string, string> =>
-    JSON.parse(Deno.readTextFileSync(`${ROOT}/${file}`)).imports;
-  const all = importsIn("deno.json");
-  const judge = importsIn("workbench/judge.json");
-  for (const [name, version] of Object.entries(judge)) {
-    assert.equal(version, all[name], name);
-  }
-  const large = ["echarts", "typescript", "playwright-core", "core-js/"];
-  assert.deepEqual(large.filter((name) => Object.hasOwn(judge, name)), []);
-});

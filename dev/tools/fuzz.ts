@@ -4,17 +4,16 @@
  *
  * @module
  */
-import { UsageError } from "../../workbench/flags/flags.ts";
-import { runCommand } from "../../workbench/cli/command.ts";
-import { command as fuzz } from "../../workbench/cli/commands/fuzz/fuzz.ts";
-import { fuzzFlags } from "../../workbench/cli/commands/fuzz/options.ts";
-import { say } from "../../workbench/terminal/print.ts";
+import { UsageError } from "@glomers/flags";
+import { runCommand } from "@glomers/cli";
+import { fuzzCommand as fuzz, fuzzFlags } from "@glomers/cli/commands";
+import { say } from "@glomers/terminal";
 import {
   Arguments,
   argumentsFor,
   type Command,
   usage,
-} from "../../workbench/flags/arguments.ts";
+} from "@glomers/flags/command";
 import { fuzzTargets } from "./fuzz_targets.ts";
 
 const { duration, runs, seed, shard } = fuzzFlags;

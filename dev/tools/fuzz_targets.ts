@@ -5,8 +5,7 @@
  *
  * @module
  */
-import { parseSearchSpace } from "../../workbench/search/fuzz/fuzz_flags.ts";
-import { type SearchSpace } from "../../workbench/search/fuzz/search_space.ts";
+import { parseSearchSpace, type SearchSpace } from "@glomers/search/fuzz";
 
 /** A solution in one configuration. */
 export interface FuzzTarget {

@@ -5,25 +5,21 @@
  *
  * @module
  */
-import listAppend from "../../beyond/list_append.ts";
-import { number } from "../../workbench/flags/flags.ts";
-import { runCommand } from "../../workbench/cli/command.ts";
-import {
-  Arguments,
-  type Command,
-  usage,
-} from "../../workbench/flags/arguments.ts";
+import { listAppend } from "@glomers/maelstrom/programs";
+import { number } from "@glomers/flags";
+import { runCommand } from "@glomers/cli";
+import { Arguments, type Command, usage } from "@glomers/flags/command";
 import { seedPrefixFlag } from "./table_flags.ts";
 import {
   commandOnPage,
   parseRun,
-} from "../../workbench/cluster/run/run_flags.ts";
-import { Progress } from "../../workbench/terminal/progress.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
-import { type Answer, TestCluster } from "../../workbench/cluster/testing.ts";
-import { SeedPool } from "../../workbench/search/seed_pool.ts";
-import { type SeedJob, type Verdict } from "../../workbench/search/verdict.ts";
+  type SimulatedRun,
+} from "@glomers/cluster/options";
+import { Progress } from "@glomers/terminal/streams";
+import { simulate } from "@glomers/cluster/run";
+import { type Answer, TestCluster } from "@glomers/cluster/testing";
+import { SeedPool } from "@glomers/search/pool";
+import { type SeedJob, type Verdict } from "@glomers/search";
 import { measuredAt } from "./measured_at.ts";
 
 const commandFlags = {

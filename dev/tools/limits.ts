@@ -9,21 +9,17 @@
  *
  * @module
  */
-import { number } from "../../workbench/flags/flags.ts";
-import { runCommand } from "../../workbench/cli/command.ts";
-import {
-  Arguments,
-  type Command,
-  usage,
-} from "../../workbench/flags/arguments.ts";
+import { number } from "@glomers/flags";
+import { runCommand } from "@glomers/cli";
+import { Arguments, type Command, usage } from "@glomers/flags/command";
 import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
 import {
   commandOnPage,
   parseRun,
-} from "../../workbench/cluster/run/run_flags.ts";
-import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
-import { SeedPool } from "../../workbench/search/seed_pool.ts";
-import { type SeedJob } from "../../workbench/search/verdict.ts";
+  type SimulatedRun,
+} from "@glomers/cluster/options";
+import { SeedPool } from "@glomers/search/pool";
+import { type SeedJob } from "@glomers/search";
 import { named, programsOf, type Subject } from "./subjects.ts";
 import { measuredAt } from "./measured_at.ts";
 

@@ -11,21 +11,13 @@ import { type Bug } from "./mutants/bug.ts";
 import { allMutants } from "./mutants/list.ts";
 import { ProjectCopy, root } from "./mutants/planting.ts";
 import { huntWithTests, type TestCatch } from "./mutants/run_tests.ts";
-import { runCommand } from "../../workbench/cli/command.ts";
-import {
-  Arguments,
-  type Command,
-  usage,
-} from "../../workbench/flags/arguments.ts";
-import { number, toggle, UsageError } from "../../workbench/flags/flags.ts";
-import {
-  Fuzzer,
-  type FuzzResult,
-  isFailure,
-} from "../../workbench/search/fuzz/fuzzer.ts";
-import { SeedPool } from "../../workbench/search/seed_pool.ts";
-import { type Verdict } from "../../workbench/search/verdict.ts";
-import { say } from "../../workbench/terminal/print.ts";
+import { runCommand } from "@glomers/cli";
+import { Arguments, type Command, usage } from "@glomers/flags/command";
+import { number, toggle, UsageError } from "@glomers/flags";
+import { Fuzzer, type FuzzResult, isFailure } from "@glomers/search/fuzz";
+import { SeedPool } from "@glomers/search/pool";
+import { type Verdict } from "@glomers/search";
+import { say } from "@glomers/terminal";
 
 const commandFlags = {
   "seeds": number("count", {

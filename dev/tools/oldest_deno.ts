@@ -9,12 +9,12 @@
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { lessons } from "../../lessons/lessons.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { runTest } from "../../workbench/store/run.ts";
-import { kindsOf } from "../../workbench/cluster/run/test_result.ts";
-import { beyond } from "../../workbench/cluster/workloads/challenges.ts";
-import { modulesBelow } from "../test_support/system/modules.ts";
+import { lessons } from "@glomers/maelstrom/lessons";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { runTest } from "@glomers/store/run";
+import { kindsOf } from "@glomers/cluster";
+import { beyond } from "@glomers/cluster/workloads";
+import { modulesBelow } from "@glomers/test-support/system";
 
 /** A run of one node program. */
 interface Trial {

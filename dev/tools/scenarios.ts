@@ -5,21 +5,17 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { number } from "../../workbench/flags/flags.ts";
-import { runCommand } from "../../workbench/cli/command.ts";
-import {
-  Arguments,
-  type Command,
-  usage,
-} from "../../workbench/flags/arguments.ts";
+import { number } from "@glomers/flags";
+import { runCommand } from "@glomers/cli";
+import { Arguments, type Command, usage } from "@glomers/flags/command";
 import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
-import { Progress } from "../../workbench/terminal/progress.ts";
+import { Progress } from "@glomers/terminal/streams";
 import { fullGrid, measure, settingsOf } from "./scenarios/grid.ts";
 import { type MeasurementOptions, pageOf } from "./scenarios/page.ts";
 import { drawFaults, drawLatency, drawSize } from "./scenarios/pictures.ts";
 import { solutions } from "./scenarios/solutions.ts";
-import { SeedPool } from "../../workbench/search/seed_pool.ts";
-import { type Seeds } from "../../workbench/search/seeds.ts";
+import { SeedPool } from "@glomers/search/pool";
+import { type Seeds } from "@glomers/search";
 import { named, programsOf, type Subject } from "./subjects.ts";
 
 const commandFlags = {

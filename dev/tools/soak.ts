@@ -4,34 +4,19 @@
  *
  * @module
  */
-import { counted } from "../../checkers/findings/words.ts";
-import { number, text } from "../../workbench/flags/flags.ts";
-import { runCommand } from "../../workbench/cli/command.ts";
-import {
-  Arguments,
-  type Command,
-  usage,
-} from "../../workbench/flags/arguments.ts";
-import {
-  checkShardFlags,
-  shardFlags,
-} from "../../workbench/cli/shard_flags.ts";
-import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
-import { Progress } from "../../workbench/terminal/progress.ts";
-import { type SimulatedRun } from "../../workbench/cluster/run_options.ts";
-import { freshSeed } from "../../workbench/cluster/clock/random.ts";
-import { SeedPool } from "../../workbench/search/seed_pool.ts";
-import { type SeedRunner } from "../../workbench/search/seeds.ts";
-import { type SeedJob } from "../../workbench/search/verdict.ts";
-import { describeSeed } from "../../workbench/search/describe.ts";
-import {
-  inShard,
-  type Shard,
-  sizeOf,
-  Tally,
-} from "../../workbench/search/shards/tally.ts";
+import { counted } from "@glomers/checkers/findings";
+import { number, text } from "@glomers/flags";
+import { runCommand } from "@glomers/cli";
+import { Arguments, type Command, usage } from "@glomers/flags/command";
+import { checkShardFlags, shardFlags } from "@glomers/cli/commands";
+import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
+import { Progress } from "@glomers/terminal/streams";
+import { freshSeed } from "@glomers/cluster";
+import { describeSeed, SeedPool } from "@glomers/search/pool";
+import { type SeedJob, type SeedRunner } from "@glomers/search";
+import { inShard, type Shard, sizeOf, Tally } from "@glomers/search/shards";
 import { named, programsOf, type Subject } from "./subjects.ts";
-import { say } from "../../workbench/terminal/print.ts";
+import { say } from "@glomers/terminal";
 
 const commandFlags = {
   ...shardFlags,

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { UsageError } from "../../workbench/flags/flags.ts";
-import { parseRun } from "../../workbench/cluster/run/run_flags.ts";
+import { UsageError } from "@glomers/flags";
+import { parseRun } from "@glomers/cluster/options";
 
 /** A solution, with its `simulate` flags and the faults that it tolerates. */
 export interface Subject {

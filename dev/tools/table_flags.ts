@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Flag, text } from "../../workbench/flags/flags.ts";
+import { type Flag, text } from "@glomers/flags";
 
 /**
  * Returns a `--seed` flag with a fixed default, so that repeated runs produce

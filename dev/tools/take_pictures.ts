@@ -5,21 +5,19 @@
  * @module
  */
 import { type Locator, type Page } from "playwright-core";
-import { type Program } from "../../lib/maelstrom.ts";
+import { type Program } from "@glomers/maelstrom";
 import {
   CHROMIUM,
   launch,
   open,
+  simulateAndStore,
+  Site,
   skipped,
-} from "../test_support/browser/chromium.ts";
-import { wrongAnswer } from "../test_support/browser/answers.ts";
-import { write } from "../test_support/browser/lab.ts";
-import { simulateAndStore } from "../test_support/browser/reports.ts";
-import { Site } from "../test_support/browser/site.ts";
-import listAppend from "../../beyond/list_append.ts";
-import broadcast from "../../broadcast.ts";
-import forgetful from "../test_support/nodes/forgetful.ts";
-import { torn } from "../test_support/broken/txn_nodes.ts";
+  write,
+  wrongAnswer,
+} from "@glomers/test-support/browser";
+import { broadcast, listAppend } from "@glomers/maelstrom/programs";
+import { forgetful, torn } from "@glomers/test-support/nodes";
 
 interface Picture {
   readonly program: Program;

@@ -1,4 +1,4 @@
-import fc from "../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import assert from "node:assert/strict";
 import gSet from "../../beyond/g_set.ts";
 import {
@@ -9,15 +9,15 @@ import {
   type Program,
   workloads,
 } from "../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { TestCluster } from "../../workbench/cluster/testing.ts";
-import { tries } from "../../dev/test_support/tries.ts";
-import { kindsOf } from "../../workbench/cluster/run/test_result.ts";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { TestCluster } from "@glomers/cluster/testing";
+import { tries } from "@glomers/test-support";
+import { kindsOf } from "@glomers/cluster";
 
 function run(seed: number, flags: string, program: Program = gSet) {
-  const args = `-w g-set --bin - --seed ${seed} ${flags}`.split(" ");
-  return simulate(parseTestOptions(args), program);
+  const args = `-w g-set --program - --seed ${seed} ${flags}`.split(" ");
+  return simulate(parseRun(args), program);
 }
 
 const network = "--p-loss 0.05 --p-duplicate 0.05 --latency 20 " +

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import listAppend from "../../beyond/list_append.ts";
-import { type Answer, TestCluster } from "../../workbench/cluster/testing.ts";
+import { type Answer, TestCluster } from "@glomers/cluster/testing";
 
 /**
  * Starts a three-node cluster and returns it with a function that runs a

@@ -5,8 +5,8 @@
  */
 import assert from "node:assert/strict";
 import linKv from "../../beyond/lin_kv.ts";
-import { runOf } from "../../dev/test_support/scenarios/raft_runs.ts";
-import { tries } from "../../dev/test_support/tries.ts";
+import { runOf } from "@glomers/test-support/scenarios";
+import { tries } from "@glomers/test-support";
 
 const faults =
   "--time-limit 10 --rate 50 --nemesis partition,kill,pause --nemesis-interval 2 " +

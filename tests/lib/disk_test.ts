@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import {
   type Disk,
   DiskError,
@@ -8,7 +8,7 @@ import {
   json,
   string,
 } from "../../lib/maelstrom.ts";
-import { loadWording } from "../../dev/test_support/assertions/wording.ts";
+import { loadWording } from "@glomers/test-support";
 import snapshots from "../snapshots/lib/disk_test.snap" with { type: "text" };
 
 const wording = loadWording(import.meta.url, snapshots);

@@ -1,10 +1,10 @@
 /** Checks that a JSON number either keeps its decimal value or is rejected. */
-import fc from "../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import assert from "node:assert/strict";
 import echo from "../../echo.ts";
 import { mayBeInexact, parse, stringify } from "../../lib/json.ts";
 import { ErrorCode, json, parseMessage } from "../../lib/maelstrom.ts";
-import { TestCluster } from "../../workbench/cluster/testing.ts";
+import { TestCluster } from "@glomers/cluster/testing";
 
 const accepted = [
   "0.1",

@@ -8,9 +8,8 @@ import {
   message,
   type Node,
 } from "../../lib/maelstrom.ts";
-import { TestCluster } from "../../workbench/cluster/testing.ts";
-import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../dev/test_support/assertions/wording.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+import { assertMentions, loadWording } from "@glomers/test-support";
 import snapshots from "../snapshots/lib/kv_test.snap" with { type: "text" };
 
 const wording = loadWording(import.meta.url, snapshots);

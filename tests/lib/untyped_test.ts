@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { json, message } from "../../lib/maelstrom.ts";
-import { TestCluster } from "../../workbench/cluster/testing.ts";
-import { loadWording } from "../../dev/test_support/assertions/wording.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+import { loadWording } from "@glomers/test-support";
 import snapshots from "../snapshots/lib/untyped_test.snap" with {
   type: "text",
 };

@@ -10,14 +10,11 @@ import {
   type Program,
   string,
 } from "../../lib/maelstrom.ts";
-import { TestCluster } from "../../workbench/cluster/testing.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { history, op } from "../../dev/test_support/histories/history.ts";
-import {
-  checkRwRegister,
-  quantiles,
-} from "../../workbench/cluster/workloads/own.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
+import { history, op } from "@glomers/test-support/histories";
+import { checkRwRegister, quantiles } from "@glomers/cluster/custom";
 
 const weak = "--consistency-models read-uncommitted";
 const ofBoth = {

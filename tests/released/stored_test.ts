@@ -5,12 +5,12 @@
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { ErrorCode } from "../../lib/maelstrom.ts";
-import { type CheckResult } from "../../checkers/result.ts";
-import { linesOf } from "../../checkers/util/lines.ts";
-import { type TestResult } from "../../workbench/cluster/run/test_result.ts";
-import { CheckFolder } from "../../dev/test_support/system/check_command.ts";
-import { storedOptions } from "../../workbench/store/stored_formats.ts";
-import { readStoredRun } from "../../workbench/store/stored_run.ts";
+import { type CheckResult } from "@glomers/checkers/history";
+import { linesOf } from "@glomers/checkers/util";
+import { type TestResult } from "@glomers/cluster";
+import { CheckFolder } from "@glomers/test-support/system";
+import { storedOptions } from "@glomers/store";
+import { readStoredRun } from "@glomers/store/report";
 
 const root = new URL("../../", import.meta.url).pathname;
 const linKv = `${root}tests/released/9ad586c/lin-kv`;

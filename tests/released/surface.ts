@@ -7,18 +7,28 @@
  * @module
  */
 import { basename } from "node:path";
+import { fileURLToPath } from "node:url";
 import ts from "typescript";
 
 /** Returns one line per export or member, sorted. */
 export function surfaceOf(modules: readonly string[]): string[] {
-  const program = ts.createProgram([...modules], {
+  const options: ts.CompilerOptions = {
     allowImportingTsExtensions: true,
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
     noEmit: true,
     noLib: true,
     target: ts.ScriptTarget.ESNext,
-  });
+  };
+  const host = ts.createCompilerHost(options);
+  host.resolveModuleNameLiterals = (literals, importer) =>
+    literals.map(({ text }) => {
+      const name = text.startsWith("@glomers/")
+        ? fileURLToPath(import.meta.resolve(text))
+        : text;
+      return ts.resolveModuleName(name, importer, options, host);
+    });
+  const program = ts.createProgram([...modules], options, host);
   const checker = program.getTypeChecker();
   return modules.flatMap((path) => {
     const file = program.getSourceFile(path);

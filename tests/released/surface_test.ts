@@ -7,8 +7,8 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { planIn, runOf } from "../../workbench/lab/run/plan.ts";
-import { workbenchCommands } from "../../workbench/cli/command_table.ts";
+import { planIn, runOf } from "@glomers/lab/site";
+import { workbenchCommands } from "@glomers/cli";
 import { surfaceOf } from "./surface.ts";
 
 // cspell:ignore fcounter qiou qvmgaaaa ukqt vkoqyk

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
-import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../dev/test_support/assertions/wording.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -4,8 +4,8 @@
  * an intended change, run `deno task golden` and review the diff.
  */
 import assert from "node:assert/strict";
-import { play } from "../../dev/test_support/scenarios/golden.ts";
-import { assertFileText } from "../../dev/test_support/assertions/snapshot.ts";
+import { play } from "@glomers/test-support/scenarios";
+import { assertFileText } from "@glomers/test-support";
 
 const folder = new URL("../golden/", import.meta.url);
 const files = [...Deno.readDirSync(folder)].map(({ name }) => name).toSorted();

@@ -17,11 +17,10 @@ import {
   RpcError,
   string,
 } from "../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../workbench/cli/commands/test.ts";
-import { simulate } from "../../workbench/cluster/run/run.ts";
-import { TestCluster } from "../../workbench/cluster/testing.ts";
-import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../dev/test_support/assertions/wording.ts";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
+import { TestCluster } from "@glomers/cluster/testing";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 // cspell:ignore ehco wiat żółw
 

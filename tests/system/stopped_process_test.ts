@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { linesOf } from "../../checkers/util/lines.ts";
-import { assertMentions } from "../../dev/test_support/assertions/mentions.ts";
+import { linesOf } from "@glomers/checkers/util";
+import { assertMentions } from "@glomers/test-support";
 
 const ECHO = fileURLToPath(new URL("../../echo.ts", import.meta.url));
 

@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { messageOf } from "../../lib/errors.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { type BundleKey, type Manifest, stampOf } from "./manifest.ts";
 
 /** The instructions for building a bundle. */

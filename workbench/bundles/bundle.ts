@@ -5,7 +5,7 @@
  * @module
  */
 import { readFileSync } from "node:fs";
-import { messageOf } from "../../lib/errors.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { build, type Recipe } from "./build.ts";
 import { cachedBundle } from "./cache.ts";
 import {
@@ -16,7 +16,7 @@ import {
   type Stamps,
 } from "./manifest.ts";
 import { INSTALLATION, IS_PACKAGE } from "./installation.ts";
-import { RunError } from "../cluster/nodes/node_host.ts";
+import { RunError } from "@glomers/cluster/errors";
 import { writeBundle } from "./bundler.ts";
 
 /** The entry point of each bundle. */

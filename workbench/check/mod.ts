@@ -3,4 +3,4 @@
  *
  * @module
  */
-export * from "../../checkers/mod.ts";
+export * from "@glomers/checkers";

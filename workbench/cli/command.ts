@@ -4,16 +4,15 @@
  *
  * @module
  */
-import { RunError } from "../cluster/nodes/node_host.ts";
-import { calledAs } from "../flags/called_as.ts";
-import { formatUsageError, wantsHelp } from "../flags/arguments.ts";
-import { UsageError } from "../flags/flags.ts";
+import { RunError } from "@glomers/cluster/errors";
+import { calledAs, formatUsageError, wantsHelp } from "@glomers/flags/command";
+import { UsageError } from "@glomers/flags";
 import {
   listenForInterruption,
   uninterrupted,
 } from "./terminal/interruption.ts";
-import { guardOutput } from "../terminal/standard_streams.ts";
-import { warn } from "../terminal/print.ts";
+import { guardOutput } from "@glomers/terminal/streams";
+import { warn } from "@glomers/terminal";
 
 /**
  * Runs a command and ends the process. After a usage error, it prints one

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type CommandLoader } from "../flags/command_module.ts";
+import { type CommandLoader } from "@glomers/flags/command";
 
 /** A row of the list of commands. */
 export interface CommandEntry {

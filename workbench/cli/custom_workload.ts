@@ -4,8 +4,7 @@
  * @module
  */
 import { resolve } from "node:path";
-import { isModulePath } from "../cluster/user_file.ts";
-import { workloadIn } from "../cluster/run/run_flags.ts";
+import { isModulePath, workloadIn } from "@glomers/cluster/options";
 
 /**
  * Loads the workload if the command line specifies it as a file. The workload
@@ -20,7 +19,7 @@ export async function loadCustomWorkload(
   const name = workloadIn(args);
   if (name !== undefined && isModulePath(name)) {
     // Imported on demand, because it makes Deno load its timers, which is slow.
-    const { loadWorkload } = await import("../cluster/workloads/load.ts");
+    const { loadWorkload } = await import("@glomers/cluster/user-modules");
     await loadWorkload(resolve(name));
   }
 }

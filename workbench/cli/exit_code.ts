@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Validity } from "../../checkers/result.ts";
+import { type Validity } from "@glomers/checkers/history";
 
 /** Returns 0 for a valid verdict, 1 for an invalid one, and 2 for unknown. */
 export function exitCode({ valid }: { readonly valid: Validity }): number {

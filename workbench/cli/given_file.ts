@@ -5,9 +5,8 @@
  */
 import { statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { requireDeno } from "../cluster/nodes/deno_on_path.ts";
-import { howToBuild, namesDeno } from "../cluster/nodes/executable.ts";
-import { UsageError } from "../flags/flags.ts";
+import { howToBuild, namesDeno, requireDeno } from "@glomers/cluster/system";
+import { UsageError } from "@glomers/flags";
 
 /** Checks whether a path is an accessible file. */
 export function isFile(path: string): boolean {

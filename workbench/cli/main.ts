@@ -3,11 +3,14 @@
  *
  * @module
  */
-import { didYouMean } from "../flags/closest.ts";
-import { UsageError } from "../flags/flags.ts";
-import { acceptedNames, UnknownFlagError, usage } from "../flags/arguments.ts";
+import { didYouMean, UsageError } from "@glomers/flags";
+import {
+  acceptedNames,
+  type CommandLoader,
+  UnknownFlagError,
+  usage,
+} from "@glomers/flags/command";
 import { runCommand } from "./command.ts";
-import { type CommandLoader } from "../flags/command_module.ts";
 import { exerciseCommands, workbenchCommands } from "./command_table.ts";
 import { overview } from "./overview.ts";
 import { isStageCommand } from "./project/find_project.ts";

@@ -5,11 +5,11 @@
  */
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { quoted } from "../flags/flags.ts";
-import { calledAs } from "../flags/called_as.ts";
-import { workloadIn } from "../cluster/run/run_flags.ts";
-import { type Verdict } from "../search/verdict.ts";
-import { workloadSpecs } from "../cluster/workloads/mod.ts";
+import { quoted } from "@glomers/flags";
+import { calledAs } from "@glomers/flags/command";
+import { workloadIn } from "@glomers/cluster/options";
+import { type Verdict } from "@glomers/search";
+import { workloadSpecs } from "@glomers/cluster/workloads";
 import { isFile } from "./given_file.ts";
 
 /**

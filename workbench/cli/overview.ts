@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { calledAs, isOneProgram } from "../flags/called_as.ts";
+import { calledAs, isOneProgram } from "@glomers/flags/command";
 import {
   exerciseCommands,
   maintainerCommands,

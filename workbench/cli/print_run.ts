@@ -4,10 +4,10 @@
  * @module
  */
 import { basename, dirname, relative } from "node:path";
-import { verdictName } from "../../checkers/result.ts";
-import { warn } from "../terminal/print.ts";
-import { calledAs } from "../flags/called_as.ts";
-import { type TestResult } from "../cluster/run/test_result.ts";
+import { verdictName } from "@glomers/checkers/history";
+import { warn } from "@glomers/terminal";
+import { calledAs } from "@glomers/flags/command";
+import { type TestResult } from "@glomers/cluster";
 import { ReportQueue } from "./report_queue.ts";
 import { summarizeRun } from "./run_summary.ts";
 import { printResult, type ReportOptions } from "./terminal/output.ts";

@@ -5,11 +5,11 @@
  * @module
  */
 import { relative } from "node:path";
-import { messageOf } from "../../lib/errors.ts";
-import { REPORT } from "../store/run_folder.ts";
-import { warn } from "../terminal/print.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { REPORT } from "@glomers/store";
+import { warn } from "@glomers/terminal";
 import { withoutSignalHandlers } from "./terminal/interruption.ts";
-import { StatusLine } from "../terminal/status_line.ts";
+import { StatusLine } from "@glomers/terminal/streams";
 
 /** A report that has yet to be written. */
 interface PendingReport {
@@ -46,7 +46,7 @@ export class ReportQueue {
         const save = await withoutSignalHandlers(async () => {
           // Imported on demand, because most commands write no report.
           const { renderFolder, saveReport } = await import(
-            "../store/write_report.ts"
+            "@glomers/store/report"
           );
           const text = await renderFolder(folder, { command });
           return () => saveReport(folder, text);

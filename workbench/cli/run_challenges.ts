@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { usage } from "../flags/arguments.ts";
+import { usage } from "@glomers/flags/command";
 import { runCommand } from "./command.ts";
 import { command } from "./commands/challenges/challenges.ts";
 import { overview } from "./overview.ts";

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { type Flags, text, toggle } from "../flags/flags.ts";
-import { formatFlagRows } from "../flags/arguments.ts";
+import { type Flags, text, toggle } from "@glomers/flags";
+import { formatFlagRows } from "@glomers/flags/command";
 import {
   workloadFlags,
   workloadIn,
   workloadOf,
-} from "../cluster/run/run_flags.ts";
+} from "@glomers/cluster/options";
 import { loadCustomWorkload } from "./custom_workload.ts";
 
 /**

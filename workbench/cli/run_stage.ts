@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { usage } from "../flags/arguments.ts";
+import { usage } from "@glomers/flags/command";
 import { runCommand } from "./command.ts";
 import { preferRunSh } from "./project/invocation.ts";
 

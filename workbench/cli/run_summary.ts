@@ -3,12 +3,8 @@
  *
  * @module
  */
-import { findingToJson } from "../../checkers/findings/text.ts";
-import {
-  kindsOf,
-  notesOf,
-  type TestResult,
-} from "../cluster/run/test_result.ts";
+import { findingToJson } from "@glomers/checkers/findings";
+import { kindsOf, notesOf, type TestResult } from "@glomers/cluster";
 import { type Summary } from "./terminal/output.ts";
 
 /** Summarizes a run whose report, if it has one, is at `reportPath`. */

@@ -5,10 +5,9 @@
  * @module
  */
 import process from "node:process";
-import { optional, text, UsageError } from "../flags/flags.ts";
-import { type Arguments } from "../flags/arguments.ts";
-import { detectShard, schedulers } from "../search/shards/auto_shard.ts";
-import { type Shard } from "../search/shards/tally.ts";
+import { optional, text, UsageError } from "@glomers/flags";
+import { type Arguments } from "@glomers/flags/command";
+import { detectShard, schedulers, type Shard } from "@glomers/search/shards";
 
 /**
  * Reads this machine's shard from the environment variables of a job scheduler,

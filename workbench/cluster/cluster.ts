@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Body, RpcError } from "../../lib/maelstrom.ts";
-import { errorTitle } from "../../checkers/run/failures.ts";
+import { type Body, RpcError } from "@glomers/maelstrom";
+import { errorTitle } from "@glomers/checkers/run";
 import { type NodeStep } from "./nemeses/fault_script.ts";
 import { type KillKind } from "./nemeses/kill_kind.ts";
 import {
@@ -14,7 +14,8 @@ import {
   type GrudgeKind,
   Network,
 } from "./network/network.ts";
-import { type NodeHost, RunError } from "./nodes/node_host.ts";
+import { type NodeHost } from "./nodes/node_host.ts";
+import { RunError } from "./errors.ts";
 import { type Victim } from "./nemeses/nemesis.ts";
 import {
   type MalformedReply,

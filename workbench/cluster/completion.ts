@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ErrorCode, RpcError } from "../../lib/maelstrom.ts";
+import { ErrorCode, RpcError } from "@glomers/maelstrom";
 import { type RpcResult } from "./network/rpc_client.ts";
 
 /** The outcome of an operation. */

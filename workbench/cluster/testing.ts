@@ -13,7 +13,7 @@ import {
   type OutgoingRequest,
   type Program,
   RpcError,
-} from "../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { Random } from "./clock/random.ts";
 import { VirtualScheduler } from "./clock/scheduler.ts";
 import {
@@ -28,7 +28,7 @@ import { type KillKind } from "./nemeses/kill_kind.ts";
 import { type DiskOptions } from "./disk/simulated_disk.ts";
 import { SimulatedNode } from "./nodes/simulated_node.ts";
 import { Invariants } from "./invariants/invariants.ts";
-import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
+import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
 
 export type { NetworkOptions } from "./network/network.ts";
 export type { DiskOptions } from "./disk/simulated_disk.ts";

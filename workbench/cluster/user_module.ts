@@ -6,7 +6,7 @@
  */
 import { statSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { RunError } from "./nodes/node_host.ts";
+import { RunError } from "./errors.ts";
 import { type Choices } from "./choices.ts";
 import { type ExportRequirements } from "./user_file.ts";
 

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { UnsupportedError } from "../cluster/nodes/node_host.ts";
-import { type SimulatedRun } from "../cluster/run_options.ts";
+import { UnsupportedError } from "@glomers/cluster/errors";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import { inOrder, type SeedRunner, type Seeds } from "./seeds.ts";
 import { type Verdict } from "./verdict.ts";
 

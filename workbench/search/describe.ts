@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { formatMaelstromVerdict, verdictName } from "../../checkers/result.ts";
-import { type Finding } from "../../checkers/findings/finding.ts";
+import { formatMaelstromVerdict, verdictName } from "@glomers/checkers/history";
 import {
+  type Finding,
   formatFindings,
   type FormatOptions,
-} from "../../checkers/findings/text.ts";
-import { indent } from "../terminal/print.ts";
-import { commandFor } from "../cluster/run/run_flags.ts";
+} from "@glomers/checkers/findings";
+import { indent } from "@glomers/terminal";
+import { commandFor } from "@glomers/cluster/options";
 import { REPLAY_DIFFERS, unknownAtLimit } from "./confirm_failure.ts";
 import { type SeedRunner } from "./seeds.ts";
 import { type SeedJob, shortHash, type Verdict } from "./verdict.ts";

@@ -13,10 +13,9 @@
 import { registerHooks, syncBuiltinESMExports } from "node:module";
 import process from "node:process";
 import { Script } from "node:vm";
-import { replace } from "../cluster/globals/patch.ts";
-import { virtualBuiltIns } from "../cluster/globals/virtual_built_ins.ts";
-import { installVirtualGlobals } from "../cluster/globals/virtual_globals.ts";
-import { simulatedLibrary } from "../cluster/loader/simulated_library.ts";
+import { installVirtualGlobals, replace } from "@glomers/cluster/simulation";
+import { virtualBuiltIns } from "@glomers/cluster/run";
+import { simulatedLibrary } from "@glomers/cluster/loader";
 import {
   type Alternative,
   CLOCK,

@@ -8,18 +8,16 @@ import { isBuiltin } from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { constants, runInThisContext } from "node:vm";
-import { loadProgram } from "../cluster/loader/load_program.ts";
-import { type LoadedProgram } from "../cluster/loader/loaded_program.ts";
-import {
-  type ModuleHost,
-  type Namespace,
-} from "../cluster/loader/module_graph.ts";
 import {
   LIBRARY_NAMES,
+  type LoadedProgram,
+  loadProgram,
+  type ModuleHost,
+  type Namespace,
   simulatedLibrary,
-} from "../cluster/loader/simulated_library.ts";
-import { RunError } from "../cluster/nodes/node_host.ts";
-import { importInTime } from "../cluster/user_module.ts";
+} from "@glomers/cluster/loader";
+import { RunError } from "@glomers/cluster/errors";
+import { importInTime } from "@glomers/cluster/user-modules";
 
 /** This module is two folders below the root, in a clone and in the package. */
 const LIBRARY_FOLDER = fileURLToPath(new URL("../../lib/", import.meta.url));

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { ErrorCode } from "../../lib/maelstrom.ts";
-import { type Op, pairs } from "../../checkers/history.ts";
-import { type Simulation } from "../cluster/run/simulation.ts";
+import { ErrorCode } from "@glomers/maelstrom";
+import { type Op, pairs } from "@glomers/checkers/history";
+import { type Simulation } from "@glomers/cluster/simulation";
 
 /** The performance figures of a run. Times are in ms. */
 export interface RunFigures {

@@ -3,19 +3,20 @@
  *
  * @module
  */
-import { textDraft } from "../../checkers/findings/build.ts";
-import { reported } from "../../checkers/findings/stories.ts";
+import { reported, textDraft } from "@glomers/checkers/findings";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { messageOf } from "../../lib/errors.ts";
-import { parseJson } from "../../checkers/util/json.ts";
-import { linesOf } from "../../checkers/util/lines.ts";
-import { LOG_LIMIT, logLimitAt } from "../cluster/nodes/log_limit.ts";
-import { MAX_PAGES_PER_MODULE } from "../cluster/wasi/memory_limit.ts";
-import { RunError, UnsupportedError } from "../cluster/nodes/node_host.ts";
-import { signalGroup, Watchdog } from "../cluster/nodes/watchdog.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { linesOf, parseJson } from "@glomers/checkers/util";
+import {
+  LOG_LIMIT,
+  logLimitAt,
+  MAX_PAGES_PER_MODULE,
+} from "@glomers/cluster/simulation";
+import { RunError, UnsupportedError } from "@glomers/cluster/errors";
+import { signalGroup, Watchdog } from "@glomers/cluster/system";
 import { afterCpuTime } from "./cpu_time.ts";
 import {
   explainTimeout,

@@ -5,10 +5,7 @@
  *
  * @module
  */
-import {
-  involvesClient,
-  type JournalSink,
-} from "../cluster/network/journal.ts";
+import { involvesClient, type JournalSink } from "@glomers/cluster";
 
 /** An observer that is notified whenever a WebAssembly node runs. */
 export interface NodeWatcher {

@@ -5,35 +5,37 @@
  *
  * @module
  */
-import { reported } from "../../checkers/findings/stories.ts";
+import { reported } from "@glomers/checkers/findings";
 import { Console } from "node:console";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import process from "node:process";
-import { messageOf } from "../../lib/errors.ts";
-import { Random } from "../cluster/clock/random.ts";
-import { NodeScope } from "../cluster/globals/node_scope.ts";
-import { type LoadedProgram } from "../cluster/loader/loaded_program.ts";
-import { withoutGoSignals } from "../cluster/wasi/go_signals.ts";
-import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
-import { RunError, UnsupportedError } from "../cluster/nodes/node_host.ts";
-import { openTracer } from "../cluster/tracer/open_tracer.ts";
-import { canSuspend } from "../cluster/wasi/wasi.ts";
-import { stringifyJson } from "../../checkers/util/json.ts";
-import { linesOf } from "../../checkers/util/lines.ts";
-import { isModulePath } from "../cluster/user_file.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import {
+  journalLine,
+  type JournalSink,
+  Random,
+  type TestResult,
+} from "@glomers/cluster";
+import { RunError, UnsupportedError } from "@glomers/cluster/errors";
+import {
+  canSuspend,
+  NodeScope,
+  type SimulatedProgram,
+  type Simulation,
+  withoutGoSignals,
+} from "@glomers/cluster/simulation";
+import { type LoadedProgram } from "@glomers/cluster/loader";
+import { loadCustomModules, openTracer, simulate } from "@glomers/cluster/run";
+import { linesOf, stringifyJson } from "@glomers/checkers/util";
+import { isModulePath } from "@glomers/cluster/options";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
 import { StuckNodeWatcher } from "./stuck_node.ts";
 import { loadProgramFile } from "./program_file.ts";
 import { figuresOfRun } from "./run_figures.ts";
-import { loadCustomModules, simulate } from "../cluster/run/run.ts";
-import { replay } from "../store/run.ts";
-import { type Simulation } from "../cluster/run/simulation.ts";
-import { type SimulatedProgram } from "../cluster/run/simulation.ts";
+import { replay } from "@glomers/store/run";
 import * as machineGuard from "./machine_guard.ts";
-import { LiveDocument } from "../store/live_document.ts";
-import { type TestResult } from "../cluster/run/test_result.ts";
-import { trace } from "../store/trace.ts";
+import { LiveDocument, trace } from "@glomers/store/document";
 import {
   abortedVerdict,
   type SeedJob,

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { indent, warn } from "../terminal/print.ts";
+import { indent, warn } from "@glomers/terminal";
 
 /** The modules that this command has already reported. */
 const reported = new Set<string>();

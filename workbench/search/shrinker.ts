@@ -9,8 +9,7 @@
  *
  * @module
  */
-import { numberedNodeIds } from "../cluster/run/run_flags.ts";
-import { type SimulatedRun } from "../cluster/run_options.ts";
+import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { type Seeds } from "./seeds.ts";
 import { type Verdict } from "./verdict.ts";
 

@@ -4,24 +4,21 @@
  *
  * @module
  */
-import { textDraft } from "../../checkers/findings/build.ts";
-import { type Finding } from "../../checkers/findings/finding.ts";
-import { reported } from "../../checkers/findings/stories.ts";
-import { type MaelstromVerdict, type Validity } from "../../checkers/result.ts";
+import { type Finding, reported, textDraft } from "@glomers/checkers/findings";
 import {
-  kindsOf,
-  succeededIn,
-  type TestResult,
-} from "../cluster/run/test_result.ts";
-import { type AdversaryReport } from "../cluster/adversary/adversary.ts";
-import { type FaultPlan } from "../cluster/adversary/fault_plan.ts";
-import { type ScriptReport } from "../cluster/nemeses/run_fault_script.ts";
-import { type SimulatedRun } from "../cluster/run_options.ts";
+  type MaelstromVerdict,
+  type Validity,
+} from "@glomers/checkers/history";
+import { kindsOf, succeededIn, type TestResult } from "@glomers/cluster";
 import {
+  type AdversaryReport,
   type Exploration,
   type ExplorationReport,
-} from "../cluster/run/schedule/explorer.ts";
-import { type Simulation } from "../cluster/run/simulation.ts";
+  type FaultPlan,
+  type ScriptReport,
+} from "@glomers/cluster/faults";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import { type Simulation } from "@glomers/cluster/simulation";
 import { type RunFigures } from "./run_figures.ts";
 
 /** A request to run one seed. */

@@ -9,14 +9,13 @@
  * @module
  */
 import {
+  frameLocation,
   holderOf,
   prototypeOf,
   replace,
   replaceGetter,
-} from "../cluster/globals/patch.ts";
-import { frameLocation } from "../cluster/nodes/stack_traces.ts";
-import { textDraft } from "../../checkers/findings/build.ts";
-import { type Draft } from "../../checkers/findings/finding.ts";
+} from "@glomers/cluster/simulation";
+import { type Draft, textDraft } from "@glomers/checkers/findings";
 
 /**
  * The error thrown when a program uses a host API instead of its node's API.

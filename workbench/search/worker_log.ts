@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { LogLines } from "../cluster/nodes/log_lines.ts";
-import { print } from "../terminal/print.ts";
+import { LogLines } from "@glomers/cluster/simulation";
+import { print } from "@glomers/terminal";
 
 /** The number of trailing characters that are kept to explain a crash. */
 const TAIL = 2000;

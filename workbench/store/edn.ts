@@ -9,8 +9,8 @@
  *
  * @module
  */
-import { type Form, type Forms } from "../../checkers/result.ts";
-import { floatText, parseJson } from "../../checkers/util/json.ts";
+import { type Form, type Forms } from "@glomers/checkers/history";
+import { floatText, parseJson } from "@glomers/checkers/util";
 
 /** @param indent the prefix of every line after the first */
 type Writer = (value: unknown, indent: string) => string;

@@ -9,13 +9,13 @@ import {
   type FigureId,
   type Forgiven,
   type Standard,
-} from "../analysis/run/document.ts";
+} from "@glomers/analysis";
 import {
+  best,
   challengesOf,
   type Settings,
   targetsOf,
-} from "../cluster/workloads/challenges.ts";
-import { best } from "../cluster/workloads/published.ts";
+} from "@glomers/cluster/workloads";
 
 /** The measurements of a run. Times are in ms. */
 export interface Measured {

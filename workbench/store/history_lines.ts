@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type History } from "../../checkers/history.ts";
-import { stringifyJson } from "../../checkers/util/json.ts";
+import { type History } from "@glomers/checkers/history";
+import { stringifyJson } from "@glomers/checkers/util";
 
 /** The number of events that are serialized with one call. */
 const BATCH_SIZE = 256;

@@ -7,15 +7,16 @@
  *
  * @module
  */
-import { parseEdn } from "../../checkers/formats/edn.ts";
-import { EdnEvents } from "../../checkers/formats/edn_history.ts";
-import { type Fields, HistoryError } from "../../checkers/formats/format.ts";
 import {
+  EdnEvents,
+  type Fields,
+  HistoryError,
   parseColumns,
+  parseEdn,
   parseLogLine,
-} from "../../checkers/formats/jepsen_log.ts";
+} from "@glomers/checkers/encoding";
 import { createReadStream, existsSync } from "node:fs";
-import { isObject } from "../../lib/shapes.ts";
+import { isObject } from "@glomers/maelstrom/basics";
 import { eachLineIn } from "./file_lines.ts";
 import {
   type History,
@@ -23,7 +24,7 @@ import {
   NEMESIS,
   type Op,
   type OpType,
-} from "../../checkers/history.ts";
+} from "@glomers/checkers/history";
 import { mapOf, numberOf } from "./read_edn.ts";
 
 export interface JepsenHistory {

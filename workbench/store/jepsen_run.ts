@@ -5,12 +5,12 @@
  *
  * @module
  */
-import { textDraft } from "../../checkers/findings/build.ts";
 import {
   completeFindings,
   type Draft,
-} from "../../checkers/findings/finding.ts";
-import { parseEdn } from "../../checkers/formats/edn.ts";
+  textDraft,
+} from "@glomers/checkers/findings";
+import { parseEdn } from "@glomers/checkers/encoding";
 import {
   closeSync,
   existsSync,
@@ -20,13 +20,12 @@ import {
   realpathSync,
 } from "node:fs";
 import { basename, dirname } from "node:path";
-import { messageOf } from "../../lib/errors.ts";
-import { compose } from "../analysis/run/compose.ts";
-import { type RunDocument, type Setting } from "../analysis/run/document.ts";
-import { latenciesOf } from "../../checkers/run/latencies.ts";
-import { type Validity } from "../../checkers/result.ts";
-import { RunError } from "../cluster/nodes/node_host.ts";
-import { type History } from "../../checkers/history.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { compose } from "@glomers/analysis/diagnose";
+import { type RunDocument, type Setting } from "@glomers/analysis";
+import { latenciesOf } from "@glomers/checkers/run";
+import { type History, type Validity } from "@glomers/checkers/history";
+import { RunError } from "@glomers/cluster/errors";
 import { readJepsenHistory } from "./jepsen_history.ts";
 import {
   type FailedCheck,

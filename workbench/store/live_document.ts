@@ -5,30 +5,35 @@
  *
  * @module
  */
-import { counted } from "../../checkers/findings/words.ts";
-import { diagnose } from "../analysis/causes/diagnose.ts";
+import {
+  counted,
+  plain as plainText,
+  type Reported,
+  reported,
+} from "@glomers/checkers/findings";
 import {
   compose,
   composeUndiagnosed,
+  describeEarlyRetries,
+  diagnose,
   type RunResults,
-} from "../analysis/run/compose.ts";
-import { type RunDocument, type Setting } from "../analysis/run/document.ts";
+} from "@glomers/analysis/diagnose";
 import {
   type NetworkEvent,
   Recording,
+  type RunDocument,
+  type Setting,
   TOO_MANY_MESSAGES,
-} from "../analysis/run/recording.ts";
-import { type LogRecord } from "../cluster/revealed_logs/log_records.ts";
-import { describeEarlyRetries } from "../analysis/causes/early_retries.ts";
-import { slowestStory } from "../analysis/causes/slowest.ts";
-import { plain as plainText } from "../../checkers/findings/sentence.ts";
-import { type Reported, reported } from "../../checkers/findings/stories.ts";
-import { combine } from "../../checkers/result.ts";
-import { type JournalEvent } from "../cluster/network/journal.ts";
-import { parseNumbers, stringifyJson } from "../../checkers/util/json.ts";
-import { type History, type Op } from "../../checkers/history.ts";
-import { type RunOptions } from "../cluster/run_options.ts";
-import { type TestResult } from "../cluster/run/test_result.ts";
+} from "@glomers/analysis";
+import {
+  type JournalEvent,
+  type LogRecord,
+  type TestResult,
+} from "@glomers/cluster";
+import { slowestStory } from "@glomers/analysis/queries";
+import { combine, type History, type Op } from "@glomers/checkers/history";
+import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
+import { type RunOptions } from "@glomers/cluster/options";
 import { figuresOf, forgivenIn, type Measured } from "./figures.ts";
 
 /**

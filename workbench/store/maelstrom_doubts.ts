@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "../../checkers/findings/words.ts";
+import { counted } from "@glomers/checkers/findings";
 import { type EdnMap, mapOf, numberOf } from "./read_edn.ts";
 
 /**

@@ -1,109 +1,18 @@
 /**
- * Runs challenges with Maelstrom itself, and summarizes the results in the same
- * format as workbench runs.
+ * Summarizes the results of Maelstrom itself in the format of workbench runs.
  *
  * https://github.com/jepsen-io/maelstrom/blob/main/doc/results.md
  *
  * @module
  */
-import { parseEdn } from "../../checkers/formats/edn.ts";
-import { readFile, realpath, rm } from "node:fs/promises";
-import { join } from "node:path";
-import { truncate } from "../../checkers/util/truncate.ts";
-import { type Summary } from "../cluster/workloads/challenges.ts";
-import { quantiles } from "../../checkers/result.ts";
-import { linesOf } from "../../checkers/util/lines.ts";
-import { stringifyJson } from "../../checkers/util/json.ts";
-import { missingFinalReads, UnreadNodes } from "./maelstrom_doubts.ts";
+import { parseEdn } from "@glomers/checkers/encoding";
+import { stringifyJson, truncate } from "@glomers/checkers/util";
+import { type Summary } from "@glomers/cluster/workloads";
+import { quantiles } from "@glomers/checkers/history";
+import { missingFinalReads } from "./maelstrom_doubts.ts";
 import { type EdnMap, mapOf, numberOf, validityOf } from "./read_edn.ts";
-import { signalGroup, Watchdog } from "../cluster/nodes/watchdog.ts";
 
 const MAX_DETAIL_LENGTH = 200;
-
-/** The number of output lines that are shown if Maelstrom writes no results. */
-const TAIL_LINES = 15;
-
-/**
- * Runs `maelstrom test` and reads its results.
- *
- * @param executable Maelstrom's start script
- * @param args the arguments after `test`
- * @param folder the working directory, in which Maelstrom creates `store/`
- * @param signal aborts the run
- */
-export async function runMaelstrom(
-  executable: string,
-  args: readonly string[],
-  folder: string,
-  signal?: AbortSignal,
-): Promise<Summary> {
-  const latest = join(folder, "store", "latest");
-  await rm(latest, { force: true }); // never read an older run's results
-  await using watchdog = new Watchdog();
-  let child: Deno.ChildProcess;
-  try {
-    child = new Deno.Command(executable, {
-      args: ["test", ...args],
-      cwd: folder,
-      stdin: "null",
-      stdout: "piped",
-      stderr: "piped",
-      detached: true, // a process group lets us kill its children too
-    }).spawn();
-    watchdog.watch(child.pid);
-  } catch (error) {
-    if (!(error instanceof Error)) throw error;
-    const text = `Cannot start Maelstrom (${executable}): ${error.message}`;
-    return { valid: "unknown", explanation: [text] };
-  }
-  const unread = new UnreadNodes();
-  const stop = () => child.kill("SIGTERM");
-  signal?.addEventListener("abort", stop);
-  const [status, tail] = await Promise.all([
-    child.status.finally(() => {
-      signalGroup(child.pid, "SIGKILL"); // kill any remaining nodes
-      watchdog.forget(child.pid);
-    }),
-    Promise.all(
-      [child.stdout, child.stderr].map((stream) =>
-        lastLines(stream, (line) => unread.add(line))
-      ),
-    ),
-  ]);
-  signal?.removeEventListener("abort", stop);
-
-  let storePath: string;
-  let results: string;
-  try {
-    storePath = await realpath(latest);
-    results = await readFile(join(storePath, "results.edn"), "utf8");
-  } catch {
-    const output = tail.flat().map((line) => `  ${line}`).join("\n");
-    const text =
-      `Maelstrom did not write ${join(latest, "results.edn")}. It exited ` +
-      `with status ${status.code}${output && ` and printed:\n${output}`}`;
-    return { valid: "unknown", explanation: [text] };
-  }
-  const history = await readFile(join(storePath, "history.edn"), "utf8")
-    .catch(() => "");
-  const workload = args[args.indexOf("-w") + 1];
-  return { ...summarize(results, history, workload, unread.doubts), storePath };
-}
-
-/** Passes each line of a stream to `onLine`, and returns the last lines. */
-async function lastLines(
-  stream: ReadableStream<Uint8Array>,
-  onLine: (line: string) => void,
-): Promise<string[]> {
-  const last: string[] = [];
-  for await (const line of linesOf(stream)) {
-    if (line.trim() === "") continue;
-    onLine(line);
-    last.push(line);
-    if (last.length > TAIL_LINES) last.shift();
-  }
-  return last;
-}
 
 /**
  * Summarizes a run from Maelstrom's files. A valid verdict becomes unknown if

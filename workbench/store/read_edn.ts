@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Validity } from "../../checkers/result.ts";
+import { type Validity } from "@glomers/checkers/history";
 
 export type EdnMap = { readonly [key: string]: unknown };
 

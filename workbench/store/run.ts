@@ -3,22 +3,21 @@
  *
  * @module
  */
-import { messageOf } from "../../lib/errors.ts";
-import { type History } from "../../checkers/history.ts";
-import { type JournalSink } from "../cluster/network/journal.ts";
-import { UnusableError } from "../cluster/nodes/node_host.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { type History } from "@glomers/checkers/history";
+import { type JournalSink, type TestResult } from "@glomers/cluster";
+import { UnusableError } from "@glomers/cluster/errors";
 import {
   loadCustomModules,
   runProcesses,
   simulate,
-} from "../cluster/run/run.ts";
+} from "@glomers/cluster/run";
 import {
   type SimulatedProgram,
   type Simulation,
   type SimulationSettings,
-} from "../cluster/run/simulation.ts";
-import { type TestResult } from "../cluster/run/test_result.ts";
-import { DATA_FOLDER, type RunOptions } from "../cluster/run_options.ts";
+} from "@glomers/cluster/simulation";
+import { DATA_FOLDER, type RunOptions } from "@glomers/cluster/options";
 import { Store } from "./store.ts";
 
 /**

@@ -20,22 +20,27 @@ import {
 } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import process from "node:process";
-import { messageOf } from "../../lib/errors.ts";
-import { CompactHistory } from "../../checkers/compact/compact_history.ts";
-import { jsonLinesOf } from "../../checkers/compact/json_lines.ts";
-import { abridge } from "../../checkers/findings/abridge.ts";
-import { combine, toStoredResult } from "../../checkers/result.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { CompactHistory, jsonLinesOf } from "@glomers/checkers/encoding";
+import { abridge } from "@glomers/checkers/findings";
+import {
+  combine,
+  type History,
+  toStoredResult,
+} from "@glomers/checkers/history";
 import { toEdn } from "./edn.ts";
-import { type History } from "../../checkers/history.ts";
-import { journalLine, type JournalSink } from "../cluster/network/journal.ts";
-import { stringifyJson } from "../../checkers/util/json.ts";
-import { type LogRecord } from "../cluster/revealed_logs/log_records.ts";
+import {
+  journalLine,
+  type JournalSink,
+  type LogRecord,
+  type TestResult,
+} from "@glomers/cluster";
+import { stringifyJson } from "@glomers/checkers/util";
 import { FORMAT, REVEALED_LOGS } from "./stored_formats.ts";
 import { historyLines } from "./history_lines.ts";
 import { lockRun } from "./run_folder.ts";
-import { type RunOptions } from "../cluster/run_options.ts";
-import { type TestResult } from "../cluster/run/test_result.ts";
-import { warn } from "../terminal/print.ts";
+import { type RunOptions } from "@glomers/cluster/options";
+import { warn } from "@glomers/terminal";
 
 /** The size of the write buffer, in characters. */
 const BUFFER = 1 << 16;

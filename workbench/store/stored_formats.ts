@@ -13,8 +13,8 @@
  *
  * @module
  */
-import { type History, NEMESIS } from "../../checkers/history.ts";
-import { type RunOptions } from "../cluster/run_options.ts";
+import { type History, NEMESIS } from "@glomers/checkers/history";
+import { type RunOptions } from "@glomers/cluster/options";
 
 /** The format that this version writes. */
 export const FORMAT = 3;

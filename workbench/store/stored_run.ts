@@ -3,22 +3,30 @@
  *
  * @module
  */
-import { findingsOf } from "../../checkers/findings/from_prose.ts";
+import { abridge, findingsOf } from "@glomers/checkers/findings";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename } from "node:path";
-import { messageOf } from "../../lib/errors.ts";
-import { compose } from "../analysis/run/compose.ts";
-import { type Fate, type RunDocument } from "../analysis/run/document.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { compose } from "@glomers/analysis/diagnose";
 import {
+  type Fate,
   type NetworkEvent,
   Recording,
+  type RunDocument,
   TOO_MANY_MESSAGES,
-} from "../analysis/run/recording.ts";
-import { RunError } from "../cluster/nodes/node_host.ts";
-import { abridge } from "../../checkers/findings/abridge.ts";
-import { type Anomaly, type Evidence } from "../../checkers/result.ts";
+} from "@glomers/analysis";
+import {
+  type LogRecord,
+  parseLogRecord,
+  type TestResult,
+} from "@glomers/cluster";
+import { RunError } from "@glomers/cluster/errors";
+import {
+  type Anomaly,
+  type Evidence,
+  type Op,
+} from "@glomers/checkers/history";
 import { eachLineIn } from "./file_lines.ts";
-import { type Op } from "../../checkers/history.ts";
 import {
   describeTruncation,
   REVEALED_LOGS,
@@ -26,12 +34,7 @@ import {
   storedOptions,
   storedResults,
 } from "./stored_formats.ts";
-import {
-  type LogRecord,
-  parseLogRecord,
-} from "../cluster/revealed_logs/log_records.ts";
-import { type RunOptions } from "../cluster/run_options.ts";
-import { type TestResult } from "../cluster/run/test_result.ts";
+import { type RunOptions } from "@glomers/cluster/options";
 import { type Author, authorOf, dateOf, filesOf } from "./run_folder.ts";
 import { readJepsenRun } from "./jepsen_run.ts";
 import { figuresOf, forgivenIn } from "./figures.ts";

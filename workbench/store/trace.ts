@@ -3,17 +3,16 @@
  *
  * @module
  */
-import { faultPeriods } from "../../checkers/run/faults.ts";
-import { type History } from "../../checkers/history.ts";
-import { truncate } from "../../checkers/util/truncate.ts";
-import { fateLabel } from "../analysis/run/document.ts";
+import { faultPeriods } from "@glomers/checkers/run";
+import { type History } from "@glomers/checkers/history";
+import { stringifyJson, truncate } from "@glomers/checkers/util";
+import { fateLabel } from "@glomers/analysis";
 import {
   involvesClient,
   type Journal,
   type Loss,
   type Packet,
-} from "../cluster/network/journal.ts";
-import { stringifyJson } from "../../checkers/util/json.ts";
+} from "@glomers/cluster";
 
 /** The number of lines after which a trace is truncated. */
 const MAX_LINES = 300;

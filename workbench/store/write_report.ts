@@ -6,15 +6,17 @@
  */
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import process from "node:process";
-import { plain } from "../../checkers/findings/sentence.ts";
-import { messageOf } from "../../lib/errors.ts";
-import { INSTALLATION } from "../bundles/installation.ts";
-import { RunError } from "../cluster/nodes/node_host.ts";
-import { type RunDocument } from "../analysis/run/document.ts";
-import { verdictLabel, verdictOf } from "../viewer/report/summary.ts";
-import { pack } from "../analysis/run/pack.ts";
-import { VIEWER_STYLE_SHEETS } from "../viewer/report/style_sheets.ts";
-import { bundle, escapeInlineScript } from "../bundles/bundle.ts";
+import { plain } from "@glomers/checkers/findings";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { INSTALLATION } from "@glomers/bundles/installation";
+import { RunError } from "@glomers/cluster/errors";
+import { pack, type RunDocument } from "@glomers/analysis";
+import {
+  verdictLabel,
+  verdictOf,
+  VIEWER_STYLE_SHEETS,
+} from "@glomers/viewer/text";
+import { bundle, escapeInlineScript } from "@glomers/bundles";
 import { REPORT } from "./run_folder.ts";
 import { readStoredRun, type ReportContext } from "./stored_run.ts";
 

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { truncateWithLength } from "../../checkers/util/truncate.ts";
+import { truncateWithLength } from "@glomers/checkers/util";
 
 /**
  * The length at which a line is truncated, in characters. It is large enough

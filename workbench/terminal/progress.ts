@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { counted } from "../../checkers/findings/words.ts";
+import { counted } from "@glomers/checkers/findings";
 import { StatusLine } from "./status_line.ts";
 import { say } from "./print.ts";
 

@@ -10,7 +10,7 @@
 import { writeSync } from "node:fs";
 import process from "node:process";
 import { format } from "node:util";
-import { messageOf } from "../../lib/errors.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { print, setPrinter, type Stream } from "./print.ts";
 
 /** The exit code that a shell reports after SIGPIPE: 128 + 13. */

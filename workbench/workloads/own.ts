@@ -3,4 +3,4 @@
  *
  * @module
  */
-export * from "../cluster/workloads/own.ts";
+export * from "@glomers/cluster/custom";

@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { messageOf } from "../../../lib/errors.ts";
-import { isObject } from "../../../lib/shapes.ts";
+import { isObject, messageOf } from "@glomers/maelstrom/basics";
 import { NestingError, parseShallow } from "../../util/json.ts";
 import { endOfString, refuseDuplicateKeys } from "./duplicate_keys.ts";
 import { type Fields, HistoryError, quoted } from "../format.ts";

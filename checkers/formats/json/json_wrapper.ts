@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { isObject } from "../../../lib/shapes.ts";
+import { isObject } from "@glomers/maelstrom/basics";
 import { isOpType } from "../../history.ts";
 import { MAX_DEPTH, NestingError } from "../../util/json.ts";
 import { endOfString } from "./duplicate_keys.ts";

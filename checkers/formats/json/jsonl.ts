@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { isObject } from "../../../lib/shapes.ts";
+import { isObject } from "@glomers/maelstrom/basics";
 import { parseShallow } from "../../util/json.ts";
 import { LineReader, type Shortcut } from "../line_reader.ts";
 import { refuseDuplicateKeys } from "./duplicate_keys.ts";

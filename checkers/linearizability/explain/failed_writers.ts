@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ErrorCode } from "../../../lib/errors.ts";
+import { ErrorCode } from "@glomers/maelstrom/basics";
 import { functionOf } from "../../findings/deletes.ts";
 import { eventFact } from "../../findings/facts.ts";
 import { type Cause } from "../../findings/finding.ts";

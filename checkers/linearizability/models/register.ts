@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ErrorCode, errorName } from "../../../lib/errors.ts";
+import { ErrorCode, errorName } from "@glomers/maelstrom/basics";
 import { canonicalJson } from "../../util/json.ts";
 import { type Call, type HistoryModel } from "../model.ts";
 import { REMOVAL } from "./removals.ts";

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { ErrorCode, errorName } from "../../../lib/errors.ts";
+import { ErrorCode, errorName } from "@glomers/maelstrom/basics";
 import { fold, nameInPath } from "../../formats/field_names.ts";
 import { type HistoryError, show } from "../../formats/format.ts";
 import { isOpType } from "../../history.ts";

@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
-import {
-  checkCounter,
-  mayHavePendingAdds,
-} from "../../../checkers/counters/counter.ts";
-import { type Op } from "../../../checkers/history.ts";
-import { history, op } from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { checkCounter, mayHavePendingAdds } from "../../counters/counter.ts";
+import { type Op } from "../../history.ts";
+import { history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

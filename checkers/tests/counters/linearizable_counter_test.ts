@@ -1,16 +1,11 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { checkLinearizableCounter } from "../../../checkers/counters/linearizable_counter.ts";
-import { anomalyTypes } from "../../../checkers/result.ts";
-import { type History } from "../../../checkers/history.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
+import fc from "@glomers/test-support/fast-check";
+import { checkLinearizableCounter } from "../../counters/linearizable_counter.ts";
+import { anomalyTypes } from "../../result.ts";
+import { type History } from "../../history.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
 import { concurrent, isLinearizable } from "../oracles/linear_orders.ts";
-import { trials, tries } from "../../../dev/test_support/tries.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { loadWording, trials, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,22 +1,14 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import {
   consistencyModelNames,
   prohibitedAnomalies,
-} from "../../../checkers/dependencies/consistency_models.ts";
-import {
-  findCycles,
-  Rel,
-  type RelName,
-} from "../../../checkers/dependencies/cycles.ts";
-import { Anomalies } from "../../../checkers/findings/anomalies.ts";
-import { verdict } from "../../../checkers/txn/result.ts";
-import {
-  components,
-  EdgeList,
-  Graph,
-} from "../../../checkers/dependencies/graph.ts";
-import { trials } from "../../../dev/test_support/tries.ts";
+} from "../../dependencies/consistency_models.ts";
+import { findCycles, Rel, type RelName } from "../../dependencies/cycles.ts";
+import { Anomalies } from "../../findings/anomalies.ts";
+import { verdict } from "../../txn/result.ts";
+import { components, EdgeList, Graph } from "../../dependencies/graph.ts";
+import { trials } from "@glomers/test-support";
 
 type Edge = readonly [from: number, to: number, rel: RelName];
 

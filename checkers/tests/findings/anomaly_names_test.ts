@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { anomalyName } from "../../../checkers/findings/anomaly_names.ts";
-import { meanings } from "../../../checkers/kafka/words.ts";
-import { singleObjectAnomalies } from "../../../checkers/txn/single_objects.ts";
-import { visibilityAnomalies } from "../../../checkers/txn/visibility.ts";
-import { inferredAnomalies } from "../../../checkers/txn/register/weak_models.ts";
+import { anomalyName } from "../../findings/anomaly_names.ts";
+import { meanings } from "../../kafka/words.ts";
+import { singleObjectAnomalies } from "../../txn/single_objects.ts";
+import { visibilityAnomalies } from "../../txn/visibility.ts";
+import { inferredAnomalies } from "../../txn/register/weak_models.ts";
 
 const checkers = new URL("../../../checkers/", import.meta.url);
 
@@ -14,7 +14,9 @@ const others = new Set(["ok", "fail", "info", "invoke"]);
 function* namedIn(folder: URL): Iterable<string> {
   for (const { name, isDirectory } of Deno.readDirSync(folder)) {
     if (isDirectory) {
-      const hasCheckers = !["formats", "models", "normalize"].includes(name);
+      const hasCheckers = !["formats", "models", "normalize", "tests"].includes(
+        name,
+      );
       if (hasCheckers) yield* namedIn(new URL(`${name}/`, folder));
       continue;
     }

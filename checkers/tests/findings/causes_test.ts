@@ -3,27 +3,20 @@
  * get no cause.
  */
 import assert from "node:assert/strict";
-import { checkCounter } from "../../../checkers/counters/counter.ts";
-import { checkLinearizableCounter } from "../../../checkers/counters/linearizable_counter.ts";
-import { type History, type Op } from "../../../checkers/history.ts";
-import { checkQueue, checkTotalQueue } from "../../../checkers/queues/queue.ts";
-import { type CheckResult } from "../../../checkers/result.ts";
-import { checkSet } from "../../../checkers/sets/set.ts";
-import { checkSetFull } from "../../../checkers/sets/set_full.ts";
-import { checkBank } from "../../../checkers/workloads/bank.ts";
-import { checkCausalRegister } from "../../../checkers/workloads/causal_register.ts";
-import { checkEcho } from "../../../checkers/workloads/echo.ts";
-import { checkUniqueIds } from "../../../checkers/workloads/unique_ids.ts";
-import {
-  firstVerified,
-  formatCases,
-} from "../../../dev/test_support/evidence/findings.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { checkCounter } from "../../counters/counter.ts";
+import { checkLinearizableCounter } from "../../counters/linearizable_counter.ts";
+import { type History, type Op } from "../../history.ts";
+import { checkQueue, checkTotalQueue } from "../../queues/queue.ts";
+import { type CheckResult } from "../../result.ts";
+import { checkSet } from "../../sets/set.ts";
+import { checkSetFull } from "../../sets/set_full.ts";
+import { checkBank } from "../../workloads/bank.ts";
+import { checkCausalRegister } from "../../workloads/causal_register.ts";
+import { checkEcho } from "../../workloads/echo.ts";
+import { checkUniqueIds } from "../../workloads/unique_ids.ts";
+import { firstVerified, formatCases } from "@glomers/test-support/evidence";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

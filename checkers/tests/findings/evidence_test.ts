@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
-import { checkKafka } from "../../../checkers/kafka/check.ts";
-import { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
+import { checkKafka } from "../../kafka/check.ts";
+import { checkLinearizableRegisters } from "../../linearizability/registers.ts";
 import {
   type CheckResult,
   combine,
   type Evidence,
   toStoredResult,
-} from "../../../checkers/result.ts";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
-import { toEdn } from "../../../workbench/store/edn.ts";
+} from "../../result.ts";
+import { checkListAppend } from "../../txn/list/list_append.ts";
+import { checkRwRegister } from "../../txn/register/rw_register.ts";
+import { toEdn } from "@glomers/store";
 import {
   history,
   op,
   transactionHistory,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -3,21 +3,18 @@
  * drafts are completed.
  */
 import assert from "node:assert/strict";
-import {
-  completeFindings,
-  type Draft,
-} from "../../../checkers/findings/finding.ts";
+import { completeFindings, type Draft } from "../../findings/finding.ts";
 import {
   findingsOf,
   isConsistent,
   replaceFindings,
   UNCLASSIFIED,
-} from "../../../checkers/findings/from_prose.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
-import { reported, type Story } from "../../../checkers/findings/stories.ts";
-import { combine } from "../../../checkers/result.ts";
-import { checkSet } from "../../../checkers/sets/set.ts";
-import { history, op } from "../../../dev/test_support/histories/history.ts";
+} from "../../findings/from_prose.ts";
+import { plain } from "../../findings/sentence.ts";
+import { reported, type Story } from "../../findings/stories.ts";
+import { combine } from "../../result.ts";
+import { checkSet } from "../../sets/set.ts";
+import { history, op } from "@glomers/test-support/histories";
 
 const builtIn = checkSet(
   history(...op(0, "add", 1), ...op(1, "read", null, [])),

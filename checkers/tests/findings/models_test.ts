@@ -2,22 +2,19 @@
  * Tests the first finding that each kind of model reports for a small history.
  */
 import assert from "node:assert/strict";
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { type History } from "../../../checkers/history.ts";
-import { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
-import { check, type CheckOptions } from "../../../checkers/mod.ts";
-import { anomalyTypes, explainedTypes } from "../../../checkers/result.ts";
-import {
-  firstVerified,
-  formatCases,
-} from "../../../dev/test_support/evidence/findings.ts";
+import { type Finding } from "../../findings/finding.ts";
+import { type History } from "../../history.ts";
+import { checkLinearizableRegisters } from "../../linearizability/registers.ts";
+import { check, type CheckOptions } from "../../mod.ts";
+import { anomalyTypes, explainedTypes } from "../../result.ts";
+import { firstVerified, formatCases } from "@glomers/test-support/evidence";
 import {
   type Event,
   history,
   op,
   transactionHistory,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,7 +1,7 @@
-import { type Op } from "../../../checkers/history.ts";
-import { describeOperation } from "../../../checkers/findings/operation_words.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
-import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
+import { type Op } from "../../history.ts";
+import { describeOperation } from "../../findings/operation_words.ts";
+import { plain } from "../../findings/sentence.ts";
+import { assertSnapshot } from "@glomers/test-support";
 
 const operations: readonly (readonly [string, unknown, unknown?])[] = [
   ["read", null, 1],

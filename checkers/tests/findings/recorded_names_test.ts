@@ -2,10 +2,10 @@
  * Tests that findings describe operations as they were recorded.
  */
 import assert from "node:assert/strict";
-import { formatFindings } from "../../../checkers/findings/text.ts";
-import { type History } from "../../../checkers/history.ts";
-import { check, type CheckOptions } from "../../../checkers/mod.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { formatFindings } from "../../findings/text.ts";
+import { type History } from "../../history.ts";
+import { check, type CheckOptions } from "../../mod.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

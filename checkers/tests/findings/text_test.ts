@@ -3,12 +3,9 @@ import {
   completeFindings,
   type Draft,
   type Step,
-} from "../../../checkers/findings/finding.ts";
-import {
-  findingToJson,
-  formatFindings,
-} from "../../../checkers/findings/text.ts";
-import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
+} from "../../findings/finding.ts";
+import { findingToJson, formatFindings } from "../../findings/text.ts";
+import { assertSnapshot } from "@glomers/test-support";
 
 function steps(count: number): Step[] {
   return Array.from({ length: count }, (_, i) => ({

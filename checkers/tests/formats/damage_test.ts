@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { formats } from "../../../checkers/formats/read.ts";
-import { pairs } from "../../../checkers/history.ts";
-import {
-  readErrorOf,
-  readText,
-} from "../../../dev/test_support/histories/histories.ts";
-import { HistoryError } from "../../../checkers/mod.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import fc from "@glomers/test-support/fast-check";
+import { formats } from "../../formats/read.ts";
+import { pairs } from "../../history.ts";
+import { readErrorOf, readText } from "@glomers/test-support/histories";
+import { HistoryError } from "../../mod.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

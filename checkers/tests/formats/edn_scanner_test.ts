@@ -1,9 +1,9 @@
 /** Compares the fast EDN scanner with the general reader. */
 import assert from "node:assert/strict";
-import { EdnReader } from "../../../checkers/formats/edn.ts";
-import { EdnScanner } from "../../../checkers/formats/edn_scanner.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
+import { EdnReader } from "../../formats/edn.ts";
+import { EdnScanner } from "../../formats/edn_scanner.ts";
+import { stringifyJson } from "../../util/json.ts";
+import { Random } from "@glomers/cluster";
 
 const ORDINARY = [
   "{:index 12, :time 4889788400, :type :ok, :process 0, :f :cas, :value [5 [1 -1]]}",

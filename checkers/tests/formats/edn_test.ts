@@ -1,14 +1,11 @@
 import assert from "node:assert/strict";
 import { parseEDNString } from "edn-data";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { EdnError, parseEdn } from "../../../checkers/formats/edn.ts";
-import { type Op } from "../../../checkers/history.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import {
-  readText,
-  refusalAt,
-} from "../../../dev/test_support/histories/histories.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import fc from "@glomers/test-support/fast-check";
+import { EdnError, parseEdn } from "../../formats/edn.ts";
+import { type Op } from "../../history.ts";
+import { stringifyJson } from "../../util/json.ts";
+import { readText, refusalAt } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

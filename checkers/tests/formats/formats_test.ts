@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import { formats, HistoryError, readHistory } from "../../../checkers/mod.ts";
+import { formats, HistoryError, readHistory } from "../../mod.ts";
 import {
   readText,
   refusalAt,
   summarizeEvents,
-} from "../../../dev/test_support/histories/histories.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

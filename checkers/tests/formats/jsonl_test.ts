@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { MAX_LENGTH } from "../../../checkers/formats/format.ts";
-import { HistoryError, readHistory } from "../../../checkers/mod.ts";
-import { parseJson, stringifyJson } from "../../../checkers/util/json.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
+import { MAX_LENGTH } from "../../formats/format.ts";
+import { HistoryError, readHistory } from "../../mod.ts";
+import { parseJson, stringifyJson } from "../../util/json.ts";
+import { simulate } from "@glomers/cluster/run";
+import { parseSimulateOptions } from "@glomers/cli/commands";
 import {
   jsonLines,
   readText,
   refusalAt,
-} from "../../../dev/test_support/histories/histories.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

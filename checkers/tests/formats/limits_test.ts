@@ -1,14 +1,10 @@
 /** Tests the handling of very large and very deeply nested values. */
 import assert from "node:assert/strict";
-import { abridge } from "../../../checkers/findings/abridge.ts";
-import { refuseDeepRecords } from "../../../checkers/formats/nesting.ts";
-import {
-  readErrorOf,
-  readText,
-} from "../../../dev/test_support/histories/histories.ts";
-import { HistoryError } from "../../../checkers/mod.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { abridge } from "../../findings/abridge.ts";
+import { refuseDeepRecords } from "../../formats/nesting.ts";
+import { readErrorOf, readText } from "@glomers/test-support/histories";
+import { HistoryError } from "../../mod.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { refuseDuplicateKeys } from "../../../checkers/formats/json/duplicate_keys.ts";
-import { LineScanner } from "../../../checkers/formats/json/line_scanner.ts";
-import { parseShallow, stringifyJson } from "../../../checkers/util/json.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
+import { refuseDuplicateKeys } from "../../formats/json/duplicate_keys.ts";
+import { LineScanner } from "../../formats/json/line_scanner.ts";
+import { parseShallow, stringifyJson } from "../../util/json.ts";
+import { Random } from "@glomers/cluster";
 
 const ORDINARY = [
   '{"index":12,"time":4889788400,"type":"ok","process":0,"f":"cas","value":[5,[1,-1]]}',

@@ -1,19 +1,15 @@
 /** Verifies the examples, the recorders and the schema in docs/histories.md. */
 import assert from "node:assert/strict";
-import { checkSetFull } from "../../../checkers/sets/set_full.ts";
-import { formats } from "../../../checkers/formats/read.ts";
-import { type Op } from "../../../checkers/history.ts";
-import { CheckFolder } from "../../../dev/test_support/system/check_command.ts";
-import {
-  codeOf,
-  outputOf,
-} from "../../../dev/test_support/system/page_code.ts";
+import { checkSetFull } from "../../sets/set_full.ts";
+import { formats } from "../../formats/read.ts";
+import { type Op } from "../../history.ts";
+import { CheckFolder, codeOf, outputOf } from "@glomers/test-support/system";
 import {
   jsonLines,
   readErrorOf,
   readText,
   refusalAt,
-} from "../../../dev/test_support/histories/histories.ts";
+} from "@glomers/test-support/histories";
 
 const root = new URL("../../../", import.meta.url);
 const page = await Deno.readTextFile(new URL("docs/histories.md", root));

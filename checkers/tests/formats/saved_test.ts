@@ -2,18 +2,17 @@
  * Tests histories that were altered by editors, shells, or copying and pasting.
  */
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { formats, readRecords } from "../../../checkers/formats/read.ts";
-import { check } from "../../../checkers/mod.ts";
+import fc from "@glomers/test-support/fast-check";
+import { formats, readRecords } from "../../formats/read.ts";
+import { check } from "../../mod.ts";
 import {
   jsonLines,
   readErrorOf,
   readText,
   refusalAt,
-} from "../../../dev/test_support/histories/histories.ts";
-import { HistoryError } from "../../../checkers/mod.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { HistoryError } from "../../mod.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,19 +1,16 @@
 import assert from "node:assert/strict";
-import { checkKafka } from "../../../checkers/kafka/check.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
-import { toEdn } from "../../../workbench/store/edn.ts";
-import { NEMESIS, type Op } from "../../../checkers/history.ts";
+import { checkKafka } from "../../kafka/check.ts";
+import { plain } from "../../findings/sentence.ts";
+import { toEdn } from "@glomers/store";
+import { NEMESIS, type Op } from "../../history.ts";
 import {
   atNodes,
   type Event,
   history,
   op,
-} from "../../../dev/test_support/histories/history.ts";
-import {
-  describeFindings,
-  findingTypes,
-} from "../../../dev/test_support/evidence/findings.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { describeFindings, findingTypes } from "@glomers/test-support/evidence";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

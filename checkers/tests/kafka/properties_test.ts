@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { checkKafka } from "../../../checkers/kafka/check.ts";
-import { type Op } from "../../../checkers/history.ts";
+import fc from "@glomers/test-support/fast-check";
+import { checkKafka } from "../../kafka/check.ts";
+import { type Op } from "../../history.ts";
 import {
   atNodes,
   type Event,
   history,
   op,
-} from "../../../dev/test_support/histories/history.ts";
-import { trials, tries } from "../../../dev/test_support/tries.ts";
+} from "@glomers/test-support/histories";
+import { trials, tries } from "@glomers/test-support";
 
 type Pair = [offset: number, message: unknown];
 type Messages = Record<string, Pair[]>;

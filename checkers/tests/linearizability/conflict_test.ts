@@ -1,22 +1,22 @@
 /** Compares the claims of findings with a brute-force search on small histories. */
 import assert from "node:assert/strict";
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { Budget } from "../../../checkers/linearizability/explain/budget.ts";
-import { minimalConflict } from "../../../checkers/linearizability/explain/conflict.ts";
-import { deadEnds } from "../../../checkers/linearizability/explain/dead_ends.ts";
-import { firstViolation } from "../../../checkers/linearizability/explain/first_violation.ts";
-import { partsOf } from "../../../checkers/linearizability/calls.ts";
-import { casRegister } from "../../../checkers/linearizability/models/register.ts";
-import { intervalsOf } from "../../../checkers/linearizability/part.ts";
-import { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
+import { type Finding } from "../../findings/finding.ts";
+import { Budget } from "../../linearizability/explain/budget.ts";
+import { minimalConflict } from "../../linearizability/explain/conflict.ts";
+import { deadEnds } from "../../linearizability/explain/dead_ends.ts";
+import { firstViolation } from "../../linearizability/explain/first_violation.ts";
+import { partsOf } from "../../linearizability/calls.ts";
+import { casRegister } from "../../linearizability/models/register.ts";
+import { intervalsOf } from "../../linearizability/part.ts";
+import { checkLinearizableRegisters } from "../../linearizability/registers.ts";
 import {
   hasOrder,
   historyOf,
   type Operation,
   randomOperations,
 } from "../oracles/conflicts.ts";
-import { verifyFindings } from "../../../dev/test_support/evidence/verify.ts";
-import { tries } from "../../../dev/test_support/tries.ts";
+import { verifyFindings } from "@glomers/test-support/evidence";
+import { tries } from "@glomers/test-support";
 
 const SEEDS = tries(2000);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { describeState } from "../../../checkers/linearizability/part.ts";
-import { linearize } from "../../../checkers/linearizability/search/linearize.ts";
-import { States } from "../../../checkers/linearizability/search/states.ts";
+import { describeState } from "../../linearizability/part.ts";
+import { linearize } from "../../linearizability/search/linearize.ts";
+import { States } from "../../linearizability/search/states.ts";
 
 Deno.test("custom models: states that differ only inside a Map are distinct", () => {
   type Operation = { write: number } | { read: number };

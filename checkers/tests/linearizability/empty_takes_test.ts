@@ -1,20 +1,16 @@
 /** Tests dequeues and pops that return no element. */
 import assert from "node:assert/strict";
-import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
-import { linearize } from "../../../checkers/linearizability/search/linearize.ts";
-import { type Interval } from "../../../checkers/linearizability/model.ts";
+import { checkLinearizability } from "../../linearizability/check.ts";
+import { linearize } from "../../linearizability/search/linearize.ts";
+import { type Interval } from "../../linearizability/model.ts";
 import {
   fifoQueue,
   wholeUnorderedQueue,
-} from "../../../checkers/linearizability/models/collections.ts";
-import { type ElementOperation } from "../../../checkers/linearizability/models/mod.ts";
-import { check } from "../../../checkers/mod.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
+} from "../../linearizability/models/collections.ts";
+import { type ElementOperation } from "../../linearizability/models/mod.ts";
+import { check } from "../../mod.ts";
+import { Random } from "@glomers/cluster";
+import { type Event, history, op } from "@glomers/test-support/histories";
 import { randomIntervals } from "../oracles/intervals.ts";
 
 for (

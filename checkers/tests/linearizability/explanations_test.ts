@@ -1,13 +1,9 @@
 /** Tests which operations and causes are reported for small histories. */
 import assert from "node:assert/strict";
-import { formatFindings } from "../../../checkers/findings/text.ts";
-import { check } from "../../../checkers/mod.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
-import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
+import { formatFindings } from "../../findings/text.ts";
+import { check } from "../../mod.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { assertSnapshot } from "@glomers/test-support";
 
 /** A history and the expected fields of its first finding. */
 interface Example {

@@ -1,28 +1,28 @@
 /** Compares the monitors, which need no search, with the general search. */
 import assert from "node:assert/strict";
-import { type History } from "../../../checkers/history.ts";
-import { partsOf } from "../../../checkers/linearizability/calls.ts";
-import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
-import { prefix } from "../../../checkers/linearizability/explain/first_violation.ts";
+import { type History } from "../../history.ts";
+import { partsOf } from "../../linearizability/calls.ts";
+import { checkLinearizability } from "../../linearizability/check.ts";
+import { prefix } from "../../linearizability/explain/first_violation.ts";
 import {
   type HistoryModel,
   type Interval,
-} from "../../../checkers/linearizability/model.ts";
+} from "../../linearizability/model.ts";
 import {
   casRegister,
   type ElementOperation,
   fifoQueue,
   set,
   stack,
-} from "../../../checkers/linearizability/models/mod.ts";
-import { monitor } from "../../../checkers/linearizability/monitors/mod.ts";
-import { intervalsOf } from "../../../checkers/linearizability/part.ts";
-import { linearize } from "../../../checkers/linearizability/search/linearize.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { verifyFindings } from "../../../dev/test_support/evidence/verify.ts";
-import { history, op } from "../../../dev/test_support/histories/history.ts";
+} from "../../linearizability/models/mod.ts";
+import { monitor } from "../../linearizability/monitors/mod.ts";
+import { intervalsOf } from "../../linearizability/part.ts";
+import { linearize } from "../../linearizability/search/linearize.ts";
+import { Random } from "@glomers/cluster";
+import { verifyFindings } from "@glomers/test-support/evidence";
+import { history, op } from "@glomers/test-support/histories";
 import { execute, type ObjectName } from "../oracles/executions.ts";
-import { TRIES_ALL } from "../../../dev/test_support/tries.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const HISTORIES = TRIES_ALL ? 30_000 : 1000;
 const EXPLAINED_HISTORIES = TRIES_ALL ? 2000 : 100;

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
+import { checkLinearizability } from "../../linearizability/check.ts";
 import {
   type ElementOperation,
   fifoQueue,
-} from "../../../checkers/linearizability/models/mod.ts";
-import { queueOrder } from "../../../checkers/linearizability/models/queue_order.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { history, op } from "../../../dev/test_support/histories/history.ts";
+} from "../../linearizability/models/mod.ts";
+import { queueOrder } from "../../linearizability/models/queue_order.ts";
+import { Random } from "@glomers/cluster";
+import { history, op } from "@glomers/test-support/histories";
 import { hasOrder, randomIntervals } from "../oracles/intervals.ts";
 
 Deno.test("linearizability: the FIFO queue shortcut agrees with brute force", () => {

@@ -1,15 +1,15 @@
 /** Compares the quick search for registers with the general search. */
 import assert from "node:assert/strict";
-import { type Interval } from "../../../checkers/linearizability/model.ts";
+import { type Interval } from "../../linearizability/model.ts";
 import {
   casRegister,
   type RegisterOperation,
-} from "../../../checkers/linearizability/models/mod.ts";
-import { linearize } from "../../../checkers/linearizability/search/linearize.ts";
-import { quickSearch } from "../../../checkers/linearizability/search/quick_search.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
+} from "../../linearizability/models/mod.ts";
+import { linearize } from "../../linearizability/search/linearize.ts";
+import { quickSearch } from "../../linearizability/search/quick_search.ts";
+import { Random } from "@glomers/cluster";
 import { randomIntervals } from "../oracles/intervals.ts";
-import { TRIES_ALL } from "../../../dev/test_support/tries.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const HISTORIES = TRIES_ALL ? 60_000 : 3000;
 const VALUES = ["null", "1", "2", "3"];

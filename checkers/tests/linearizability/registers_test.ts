@@ -1,15 +1,11 @@
 import assert from "node:assert/strict";
-import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
-import { type Model } from "../../../checkers/linearizability/model.ts";
-import { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
-import { formatFindings } from "../../../checkers/findings/text.ts";
-import { type Op } from "../../../checkers/history.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { checkLinearizability } from "../../linearizability/check.ts";
+import { type Model } from "../../linearizability/model.ts";
+import { checkLinearizableRegisters } from "../../linearizability/registers.ts";
+import { formatFindings } from "../../findings/text.ts";
+import { type Op } from "../../history.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

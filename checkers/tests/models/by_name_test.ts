@@ -1,14 +1,10 @@
 /** Tests each model on a valid history and an invalid one. */
 import assert from "node:assert/strict";
-import { judges, knownModel } from "../../../checkers/models/by_name.ts";
-import { models } from "../../../checkers/models/listing.ts";
-import { objectJudges } from "../../../checkers/models/objects.ts";
-import { parseCheckOptions } from "../../../workbench/cli/commands/check/options.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
+import { judges, knownModel } from "../../models/by_name.ts";
+import { models } from "../../models/listing.ts";
+import { objectJudges } from "../../models/objects.ts";
+import { parseCheckOptions } from "@glomers/cli/commands";
+import { type Event, history, op } from "@glomers/test-support/histories";
 
 /** For each model, a valid history, an invalid history and any flags. */
 const cases: Readonly<

@@ -1,14 +1,10 @@
 /** Tests which initial values a verdict may assume. */
 import assert from "node:assert/strict";
-import { initial } from "../../../checkers/models/initial_flag.ts";
-import { check, type CheckResult } from "../../../checkers/mod.ts";
-import { anomalyTypes } from "../../../checkers/result.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
+import { initial } from "../../models/initial_flag.ts";
+import { check, type CheckResult } from "../../mod.ts";
+import { anomalyTypes } from "../../result.ts";
+import { Random } from "@glomers/cluster";
+import { type Event, history, op } from "@glomers/test-support/histories";
 
 /** The operations of a model on one key. */
 interface Client {

@@ -11,10 +11,10 @@ import {
   type Op,
   type ReadHistory,
   readHistory,
-} from "../../../checkers/mod.ts";
-import { transitiveImportsOf } from "../../../dev/test_support/system/modules.ts";
-import { readText } from "../../../dev/test_support/histories/histories.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "../../mod.ts";
+import { transitiveImportsOf } from "@glomers/test-support/system";
+import { readText } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -167,10 +167,10 @@ Deno.test("library: every format has a name, a description and an example", () =
   }
 });
 
-Deno.test("library: the checkers depend on neither the workbench nor APIs specific to Deno or Node.js", () => {
+Deno.test("library: the checkers depend on neither the simulator nor APIs specific to Deno or Node.js", () => {
   const names = [...transitiveImportsOf("checkers/mod.ts")];
   assert.ok(names.includes("checkers/result.ts"));
-  const allowed = /^checkers\/|^lib\/(errors|json|shapes)\.ts$|^papaparse$/;
+  const allowed = /^(checkers|lib|workbench\/flags)\/|^papaparse$/;
   assert.deepEqual(names.filter((name) => !allowed.test(name)), []);
   for (const name of names.filter((name) => name.endsWith(".ts"))) {
     const code = Deno.readTextFileSync(name).replaceAll(/^ *\*.*$/gm, "");

@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
-import { knownModel } from "../../../checkers/models/by_name.ts";
-import { objectJudges } from "../../../checkers/models/objects.ts";
-import { type Op } from "../../../checkers/history.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
+import { knownModel } from "../../models/by_name.ts";
+import { objectJudges } from "../../models/objects.ts";
+import { type Op } from "../../history.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
 
 // cspell:ignore frobnicate
 

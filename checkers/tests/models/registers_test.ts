@@ -5,16 +5,12 @@ import {
   type CheckOptions,
   type CheckResult,
   HistoryError,
-} from "../../../checkers/mod.ts";
-import { formatFindings } from "../../../checkers/findings/text.ts";
-import { guessModel } from "../../../checkers/models/guess.ts";
-import { parseJson } from "../../../checkers/util/json.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "../../mod.ts";
+import { formatFindings } from "../../findings/text.ts";
+import { guessModel } from "../../models/guess.ts";
+import { parseJson } from "../../util/json.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -3,18 +3,11 @@
  * flags.
  */
 import assert from "node:assert/strict";
-import {
-  functionsOf,
-  type Judge,
-} from "../../../checkers/models/definition.ts";
-import { knownModel } from "../../../checkers/models/by_name.ts";
-import { smallJudges } from "../../../checkers/models/simple_models.ts";
-import { readHistory } from "../../../checkers/mod.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
+import { functionsOf, type Judge } from "../../models/definition.ts";
+import { knownModel } from "../../models/by_name.ts";
+import { smallJudges } from "../../models/simple_models.ts";
+import { readHistory } from "../../mod.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
 
 function modelNamed(name: string): Judge {
   const found = knownModel(name);

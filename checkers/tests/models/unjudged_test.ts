@@ -2,12 +2,8 @@
  * Tests that the verdict is unknown if a completed operation cannot be judged.
  */
 import assert from "node:assert/strict";
-import { check, type Validity } from "../../../checkers/mod.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
+import { check, type Validity } from "../../mod.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
 
 function acquireAndRelease(process: number, fence: unknown): Event[] {
   return [

@@ -2,17 +2,17 @@
  * Tests that no outcome, result or error of an operation is silently dropped.
  */
 import assert from "node:assert/strict";
-import { knownModel } from "../../../checkers/models/by_name.ts";
-import { countOutcomes } from "../../../checkers/models/outcome_counts.ts";
-import { prepare } from "../../../checkers/models/pipeline.ts";
-import { interpret } from "../../../checkers/normalize/records/interpret.ts";
-import { readStandard } from "../../../checkers/normalize/standard/read_standard.ts";
-import { jsonLines } from "../../../dev/test_support/histories/histories.ts";
+import { knownModel } from "../../models/by_name.ts";
+import { countOutcomes } from "../../models/outcome_counts.ts";
+import { prepare } from "../../models/pipeline.ts";
+import { interpret } from "../../normalize/records/interpret.ts";
+import { readStandard } from "../../normalize/standard/read_standard.ts";
 import {
   chunksOf,
+  jsonLines,
   type Verdict,
   verdictOn,
-} from "../../../dev/test_support/histories/recordings/cases.ts";
+} from "@glomers/test-support/histories";
 
 // cspell:ignore ECONNRESET
 

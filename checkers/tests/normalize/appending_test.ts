@@ -3,23 +3,21 @@
  * style.
  */
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import {
   anyFileStyle,
   anyRecordFormat,
   anyRecordStyle,
   CLEAN_RECORD,
+  generate,
   ordinaryRecordStyle,
   plans,
+  RECORD_FORMATS,
+  recordsOf,
   runs,
   verdictOn,
-} from "../../../dev/test_support/histories/recordings/cases.ts";
-import { RECORD_FORMATS } from "../../../dev/test_support/histories/recordings/files.ts";
-import {
-  generate,
   WORKLOADS,
-} from "../../../dev/test_support/histories/recordings/generate.ts";
-import { recordsOf } from "../../../dev/test_support/histories/recordings/styles.ts";
+} from "@glomers/test-support/histories";
 
 /** Models that judge only the final state, which their closing steps observe. */
 const FINAL_STATE_MODELS = ["set", "set-full", "total-queue", "pn-counter"];

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { readRecords } from "../../../checkers/formats/read.ts";
+import { readRecords } from "../../formats/read.ts";
 import {
   jsonLines,
   readText,
   refusalAt,
-} from "../../../dev/test_support/histories/histories.ts";
-import { HistoryError } from "../../../checkers/mod.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { HistoryError } from "../../mod.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -7,8 +7,8 @@ import {
   readErrorOf,
   readText,
   refusalAt,
-} from "../../../dev/test_support/histories/histories.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

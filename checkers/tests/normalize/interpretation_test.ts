@@ -10,13 +10,13 @@ import {
   inspect,
   readHistory,
   type Validity,
-} from "../../../checkers/mod.ts";
+} from "../../mod.ts";
 import {
   jsonLines,
   readText,
   refusalAt,
-} from "../../../dev/test_support/histories/histories.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 // cspell:ignore tjepsen
 

@@ -3,7 +3,7 @@
  * verdict.
  */
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import {
   anyFileStyle,
   anyRecordFormat,
@@ -11,20 +11,16 @@ import {
   CLEAN_FILE,
   CLEAN_RECORD,
   cleanRecords,
-  plans,
-  runs,
-  verdictOn,
-} from "../../../dev/test_support/histories/recordings/cases.ts";
-import { RECORD_FORMATS } from "../../../dev/test_support/histories/recordings/files.ts";
-import {
-  generate,
-  WORKLOADS,
-} from "../../../dev/test_support/histories/recordings/generate.ts";
-import {
   type Fields,
+  generate,
+  plans,
+  RECORD_FORMATS,
   recordsOf,
   type RecordStyle,
-} from "../../../dev/test_support/histories/recordings/styles.ts";
+  runs,
+  verdictOn,
+  WORKLOADS,
+} from "@glomers/test-support/histories";
 
 // cspell:ignore frob zork
 

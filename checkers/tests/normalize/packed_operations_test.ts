@@ -1,15 +1,12 @@
 import assert from "node:assert/strict";
-import { type Fields } from "../../../checkers/formats/format.ts";
-import { kafka } from "../../../checkers/models/schemas.ts";
-import { normalize } from "../../../checkers/normalize/normalize.ts";
-import { interpret } from "../../../checkers/normalize/records/interpret.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { tableOf } from "../../../checkers/util/operation_table.ts";
-import {
-  EventPacker,
-  isPackedListOfLists,
-} from "../../../checkers/util/packed_events.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
+import { type Fields } from "../../formats/format.ts";
+import { kafka } from "../../models/schemas.ts";
+import { normalize } from "../../normalize/normalize.ts";
+import { interpret } from "../../normalize/records/interpret.ts";
+import { stringifyJson } from "../../util/json.ts";
+import { tableOf } from "../../util/operation_table.ts";
+import { EventPacker, isPackedListOfLists } from "../../util/packed_events.ts";
+import { Random } from "@glomers/cluster";
 
 /** Returns sends and polls, some of which deviate from the standard form. */
 function randomRecords(random: Random): Fields[] {

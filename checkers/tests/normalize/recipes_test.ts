@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { type Fields, HistoryError } from "../../../checkers/formats/format.ts";
-import { Assumptions } from "../../../checkers/normalize/assumptions.ts";
-import { Mapping } from "../../../checkers/normalize/mapping.ts";
-import { Decoder } from "../../../checkers/normalize/records/decoder.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { tries } from "../../../dev/test_support/tries.ts";
+import { type Fields, HistoryError } from "../../formats/format.ts";
+import { Assumptions } from "../../normalize/assumptions.ts";
+import { Mapping } from "../../normalize/mapping.ts";
+import { Decoder } from "../../normalize/records/decoder.ts";
+import { Random } from "@glomers/cluster";
+import { tries } from "@glomers/test-support";
 
 const NAMES =
   ("type kind op call client key k value val input args req result " +

@@ -1,15 +1,10 @@
 /** Tests that custom models get inputs and outputs as they were recorded. */
 import assert from "node:assert/strict";
-import {
-  type Call,
-  check,
-  type CheckOptions,
-  type Model,
-} from "../../../checkers/mod.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { readText } from "../../../dev/test_support/histories/histories.ts";
-import { trials } from "../../../dev/test_support/tries.ts";
+import { type Call, check, type CheckOptions, type Model } from "../../mod.ts";
+import { stringifyJson } from "../../util/json.ts";
+import fc from "@glomers/test-support/fast-check";
+import { readText } from "@glomers/test-support/histories";
+import { trials } from "@glomers/test-support";
 
 const fileOf = (records: readonly object[]) =>
   records.map((record) => stringifyJson(record)).join("\n");

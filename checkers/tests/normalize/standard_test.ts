@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
-import { jsonLinesOf } from "../../../checkers/compact/json_lines.ts";
-import { readRecords } from "../../../checkers/formats/read.ts";
-import { knownModel } from "../../../checkers/models/by_name.ts";
-import { judgeRecording } from "../../../checkers/models/pipeline.ts";
-import { judgeStandard } from "../../../checkers/models/standard_pipeline.ts";
-import { interpret } from "../../../checkers/normalize/records/interpret.ts";
-import { readStandard } from "../../../checkers/normalize/standard/read_standard.ts";
-import { quantiles, type Validity } from "../../../checkers/result.ts";
-import { latenciesOf } from "../../../checkers/run/latencies.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
+import { jsonLinesOf } from "../../compact/json_lines.ts";
+import { readRecords } from "../../formats/read.ts";
+import { knownModel } from "../../models/by_name.ts";
+import { judgeRecording } from "../../models/pipeline.ts";
+import { judgeStandard } from "../../models/standard_pipeline.ts";
+import { interpret } from "../../normalize/records/interpret.ts";
+import { readStandard } from "../../normalize/standard/read_standard.ts";
+import { quantiles, type Validity } from "../../result.ts";
+import { latenciesOf } from "../../run/latencies.ts";
+import { stringifyJson } from "../../util/json.ts";
+import { Random } from "@glomers/cluster";
 import { damage, registerRecords } from "../oracles/register_files.ts";
-import { tries } from "../../../dev/test_support/tries.ts";
+import { tries } from "@glomers/test-support";
 
 const SEEDS = tries(1500);
 

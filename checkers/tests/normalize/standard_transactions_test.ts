@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { type Fields, HistoryError } from "../../../checkers/formats/format.ts";
-import { listAppend } from "../../../checkers/models/schemas.ts";
-import { normalize } from "../../../checkers/normalize/normalize.ts";
+import { type Fields, HistoryError } from "../../formats/format.ts";
+import { listAppend } from "../../models/schemas.ts";
+import { normalize } from "../../normalize/normalize.ts";
 import {
   interpret,
   type Recording,
-} from "../../../checkers/normalize/records/interpret.ts";
-import { standardCommits } from "../../../checkers/normalize/standard/standard_transactions.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { tries } from "../../../dev/test_support/tries.ts";
+} from "../../normalize/records/interpret.ts";
+import { standardCommits } from "../../normalize/standard/standard_transactions.ts";
+import { Random } from "@glomers/cluster";
+import { tries } from "@glomers/test-support";
 
 const SEEDS = tries(5000);
 const TRANSACTIONS = 5;

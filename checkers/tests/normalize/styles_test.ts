@@ -2,8 +2,8 @@
  * Tests that the way in which a history is recorded never reverses its verdict.
  */
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { formats, models, readHistory } from "../../../checkers/mod.ts";
+import fc from "@glomers/test-support/fast-check";
+import { formats, models, readHistory } from "../../mod.ts";
 import {
   anyFileStyle,
   anyRecordFormat,
@@ -11,28 +11,22 @@ import {
   chunksOf,
   cleanRecords,
   type Content,
-  ordinaryRecordStyle,
-  plans,
-  type RecordFormat,
-  runs,
-  verdictOn,
-} from "../../../dev/test_support/histories/recordings/cases.ts";
-import {
   EVENT_FORMATS,
-  RECORD_FORMATS,
-  SESSION_FORMATS,
-  toKv,
-} from "../../../dev/test_support/histories/recordings/files.ts";
-import {
-  generate,
-  type Plan,
-  WORKLOADS,
-} from "../../../dev/test_support/histories/recordings/generate.ts";
-import {
   type FileStyle,
+  generate,
+  ordinaryRecordStyle,
+  type Plan,
+  plans,
+  RECORD_FORMATS,
+  type RecordFormat,
   recordsOf,
   type RecordStyle,
-} from "../../../dev/test_support/histories/recordings/styles.ts";
+  runs,
+  SESSION_FORMATS,
+  toKv,
+  verdictOn,
+  WORKLOADS,
+} from "@glomers/test-support/histories";
 
 async function assertExact(plan: Plan, content: Content): Promise<void> {
   const { valid, report } = await verdictOn(content, plan.model);

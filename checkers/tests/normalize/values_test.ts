@@ -3,13 +3,9 @@
  * results.
  */
 import assert from "node:assert/strict";
-import { check, HistoryError } from "../../../checkers/mod.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { check, HistoryError } from "../../mod.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

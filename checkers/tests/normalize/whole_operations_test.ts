@@ -1,13 +1,13 @@
 /** Tests histories in which each record is a whole operation. */
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import {
   jsonLines,
   readText,
   refusalAt,
   summarizeEvents,
-} from "../../../dev/test_support/histories/histories.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -2,23 +2,19 @@
  * Tests that the unset fields of a struct never hide a violation.
  */
 import assert from "node:assert/strict";
-import { check, HistoryError, type Op } from "../../../checkers/mod.ts";
-import { ROLES } from "../../../checkers/formats/field_names.ts";
-import fc from "../../../dev/test_support/fast_check.ts";
+import { check, HistoryError, type Op } from "../../mod.ts";
+import { ROLES } from "../../formats/field_names.ts";
+import fc from "@glomers/test-support/fast-check";
 import {
   CLEAN_FILE,
+  type Fields,
+  generate,
   ordinaryRecordStyle,
   plans,
-  runs,
-} from "../../../dev/test_support/histories/recordings/cases.ts";
-import {
-  generate,
-  WORKLOADS,
-} from "../../../dev/test_support/histories/recordings/generate.ts";
-import {
-  type Fields,
   recordsOf,
-} from "../../../dev/test_support/histories/recordings/styles.ts";
+  runs,
+  WORKLOADS,
+} from "@glomers/test-support/histories";
 
 const NAMES = [
   ...ROLES,

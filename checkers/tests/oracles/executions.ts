@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Op } from "../../../checkers/history.ts";
-import { type Random } from "../../../workbench/cluster/clock/random.ts";
+import { type Op } from "../../history.ts";
+import { type Random } from "@glomers/cluster";
 
 export type ObjectName =
   | "cas-register"

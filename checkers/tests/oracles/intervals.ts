@@ -4,11 +4,8 @@
  *
  * @module
  */
-import {
-  type Interval,
-  type Model,
-} from "../../../checkers/linearizability/model.ts";
-import { type Random } from "../../../workbench/cluster/clock/random.ts";
+import { type Interval, type Model } from "../../linearizability/model.ts";
+import { type Random } from "@glomers/cluster";
 
 /**
  * Checks linearizability by trying every order, with every subset of the

@@ -5,13 +5,8 @@
  *
  * @module
  */
-import fc from "../../../dev/test_support/fast_check.ts";
-import {
-  type History,
-  type Op,
-  type OpType,
-  pairs,
-} from "../../../checkers/history.ts";
+import fc from "@glomers/test-support/fast-check";
+import { type History, type Op, type OpType, pairs } from "../../history.ts";
 import { hasOrder } from "./intervals.ts";
 
 /** An operation's request, with its result if it succeeded. */

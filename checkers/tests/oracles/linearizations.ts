@@ -7,11 +7,8 @@ import {
   DEFAULT_LIMITS,
   linearize,
   numbered,
-} from "../../../checkers/linearizability/search/linearize.ts";
-import {
-  type Interval,
-  type Model,
-} from "../../../checkers/linearizability/model.ts";
+} from "../../linearizability/search/linearize.ts";
+import { type Interval, type Model } from "../../linearizability/model.ts";
 import {
   casRegister,
   fencedMutex,
@@ -29,9 +26,9 @@ import {
   type SetOperation,
   stack,
   unorderedQueue,
-} from "../../../checkers/linearizability/models/mod.ts";
-import { search } from "../../../checkers/linearizability/search/search.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
+} from "../../linearizability/models/mod.ts";
+import { search } from "../../linearizability/search/search.ts";
+import { Random } from "@glomers/cluster";
 import { faultOf, hasOrder, randomIntervals } from "./intervals.ts";
 
 /**

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "../../../workbench/cluster/clock/random.ts";
+import { type Random } from "@glomers/cluster";
 
 type Event = Record<string, unknown>;
 

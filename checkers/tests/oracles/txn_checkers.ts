@@ -6,11 +6,11 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type History } from "../../../checkers/history.ts";
-import { type CheckResult } from "../../../checkers/result.ts";
-import * as lists from "../../../checkers/txn/list/list_append.ts";
-import * as registers from "../../../checkers/txn/register/rw_register.ts";
-import { type TxnOptions } from "../../../checkers/txn/result.ts";
+import { type History } from "../../history.ts";
+import { type CheckResult } from "../../result.ts";
+import * as lists from "../../txn/list/list_append.ts";
+import * as registers from "../../txn/register/rw_register.ts";
+import { type TxnOptions } from "../../txn/result.ts";
 
 type Checker = (history: History, options: TxnOptions) => CheckResult;
 

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { type History, type Op } from "../../../checkers/history.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
+import { type History, type Op } from "../../history.ts";
+import { Random } from "@glomers/cluster";
 
 /**
  * The isolation level. The database provides this level and no stronger one.

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type History, pairs } from "../../../checkers/history.ts";
+import { type History, pairs } from "../../history.ts";
 
 /** A written version, encoded as a key followed by a value or list element. */
 export type Version = string;

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { type History, type Op } from "../../../checkers/history.ts";
+import { Random } from "@glomers/cluster";
+import { type History, type Op } from "../../history.ts";
 
 export type Write = "w" | "append";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { checkAvailability } from "../../../checkers/run/availability.ts";
-import { history, op } from "../../../dev/test_support/histories/history.ts";
+import { checkAvailability } from "../../run/availability.ts";
+import { history, op } from "@glomers/test-support/histories";
 
 Deno.test("availability: the required fraction of operations must succeed", () => {
   const events = history(...op(0, "f", 1), ...op(0, "f", 1, 1, "info"));

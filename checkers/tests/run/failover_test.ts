@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { NEMESIS, type Op } from "../../../checkers/history.ts";
-import { checkFailover } from "../../../checkers/run/failover.ts";
-import { ErrorCode } from "../../../lib/maelstrom.ts";
+import { NEMESIS, type Op } from "../../history.ts";
+import { checkFailover } from "../../run/failover.ts";
+import { ErrorCode } from "@glomers/maelstrom";
 
 /** An event whose `at` field is its time in seconds. */
 type Event = Partial<Op> & { readonly at: number };

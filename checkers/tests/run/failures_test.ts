@@ -3,18 +3,18 @@
  * request.
  */
 import assert from "node:assert/strict";
-import { summarizeFailures } from "../../../checkers/run/failures.ts";
-import { type Op } from "../../../checkers/history.ts";
+import { summarizeFailures } from "../../run/failures.ts";
+import { type Op } from "../../history.ts";
 import {
   integer,
   json,
   message,
   type Node,
   optional,
-} from "../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,11 +1,7 @@
 import assert from "node:assert/strict";
-import {
-  countFaults,
-  faultPeriods,
-  meanwhile,
-} from "../../../checkers/run/faults.ts";
-import { NEMESIS, type Op } from "../../../checkers/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { countFaults, faultPeriods, meanwhile } from "../../run/faults.ts";
+import { NEMESIS, type Op } from "../../history.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

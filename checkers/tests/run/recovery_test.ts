@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { type History, NEMESIS, type Op } from "../../../checkers/history.ts";
-import { checkRecovery } from "../../../checkers/run/recovery.ts";
-import { anomalyTypes } from "../../../checkers/result.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
-import uniqueIds from "../../../unique_ids.ts";
-import { ErrorCode, type Program, RpcError } from "../../../lib/maelstrom.ts";
-import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import { notesOf } from "../../../workbench/cluster/run/test_result.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { type History, NEMESIS, type Op } from "../../history.ts";
+import { checkRecovery } from "../../run/recovery.ts";
+import { anomalyTypes } from "../../result.ts";
+import { plain } from "../../findings/sentence.ts";
+import { uniqueIds } from "@glomers/maelstrom/programs";
+import { ErrorCode, type Program, RpcError } from "@glomers/maelstrom";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { notesOf } from "@glomers/cluster";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

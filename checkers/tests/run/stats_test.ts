@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { checkStats } from "../../../checkers/run/stats.ts";
-import { toStoredResult } from "../../../checkers/result.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { toEdn } from "../../../workbench/store/edn.ts";
-import { history, op } from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { checkStats } from "../../run/stats.ts";
+import { toStoredResult } from "../../result.ts";
+import { stringifyJson } from "../../util/json.ts";
+import { toEdn } from "@glomers/store";
+import { history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

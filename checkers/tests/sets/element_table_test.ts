@@ -1,7 +1,7 @@
 /** Tests the lookup table for the elements of a set. */
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { ElementTable } from "../../../checkers/sets/element_table.ts";
+import fc from "@glomers/test-support/fast-check";
+import { ElementTable } from "../../sets/element_table.ts";
 
 Deno.test("element table: behaves like a map for any keys in any order", () => {
   const keys = [0, 1, 2, 3, -0, -1, 0.5, 2 ** 40, NaN, "0", "1", "length"];

@@ -1,26 +1,18 @@
 import assert from "node:assert/strict";
-import broadcast from "../../../broadcast.ts";
-import counter from "../../../counter.ts";
+import { broadcast, counter } from "@glomers/maelstrom/programs";
 import {
   integer,
   json,
   message,
   type Node,
   type Program,
-} from "../../../lib/maelstrom.ts";
-import { checkCounter } from "../../../checkers/counters/counter.ts";
-import {
-  checkCounterSessions,
-  checkSetSessions,
-} from "../../../checkers/sets/sessions.ts";
-import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/maelstrom";
+import { checkCounter } from "../../counters/counter.ts";
+import { checkCounterSessions, checkSetSessions } from "../../sets/sessions.ts";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

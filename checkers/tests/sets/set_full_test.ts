@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
-import { checkSetFull } from "../../../checkers/sets/set_full.ts";
-import { NEMESIS, type Op } from "../../../checkers/history.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { checkSetFull } from "../../sets/set_full.ts";
+import { NEMESIS, type Op } from "../../history.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,18 +1,13 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { checkCausalReverse } from "../../../checkers/workloads/causal_reverse.ts";
-import { anomalyTypes } from "../../../checkers/result.ts";
-import { checkSet } from "../../../checkers/sets/set.ts";
-import { checkSetFull } from "../../../checkers/sets/set_full.ts";
-import { type History } from "../../../checkers/history.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
+import fc from "@glomers/test-support/fast-check";
+import { checkCausalReverse } from "../../workloads/causal_reverse.ts";
+import { anomalyTypes } from "../../result.ts";
+import { checkSet } from "../../sets/set.ts";
+import { checkSetFull } from "../../sets/set_full.ts";
+import { type History } from "../../history.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
 import { concurrent, isLinearizable } from "../oracles/linear_orders.ts";
-import { trials, tries } from "../../../dev/test_support/tries.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { loadWording, trials, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

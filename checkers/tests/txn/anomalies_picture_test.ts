@@ -3,8 +3,8 @@
  * model that forbids it.
  */
 import assert from "node:assert/strict";
-import { check } from "../../../checkers/mod.ts";
-import { type Op, type OpType } from "../../../checkers/history.ts";
+import { check } from "../../mod.ts";
+import { type Op, type OpType } from "../../history.ts";
 
 const picture = Deno.readTextFileSync(
   new URL("../../../docs/pictures/anomalies.svg", import.meta.url),

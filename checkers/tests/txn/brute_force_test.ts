@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
-import { type History, type Op } from "../../../checkers/history.ts";
+import fc from "@glomers/test-support/fast-check";
+import { checkListAppend } from "../../txn/list/list_append.ts";
+import { checkRwRegister } from "../../txn/register/rw_register.ts";
+import { type History, type Op } from "../../history.ts";
 import {
   isSerializable,
   isSnapshotIsolated,
 } from "../oracles/serial_orders.ts";
 import { type Isolation, runDatabase } from "../oracles/txn_database.ts";
-import { trials, tries } from "../../../dev/test_support/tries.ts";
+import { trials, tries } from "@glomers/test-support";
 
 /** Each model with its brute-force check. */
 const models: readonly [string, (history: History) => boolean][] = [

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { type Node, type RegisterOp } from "../../../lib/maelstrom.ts";
-import txn from "../../../txn.ts";
+import { type Node, type RegisterOp } from "@glomers/maelstrom";
+import { txn } from "@glomers/maelstrom/programs";
 import {
   checkConvergence,
   needsSecondRound,
-} from "../../../checkers/txn/register/convergence.ts";
-import { type History, type Op } from "../../../checkers/history.ts";
-import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import { findingTypes } from "../../../dev/test_support/evidence/findings.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "../../txn/register/convergence.ts";
+import { type History, type Op } from "../../history.ts";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "@glomers/cluster/run";
+import { findingTypes } from "@glomers/test-support/evidence";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

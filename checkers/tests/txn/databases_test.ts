@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
+import { checkListAppend } from "../../txn/list/list_append.ts";
+import { checkRwRegister } from "../../txn/register/rw_register.ts";
 import { type Isolation, runDatabase } from "../oracles/txn_database.ts";
-import { tries } from "../../../dev/test_support/tries.ts";
+import { tries } from "@glomers/test-support";
 
 const checkers = { w: checkRwRegister, append: checkListAppend } as const;
 

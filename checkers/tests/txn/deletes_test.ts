@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { type History, type Op } from "../../../checkers/history.ts";
-import { checkRwRegisterFromInitial } from "../../../checkers/models/transaction_initial_values.ts";
+import { type History, type Op } from "../../history.ts";
+import { checkRwRegisterFromInitial } from "../../models/transaction_initial_values.ts";
 import {
   checkRwRegister,
   searchRwRegister,
-} from "../../../checkers/txn/register/rw_register.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { assertVerified } from "../../../dev/test_support/evidence/findings.ts";
+} from "../../txn/register/rw_register.ts";
+import { Random } from "@glomers/cluster";
+import { assertVerified } from "@glomers/test-support/evidence";
 import { runDatabase } from "../oracles/txn_database.ts";
 import { randomTransactions } from "../oracles/txn_histories.ts";
 import {
@@ -14,7 +14,7 @@ import {
   type OracleModel,
   oracleModels,
 } from "../oracles/txn_oracle.ts";
-import { TRIES_ALL } from "../../../dev/test_support/tries.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 type Step = [f: string, key: unknown, value: unknown];
 

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { type History } from "../../../checkers/history.ts";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
-import { transactionHistory } from "../../../dev/test_support/histories/history.ts";
+import { type History } from "../../history.ts";
+import { checkListAppend } from "../../txn/list/list_append.ts";
+import { checkRwRegister } from "../../txn/register/rw_register.ts";
+import { transactionHistory } from "@glomers/test-support/histories";
 import { randomTransactions } from "../oracles/txn_histories.ts";
 import {
   assertVerified,
   describeFindings,
   findingTypes,
-} from "../../../dev/test_support/evidence/findings.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/evidence";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

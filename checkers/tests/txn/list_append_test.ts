@@ -1,17 +1,14 @@
 import assert from "node:assert/strict";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { type History } from "../../../checkers/history.ts";
+import { Random } from "@glomers/cluster";
+import { type History } from "../../history.ts";
 import { checkListAppend } from "../oracles/txn_checkers.ts";
 import {
   history,
   op,
   transactionHistory,
-} from "../../../dev/test_support/histories/history.ts";
-import {
-  describeFindings,
-  findingTypes,
-} from "../../../dev/test_support/evidence/findings.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { describeFindings, findingTypes } from "@glomers/test-support/evidence";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -3,14 +3,11 @@ import {
   canonical,
   consistencyModelNames,
   weakerThan,
-} from "../../../checkers/dependencies/consistency_models.ts";
-import { worst } from "../../../checkers/result.ts";
+} from "../../dependencies/consistency_models.ts";
+import { worst } from "../../result.ts";
 import { checkListAppend, checkRwRegister } from "../oracles/txn_checkers.ts";
-import {
-  history,
-  transactionHistory,
-} from "../../../dev/test_support/histories/history.ts";
-import { triedOf } from "../../../dev/test_support/tries.ts";
+import { history, transactionHistory } from "@glomers/test-support/histories";
+import { triedOf } from "@glomers/test-support";
 
 /**
  * The list and register checkers, each with a conversion from the list

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { transactionHistory } from "../../../dev/test_support/histories/history.ts";
+import { transactionHistory } from "@glomers/test-support/histories";
 import { isSnapshotIsolated } from "../oracles/serial_orders.ts";
 import { compare } from "../oracles/txn_comparison.ts";
 import { randomTransactions } from "../oracles/txn_histories.ts";
@@ -8,7 +8,7 @@ import {
   type OracleModel,
   oracleModels,
 } from "../oracles/txn_oracle.ts";
-import { triedOf } from "../../../dev/test_support/tries.ts";
+import { triedOf } from "@glomers/test-support";
 
 const seeds = Array.from({ length: 250 }, (_, i) => `oracle/${i}`);
 const writes = ["append", "w"] as const;

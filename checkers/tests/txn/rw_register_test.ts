@@ -1,18 +1,15 @@
 import assert from "node:assert/strict";
-import { anomalyTypes } from "../../../checkers/result.ts";
-import { type Op } from "../../../checkers/history.ts";
+import { anomalyTypes } from "../../result.ts";
+import { type Op } from "../../history.ts";
 import { checkRwRegister } from "../oracles/txn_checkers.ts";
 import {
   type Event,
   history,
   op,
   transactionHistory,
-} from "../../../dev/test_support/histories/history.ts";
-import {
-  describeFindings,
-  findingTypes,
-} from "../../../dev/test_support/evidence/findings.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/histories";
+import { describeFindings, findingTypes } from "@glomers/test-support/evidence";
+import { loadWording } from "@glomers/test-support";
 
 // cspell:ignore wcycle
 

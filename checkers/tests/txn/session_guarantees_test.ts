@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { type History, pairs } from "../../../checkers/history.ts";
+import fc from "@glomers/test-support/fast-check";
+import { type History, pairs } from "../../history.ts";
 import { checkRwRegister } from "../oracles/txn_checkers.ts";
-import { transactionHistory } from "../../../dev/test_support/histories/history.ts";
+import { transactionHistory } from "@glomers/test-support/histories";
 import { randomTransactions } from "../oracles/txn_histories.ts";
-import { trials, tries } from "../../../dev/test_support/tries.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { loadWording, trials, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,15 +1,12 @@
 import assert from "node:assert/strict";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { Rel } from "../../../checkers/dependencies/cycles.ts";
-import { EdgeList } from "../../../checkers/dependencies/graph.ts";
-import {
-  INITIAL,
-  registersOf,
-} from "../../../checkers/txn/register/registers.ts";
-import { prohibitedBy } from "../../../checkers/txn/result.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
-import { minimalCore } from "../../../checkers/txn/solver/core.ts";
-import { decide } from "../../../checkers/txn/solver/decide.ts";
+import { Random } from "@glomers/cluster";
+import { Rel } from "../../dependencies/cycles.ts";
+import { EdgeList } from "../../dependencies/graph.ts";
+import { INITIAL, registersOf } from "../../txn/register/registers.ts";
+import { prohibitedBy } from "../../txn/result.ts";
+import { checkRwRegister } from "../../txn/register/rw_register.ts";
+import { minimalCore } from "../../txn/solver/core.ts";
+import { decide } from "../../txn/solver/decide.ts";
 import {
   type Edge,
   IndexedProblem,
@@ -17,18 +14,17 @@ import {
   type Level,
   type Pair,
   type Problem,
-} from "../../../checkers/txn/solver/problem.ts";
-import { type Proof, prove } from "../../../checkers/txn/solver/prove.ts";
-import { Sat } from "../../../checkers/txn/solver/sat.ts";
-import { decideOrder } from "../../../checkers/txn/register/strong.ts";
-import { transactions } from "../../../checkers/txn/transactions.ts";
-import { Anomalies } from "../../../checkers/findings/anomalies.ts";
-import { checkRegisters } from "../../../checkers/txn/register/reads.ts";
-import { RegisterVersions } from "../../../checkers/txn/register/versions.ts";
+} from "../../txn/solver/problem.ts";
+import { type Proof, prove } from "../../txn/solver/prove.ts";
+import { Sat } from "../../txn/solver/sat.ts";
+import { decideOrder } from "../../txn/register/strong.ts";
+import { transactions } from "../../txn/transactions.ts";
+import { Anomalies } from "../../findings/anomalies.ts";
+import { checkRegisters } from "../../txn/register/reads.ts";
+import { RegisterVersions } from "../../txn/register/versions.ts";
 import { runDatabase } from "../oracles/txn_database.ts";
-import { transactionHistory } from "../../../dev/test_support/histories/history.ts";
-import { tries } from "../../../dev/test_support/tries.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { transactionHistory } from "@glomers/test-support/histories";
+import { loadWording, tries } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

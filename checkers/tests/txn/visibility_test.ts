@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { checkListAppend, checkRwRegister } from "../oracles/txn_checkers.ts";
-import { transactionHistory } from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { transactionHistory } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

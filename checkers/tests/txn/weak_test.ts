@@ -1,15 +1,11 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import {
-  INITIAL,
-  type Registers,
-} from "../../../checkers/txn/register/registers.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
-import { type Level, violations } from "../../../checkers/txn/register/weak.ts";
-import { transactionHistory } from "../../../dev/test_support/histories/history.ts";
-import { trials } from "../../../dev/test_support/tries.ts";
-import { describeFindings } from "../../../dev/test_support/evidence/findings.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import fc from "@glomers/test-support/fast-check";
+import { INITIAL, type Registers } from "../../txn/register/registers.ts";
+import { checkRwRegister } from "../../txn/register/rw_register.ts";
+import { type Level, violations } from "../../txn/register/weak.ts";
+import { transactionHistory } from "@glomers/test-support/histories";
+import { loadWording, trials } from "@glomers/test-support";
+import { describeFindings } from "@glomers/test-support/evidence";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,31 +1,31 @@
 import assert from "node:assert/strict";
-import { consistencyModelNames } from "../../../checkers/dependencies/consistency_models.ts";
-import { Anomalies } from "../../../checkers/findings/anomalies.ts";
-import { type History, type Op } from "../../../checkers/history.ts";
+import { consistencyModelNames } from "../../dependencies/consistency_models.ts";
+import { Anomalies } from "../../findings/anomalies.ts";
+import { type History, type Op } from "../../history.ts";
 import {
   checkListAppend,
   searchListAppend,
-} from "../../../checkers/txn/list/list_append.ts";
-import { ListVersions } from "../../../checkers/txn/list/versions.ts";
-import { checkRegisters } from "../../../checkers/txn/register/reads.ts";
+} from "../../txn/list/list_append.ts";
+import { ListVersions } from "../../txn/list/versions.ts";
+import { checkRegisters } from "../../txn/register/reads.ts";
 import {
   checkRwRegister,
   searchRwRegister,
-} from "../../../checkers/txn/register/rw_register.ts";
-import { RegisterVersions } from "../../../checkers/txn/register/versions.ts";
-import { type Level } from "../../../checkers/txn/solver/problem.ts";
-import { transactions } from "../../../checkers/txn/transactions.ts";
-import { type TimeOrder } from "../../../checkers/txn/witness/observations.ts";
-import { isValidExecution } from "../../../checkers/txn/witness/replay.ts";
+} from "../../txn/register/rw_register.ts";
+import { RegisterVersions } from "../../txn/register/versions.ts";
+import { type Level } from "../../txn/solver/problem.ts";
+import { transactions } from "../../txn/transactions.ts";
+import { type TimeOrder } from "../../txn/witness/observations.ts";
+import { isValidExecution } from "../../txn/witness/replay.ts";
 import {
   hasListWitness,
   hasRegisterWitness,
-} from "../../../checkers/txn/witness/witness.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
+} from "../../txn/witness/witness.ts";
+import { Random } from "@glomers/cluster";
 import { runDatabase } from "../oracles/txn_database.ts";
 import { randomTransactions, type Write } from "../oracles/txn_histories.ts";
 import { isAllowed } from "../oracles/txn_oracle.ts";
-import { tries } from "../../../dev/test_support/tries.ts";
+import { tries } from "@glomers/test-support";
 
 const writes: readonly Write[] = ["w", "append"];
 const levels = [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { toEdn } from "../../../workbench/store/edn.ts";
-import { Packet } from "../../../workbench/cluster/network/journal.ts";
-import { compare, max, successor } from "../../../checkers/util/integers.ts";
+import { toEdn } from "@glomers/store";
+import { Packet } from "@glomers/cluster";
+import { compare, max, successor } from "../../util/integers.ts";
 import {
   canonicalJson,
   copyJson,
@@ -9,7 +9,7 @@ import {
   parseJson,
   sameJson,
   stringifyJson,
-} from "../../../checkers/util/json.ts";
+} from "../../util/json.ts";
 
 const parsed = (text: string) => {
   const value = parseJson(text);

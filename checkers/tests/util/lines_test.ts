@@ -1,8 +1,8 @@
 /** Tests the splitting of streams into lines. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import { Lines, linesOf } from "../../../checkers/util/lines.ts";
-import { eachLineIn } from "../../../workbench/store/file_lines.ts";
+import { Lines, linesOf } from "../../util/lines.ts";
+import { eachLineIn } from "@glomers/store";
 
 // cspell:ignore dreizehn eins nzwölf zwölf
 
@@ -43,11 +43,11 @@ Deno.test("lines: only LF and CRLF end a line in a file", async () => {
 
 Deno.test("lines: no module uses another line splitter, which might split at U+2028", () => {
   const root = new URL("../../../", import.meta.url);
-  const files = ["lib", "workbench", "bench", "viewer", "lab", "tools"].flatMap(
+  const files = ["lib", "workbench", "dev/bench", "dev/tools"].flatMap(
     (folder) =>
       readdirSync(new URL(folder, root), { recursive: true, encoding: "utf8" })
         .map((name) => `${folder}/${name}`),
-  ).filter((path) => /\.tsx?$/.test(path));
+  ).filter((path) => /\.tsx?$/.test(path) && !path.includes("/tests/"));
   assert.ok(files.includes("workbench/store/stored_run.ts"));
   const others = files.filter((path) =>
     /from "node:readline|TextLineStream/.test(

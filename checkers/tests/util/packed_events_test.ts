@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { type Op } from "../../../checkers/history.ts";
-import { checkKafka } from "../../../checkers/kafka/check.ts";
-import { parseJson, stringifyJson } from "../../../checkers/util/json.ts";
-import { EventPacker } from "../../../checkers/util/packed_events.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { StoredValues } from "../../../workbench/cluster/network/stored_values.ts";
+import { type Op } from "../../history.ts";
+import { checkKafka } from "../../kafka/check.ts";
+import { parseJson, stringifyJson } from "../../util/json.ts";
+import { EventPacker } from "../../util/packed_events.ts";
+import { Random } from "@glomers/cluster";
+import { StoredValues } from "@glomers/cluster/simulation";
 
 function eventWith(value: unknown): Op {
   return { index: 0, time: 1, type: "ok", process: 2, f: "poll", value, a: 3 };

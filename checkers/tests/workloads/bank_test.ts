@@ -1,16 +1,9 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import {
-  type BankOptions,
-  checkBank,
-} from "../../../checkers/workloads/bank.ts";
-import { anomalyTypes } from "../../../checkers/result.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import fc from "@glomers/test-support/fast-check";
+import { type BankOptions, checkBank } from "../../workloads/bank.ts";
+import { anomalyTypes } from "../../result.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,10 +1,6 @@
 import assert from "node:assert/strict";
-import { checkEcho } from "../../../checkers/workloads/echo.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
+import { checkEcho } from "../../workloads/echo.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
 
 Deno.test("echo: a reply with a different payload is invalid", () => {
   const good = op(0, "echo", "a", { type: "echo_ok", echo: "a" });

@@ -2,20 +2,13 @@
  * Tests the checkers of Jepsen's long-fork, causal, G2 and sequential tests.
  */
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
-import { checkCausalRegister } from "../../../checkers/workloads/causal_register.ts";
-import { checkLongFork } from "../../../checkers/workloads/long_fork.ts";
-import { anomalyTypes } from "../../../checkers/result.ts";
-import {
-  checkG2,
-  checkSequential,
-} from "../../../checkers/workloads/g2_and_sequential.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import fc from "@glomers/test-support/fast-check";
+import { checkCausalRegister } from "../../workloads/causal_register.ts";
+import { checkLongFork } from "../../workloads/long_fork.ts";
+import { anomalyTypes } from "../../result.ts";
+import { checkG2, checkSequential } from "../../workloads/g2_and_sequential.ts";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { checkUniqueIds } from "../../../checkers/workloads/unique_ids.ts";
-import { history, op } from "../../../dev/test_support/histories/history.ts";
+import { checkUniqueIds } from "../../workloads/unique_ids.ts";
+import { history, op } from "@glomers/test-support/histories";
 
 Deno.test("unique-ids: a duplicate ID of any type is detected", () => {
   const ids = (...values: unknown[]) =>

@@ -6,8 +6,8 @@
  * @module
  */
 import process from "node:process";
-import { compose } from "../../../workbench/analysis/run/compose.ts";
-import { type ReadHistory, readHistory } from "../../../checkers/mod.ts";
+import { compose } from "@glomers/analysis/diagnose";
+import { type ReadHistory, readHistory } from "@glomers/checkers";
 import { atMost, type Row } from "../row.ts";
 
 const area = "histories";

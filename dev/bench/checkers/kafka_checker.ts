@@ -5,8 +5,8 @@
  * @module
  */
 import { cpuUsage } from "node:process";
-import { checkKafka } from "../../../checkers/kafka/check.ts";
-import { type History, type Op } from "../../../checkers/history.ts";
+import { checkKafka } from "@glomers/checkers/workloads";
+import { type History, type Op } from "@glomers/checkers/history";
 import { atMost, type Row } from "../row.ts";
 
 const area = "kafka_checker";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { comparisons } from "../../../checkers/tests/oracles/linearizations.ts";
+import { comparisons } from "@glomers/checkers/oracles";
 import { atMost, type Row } from "../row.ts";
 
 /** The number of histories per model. The full comparison takes much longer. */

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { linearize } from "../../../checkers/linearizability/search/linearize.ts";
-import { type Interval } from "../../../checkers/linearizability/model.ts";
 import {
   casRegister,
+  type Interval,
+  linearize,
   NOTHING,
   type RegisterOperation,
-} from "../../../checkers/linearizability/models/register.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
+} from "@glomers/checkers/workloads";
+import { Random } from "@glomers/cluster";
 import { atMost, type Row } from "../row.ts";
 
 /** The parameters of a generated register history. */

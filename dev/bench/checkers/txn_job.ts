@@ -4,12 +4,8 @@
  * @module
  */
 import process from "node:process";
-import {
-  type Isolation,
-  runDatabase,
-} from "../../../checkers/tests/oracles/txn_database.ts";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
+import { type Isolation, runDatabase } from "@glomers/checkers/oracles";
+import { checkListAppend, checkRwRegister } from "@glomers/checkers/workloads";
 
 const checkers = {
   "rw-register": { write: "w", check: checkRwRegister },

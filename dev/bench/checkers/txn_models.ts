@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Isolation } from "../../../checkers/tests/oracles/txn_database.ts";
+import { type Isolation } from "@glomers/checkers/oracles";
 import { atMost, noTarget, type Row } from "../row.ts";
 import { measureInSubprocess, names } from "./txn_job.ts";
 

@@ -7,11 +7,11 @@
  *
  * @module
  */
-import { compare } from "../../../checkers/tests/oracles/txn_comparison.ts";
 import {
+  compare,
   type OracleModel,
   oracleModels,
-} from "../../../checkers/tests/oracles/txn_oracle.ts";
+} from "@glomers/checkers/oracles";
 import { atMost, type Row } from "../row.ts";
 
 const area = "txn_oracle";

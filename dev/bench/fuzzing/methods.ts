@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type SeedJob } from "../../../workbench/search/verdict.ts";
+import { type SeedJob } from "@glomers/search";
 
 /** Fixed settings with many seeds, followed by the strategies of the fuzzer. */
 export const METHODS = ["fixed", "swarm", "aimed", "guided"] as const;

@@ -12,15 +12,10 @@ import {
   searchSpaceOfTarget,
   type TargetName,
 } from "../../tools/fuzz_targets.ts";
-import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
-import { Fuzzer, isFailure } from "../../../workbench/search/fuzz/fuzzer.ts";
-import { type SearchSpace } from "../../../workbench/search/fuzz/search_space.ts";
-import { numberedNodeIds } from "../../../workbench/cluster/run/run_flags.ts";
-import { perform } from "../../../workbench/search/seed_worker.ts";
-import {
-  type SeedJob,
-  type Verdict,
-} from "../../../workbench/search/verdict.ts";
+import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
+import { Fuzzer, isFailure, type SearchSpace } from "@glomers/search/fuzz";
+import { perform } from "@glomers/search/worker";
+import { type SeedJob, type Verdict } from "@glomers/search";
 import { CPU_LIMITS, type Found, type Method, METHODS } from "./methods.ts";
 
 function cpuSeconds(): number {

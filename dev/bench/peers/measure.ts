@@ -5,7 +5,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { delimiter, dirname, join } from "node:path";
-import { median } from "../../../checkers/result.ts";
+import { median } from "@glomers/checkers/history";
 
 /** The resources that a command used. */
 export interface Cost {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Model } from "../../../checkers/linearizability/model.ts";
+import { type Model } from "@glomers/checkers/workloads";
 
 interface State {
   readonly revision: number;

@@ -3,9 +3,12 @@
  *
  * @module
  */
-import broadcast from "../../../broadcast.ts";
-import counter from "../../../counter.ts";
-import echo from "../../../echo.ts";
+import {
+  broadcast,
+  counter,
+  echo,
+  uniqueIds,
+} from "@glomers/maelstrom/programs";
 import {
   array,
   integer,
@@ -13,8 +16,7 @@ import {
   message,
   type Node,
   type Program,
-} from "../../../lib/maelstrom.ts";
-import uniqueIds from "../../../unique_ids.ts";
+} from "@glomers/maelstrom";
 import forgetful from "../nodes/forgetful.ts";
 
 export interface BrokenNode {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ErrorCode, type Program, RpcError } from "../../../lib/maelstrom.ts";
+import { ErrorCode, type Program, RpcError } from "@glomers/maelstrom";
 import { forgetsMessages, node, PAGE, type Pair } from "./kafka_nodes.ts";
 
 /** Flags that make the logs longer than a page. */

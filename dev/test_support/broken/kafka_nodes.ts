@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Node, type Program } from "../../../lib/maelstrom.ts";
+import { type Node, type Program } from "@glomers/maelstrom";
 
 export type Pair = [offset: number, message: unknown];
 

@@ -11,7 +11,7 @@ import {
   type Program,
   RpcError,
   string,
-} from "../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { proxy } from "../nodes/lin_kv_proxy.ts";
 
 const setMessage = message("set", { key: string, value: json });

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Program } from "../../../lib/maelstrom.ts";
+import { type Program } from "@glomers/maelstrom";
 import * as nodes from "./txn_nodes.ts";
 
 export type Workload = "txn-list-append" | "txn-rw-register";

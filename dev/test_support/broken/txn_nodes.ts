@@ -16,7 +16,7 @@ import {
   RpcError,
   string,
   tuple,
-} from "../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 type Mop = [f: string, key: unknown, value: unknown];
 type State = ReadonlyMap<unknown, unknown>;

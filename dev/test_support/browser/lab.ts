@@ -6,12 +6,12 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { type Locator, type Page } from "playwright-core";
-import { type Answer, type Job } from "../../../workbench/lab/run/protocol.ts";
+import { type Answer, type Job } from "@glomers/lab/site";
 import { type Opened, type PageSettings } from "./chromium.ts";
 import { show, testPage, type TestSettings } from "./pages.ts";
 import { Site } from "./site.ts";
-import { type VerdictName } from "../../../workbench/viewer/report/verdict_attributes.ts";
-import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
+import { type VerdictName } from "@glomers/viewer/text";
+import { type FaultStep } from "@glomers/cluster/faults";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type Program } from "../../../lib/maelstrom.ts";
-import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
-import { writeReport } from "../../../workbench/store/write_report.ts";
-import { type TestResult } from "../../../workbench/cluster/run/test_result.ts";
-import { replay } from "../../../workbench/store/run.ts";
+import { type Program } from "@glomers/maelstrom";
+import { parseRun } from "@glomers/cluster/options";
+import { writeReport } from "@glomers/store/report";
+import { type TestResult } from "@glomers/cluster";
+import { replay } from "@glomers/store/run";
 
 /** A run that is stored in a temporary folder. */
 export interface StoredTestRun extends Disposable {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { playgroundFiles } from "../../../workbench/lab/site/lab_page.ts";
+import { playgroundFiles } from "@glomers/lab/site";
 
 const types: Readonly<Record<string, string>> = {
   html: "text/html",

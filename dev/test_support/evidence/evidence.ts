@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Fact } from "../../../checkers/findings/facts.ts";
-import { type Op } from "../../../checkers/history.ts";
+import { type Fact } from "@glomers/checkers/findings";
+import { type Op } from "@glomers/checkers/history";
 import {
   bothEnds,
   type Message,

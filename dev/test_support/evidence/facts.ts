@@ -4,11 +4,8 @@
  *
  * @module
  */
-import {
-  type Fact,
-  type MessagePattern,
-} from "../../../checkers/findings/facts.ts";
-import { type Op } from "../../../checkers/history.ts";
+import { type Fact, type MessagePattern } from "@glomers/checkers/findings";
+import { type Op } from "@glomers/checkers/history";
 import {
   isFault,
   type Message,

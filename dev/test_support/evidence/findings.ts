@@ -4,12 +4,13 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { isConsistent } from "../../../checkers/findings/from_prose.ts";
-import { formatFindings } from "../../../checkers/findings/text.ts";
-import { type History } from "../../../checkers/history.ts";
-import { type CheckResult } from "../../../checkers/result.ts";
-import { formatProblem, verifyFindings } from "../evidence/verify.ts";
+import {
+  type Finding,
+  formatFindings,
+  isConsistent,
+} from "@glomers/checkers/findings";
+import { type CheckResult, type History } from "@glomers/checkers/history";
+import { formatProblem, verifyFindings } from "./verify.ts";
 
 /** Returns the types of a result's findings, in order. */
 export function findingTypes({ findings = [] }: CheckResult): string[] {

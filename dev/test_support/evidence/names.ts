@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Sentence } from "../../../checkers/findings/sentence.ts";
+import { type Sentence } from "@glomers/checkers/findings";
 import { type Evidence } from "./evidence.ts";
 import { format, mentions, payloadOf } from "./values.ts";
 

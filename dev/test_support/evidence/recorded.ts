@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type History, type Op } from "../../../checkers/history.ts";
-import { type JournalEvent } from "../../../workbench/cluster/network/journal.ts";
+import { type History, type Op } from "@glomers/checkers/history";
+import { type JournalEvent } from "@glomers/cluster";
 
 /** A message with everything that the journal records about it. */
 export interface Message {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Op } from "../../../checkers/history.ts";
+import { type Op } from "@glomers/checkers/history";
 import { type Message } from "./recorded.ts";
 
 /** The fields of a body that belong to the protocol, not to the payload. */

@@ -4,11 +4,14 @@
  *
  * @module
  */
-import { type Fact } from "../../../checkers/findings/facts.ts";
-import { type Finding, type Step } from "../../../checkers/findings/finding.ts";
-import { type Sentence } from "../../../checkers/findings/sentence.ts";
-import { type History } from "../../../checkers/history.ts";
-import { type JournalEvent } from "../../../workbench/cluster/network/journal.ts";
+import {
+  type Fact,
+  type Finding,
+  type Sentence,
+  type Step,
+} from "@glomers/checkers/findings";
+import { type History } from "@glomers/checkers/history";
+import { type JournalEvent } from "@glomers/cluster";
 import { collectEvidence } from "./evidence.ts";
 import { refute, timesOf } from "./facts.ts";
 import {

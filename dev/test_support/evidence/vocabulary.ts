@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Fact } from "../../../checkers/findings/facts.ts";
-import { type Op } from "../../../checkers/history.ts";
+import { type Fact } from "@glomers/checkers/findings";
+import { type Op } from "@glomers/checkers/history";
 import { type Evidence } from "./evidence.ts";
 import { isFault } from "./recorded.ts";
 import { format } from "./values.ts";

@@ -3,13 +3,9 @@
  *
  * @module
  */
-import {
-  HistoryError,
-  type ReadHistory,
-  readHistory,
-} from "../../../checkers/mod.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { type History } from "../../../checkers/history.ts";
+import { HistoryError, type ReadHistory, readHistory } from "@glomers/checkers";
+import { stringifyJson } from "@glomers/checkers/util";
+import { type History } from "@glomers/checkers/history";
 
 /** Yields a file's bytes in chunks of a given size. */
 async function* chunksOf(

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type History, type Op } from "../../../checkers/history.ts";
+import { type History, type Op } from "@glomers/checkers/history";
 
 /** An event whose index and time default to its position in the history. */
 export type Event = Pick<Op, "process" | "type" | "f"> & Partial<Op>;

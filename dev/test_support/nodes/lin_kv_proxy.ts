@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type KV, type Node, type Program } from "../../../lib/maelstrom.ts";
+import { type KV, type Node, type Program } from "@glomers/maelstrom";
 
 /** Returns a program that forwards every request to a service. */
 export function proxy(service: (node: Node) => KV): Program {

@@ -1,14 +1,13 @@
 /** Simulates a program and verifies the findings in the run's report. */
 import assert from "node:assert/strict";
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { formatFindings } from "../../../checkers/findings/text.ts";
-import { type Program } from "../../../lib/maelstrom.ts";
-import { type RunDocument } from "../../../workbench/analysis/run/document.ts";
-import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
-import { type JournalEvent } from "../../../workbench/cluster/network/journal.ts";
-import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import { LiveDocument } from "../../../workbench/store/live_document.ts";
+import { type Finding, formatFindings } from "@glomers/checkers/findings";
+import { type Program } from "@glomers/maelstrom";
+import { type RunDocument } from "@glomers/analysis";
+import { parseSimulateOptions } from "@glomers/cli/commands";
+import { type JournalEvent } from "@glomers/cluster";
+import { type FaultStep } from "@glomers/cluster/faults";
+import { simulate } from "@glomers/cluster/run";
+import { LiveDocument } from "@glomers/store/document";
 import {
   formatProblem,
   type Problem,

@@ -1,5 +1,5 @@
 /** Builders of small run documents for the viewer's tests. */
-import { type Finding } from "../../../checkers/mod.ts";
+import { type Finding } from "@glomers/checkers";
 import {
   type Fate,
   fates,
@@ -7,7 +7,7 @@ import {
   type Messages,
   type Operation,
   type RunDocument,
-} from "../../../workbench/analysis/run/document.ts";
+} from "@glomers/analysis";
 
 export interface MessageRow {
   readonly from: string;

@@ -3,14 +3,15 @@
  *
  * @module
  */
-import { type Program } from "../../../lib/maelstrom.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import { inOrder, type SeedRunner } from "../../../workbench/search/seeds.ts";
+import { type Program } from "@glomers/maelstrom";
+import { simulate } from "@glomers/cluster/run";
 import {
+  inOrder,
   type SeedJob,
+  type SeedRunner,
   type Verdict,
   verdictOf,
-} from "../../../workbench/search/verdict.ts";
+} from "@glomers/search";
 
 /**
  * Returns a runner that simulates one job at a time.

@@ -1,5 +1,5 @@
 /** A fixture in which one of three nodes never receives a value. */
-import { type RunDocument } from "../../../workbench/analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { faultOf, operationOf, runOf } from "./documents.ts";
 
 const value = { type: "value", message: 7 };

@@ -3,19 +3,18 @@
  *
  * @module
  */
-import { type History } from "../../../checkers/mod.ts";
-import { type Program } from "../../../lib/maelstrom.ts";
-import { type RunDocument } from "../../../workbench/analysis/run/document.ts";
-import { summarizeRun } from "../../../workbench/cli/run_summary.ts";
+import { type History } from "@glomers/checkers";
+import { type Program } from "@glomers/maelstrom";
+import { type RunDocument } from "@glomers/analysis";
+import { summarizeRun } from "@glomers/cli/commands";
 import {
   type Journal,
   type JournalEvent,
-} from "../../../workbench/cluster/network/journal.ts";
-import { type RunOptions } from "../../../workbench/cluster/run_options.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
-import { LiveDocument } from "../../../workbench/store/live_document.ts";
-import { type TestResult } from "../../../workbench/cluster/run/test_result.ts";
+  type TestResult,
+} from "@glomers/cluster";
+import { parseRun, type RunOptions } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { LiveDocument } from "@glomers/store/document";
 
 export interface RunCase {
   readonly kind: "run";

@@ -4,14 +4,15 @@
  *
  * @module
  */
-import { parseJson, stringifyJson } from "../../../checkers/util/json.ts";
-import { UnusableProgram } from "../../../workbench/search/seed_pool.ts";
-import { perform } from "../../../workbench/search/seed_worker.ts";
-import { inOrder, type SeedRunner } from "../../../workbench/search/seeds.ts";
+import { parseJson, stringifyJson } from "@glomers/checkers/util";
+import { UnusableProgram } from "@glomers/search/pool";
+import { perform } from "@glomers/search/worker";
 import {
+  inOrder,
   type SeedJob,
+  type SeedRunner,
   type Verdict,
-} from "../../../workbench/search/verdict.ts";
+} from "@glomers/search";
 
 export class InProcessSeeds implements SeedRunner, AsyncDisposable {
   readonly size = 1;

@@ -1,11 +1,11 @@
 /** Simulates a run and returns its report document. */
-import { type Program } from "../../../lib/maelstrom.ts";
-import { type RunDocument } from "../../../workbench/analysis/run/document.ts";
-import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { type RunOptions } from "../../../workbench/cluster/run_options.ts";
-import { LiveDocument } from "../../../workbench/store/live_document.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import { type TestResult } from "../../../workbench/cluster/run/test_result.ts";
+import { type Program } from "@glomers/maelstrom";
+import { type RunDocument } from "@glomers/analysis";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { type RunOptions } from "@glomers/cluster/options";
+import { LiveDocument } from "@glomers/store/document";
+import { simulate } from "@glomers/cluster/run";
+import { type TestResult } from "@glomers/cluster";
 
 /**
  * Runs a program in the simulator. `flags` are those of the `test` command,

@@ -32,10 +32,10 @@
  * | heal                             | removes all drops and partitions       |
  * | kill, start, pause, resume n0 n1 | applies the action to these nodes      |
  */
-import { type Program } from "../../../lib/maelstrom.ts";
-import { type Packet } from "../../../workbench/cluster/network/journal.ts";
-import { parseNumbers, stringifyJson } from "../../../checkers/util/json.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
+import { type Program } from "@glomers/maelstrom";
+import { type Packet } from "@glomers/cluster";
+import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
+import { TestCluster } from "@glomers/cluster/testing";
 
 const ROOT = new URL("../../../", import.meta.url);
 

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type linKv from "../../../beyond/lin_kv.ts";
-import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
-import { type Simulation } from "../../../workbench/cluster/run/simulation.ts";
+import { linKv } from "@glomers/maelstrom/programs";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { type Simulation } from "@glomers/cluster/simulation";
 
 export const runOf = (
   program: typeof linKv,

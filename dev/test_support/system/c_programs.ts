@@ -13,7 +13,7 @@ import { TRIES_ALL } from "../tries.ts";
 
 let folder: string | undefined;
 
-/** Compiles `tests/nodes/traced/NAME.c` once, and returns the executable. */
+/** Compiles `nodes/traced/NAME.c` once, and returns the executable. */
 export function compiled(name: string): string {
   if (folder === undefined) {
     const created = Deno.realPathSync(Deno.makeTempDirSync());

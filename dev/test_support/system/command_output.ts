@@ -5,9 +5,9 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { UsageError } from "../../../workbench/flags/flags.ts";
-import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
-import { divert } from "../../../workbench/terminal/print.ts";
+import { UsageError } from "@glomers/flags";
+import { RunError } from "@glomers/cluster/errors";
+import { divert } from "@glomers/terminal";
 import { printed } from "../runs/seeds.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));

@@ -5,10 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { delimiter, dirname, join } from "node:path";
-import { INSTALLATION } from "../../../workbench/bundles/installation.ts";
-import { createProject } from "../../../workbench/cli/project/create_project.ts";
-import { languages } from "../../../workbench/cli/project/languages.ts";
-import { type Project } from "../../../workbench/cli/project/project.ts";
+import { INSTALLATION } from "@glomers/bundles/installation";
+import { createProject, languages, type Project } from "@glomers/cli/commands";
 import { folderWith } from "./files.ts";
 
 export const RUN_SH: string = join(INSTALLATION, "run.sh");

@@ -7,9 +7,9 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { quoted } from "../../../workbench/flags/flags.ts";
-import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
-import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
+import { quoted } from "@glomers/flags";
+import { parseSimulateOptions } from "@glomers/cli/commands";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import { onPath } from "./on_path.ts";
 
 export type RuntimeName = "Python" | "Node.js" | "Rust" | "Go" | "Java";

@@ -77,7 +77,7 @@ Deno.test("wording: paths, stacks, ports and times are normalized", () => {
     new Error("stack").stack,
   ].join("\n");
   assert.deepEqual(normalize(text, [DURATIONS]).split("\n"), [
-    "<tmp>/a.ts:<line> <project>/tests/harness/wording_test.ts",
+    "<tmp>/a.ts:<line> <project>/dev/test_support/tests/wording_test.ts",
     "http://localhost:<port>/<timestamp> took <*> s",
     "Error: stack",
     "    at <stack>",

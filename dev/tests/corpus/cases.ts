@@ -6,14 +6,11 @@
 import { type HistoryCase } from "./history_case.ts";
 import { formatCases, modelCases, transactionCases } from "./generated.ts";
 import { handwrittenCases } from "./handwritten.ts";
-import { type RunCase } from "../../test_support/runs/run_case.ts";
+import { type RunCase } from "@glomers/test-support/runs";
 import { brokenNodeCases, lessonCases } from "./runs.ts";
 
 export { type CheckedHistory, type HistoryCase } from "./history_case.ts";
-export {
-  type CompletedRun,
-  type RunCase,
-} from "../../test_support/runs/run_case.ts";
+export { type CompletedRun, type RunCase } from "@glomers/test-support/runs";
 
 /** A case is named `GROUP/NAME`, and each group has one file in `data/`. */
 export type Case = RunCase | HistoryCase;

@@ -5,11 +5,11 @@
  */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { formatFindings } from "../../../checkers/findings/text.ts";
-import { formats, models } from "../../../checkers/mod.ts";
+import { formatFindings } from "@glomers/checkers/findings";
+import { formats, models } from "@glomers/checkers";
 import { findingsIn, verifyOutcome } from "../evidence/outcome.ts";
-import { formatProblem } from "../../test_support/evidence/verify.ts";
-import { assertSnapshot } from "../../test_support/assertions/snapshot.ts";
+import { formatProblem } from "@glomers/test-support/evidence";
+import { assertSnapshot } from "@glomers/test-support";
 import { type Case, cases, historyCases } from "./cases.ts";
 import { extract, withoutProse } from "./extract.ts";
 import {

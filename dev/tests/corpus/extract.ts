@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type CheckResult } from "../../../checkers/mod.ts";
-import { type Messages } from "../../../workbench/analysis/run/document.ts";
+import { type CheckResult } from "@glomers/checkers";
+import { type Messages } from "@glomers/analysis";
 import { type CheckedHistory, type CompletedRun } from "./cases.ts";
 import { isRecord, type Json, type Sections } from "./frozen.ts";
 

@@ -3,24 +3,19 @@
  *
  * @module
  */
-import { jsonLines } from "../../test_support/histories/histories.ts";
-import { cleanRecords } from "../../test_support/histories/recordings/cases.ts";
 import {
+  cleanRecords,
   EVENT_FORMATS,
+  generate,
+  type Generated,
+  jsonLines,
+  type Operation,
   RECORD_FORMATS,
   SESSION_FORMATS,
   toKv,
-} from "../../test_support/histories/recordings/files.ts";
-import {
-  generate,
-  type Generated,
-  type Operation,
   WORKLOADS,
-} from "../../test_support/histories/recordings/generate.ts";
-import {
-  type Isolation,
-  runDatabase,
-} from "../../../checkers/tests/oracles/txn_database.ts";
+} from "@glomers/test-support/histories";
+import { type Isolation, runDatabase } from "@glomers/checkers/oracles";
 import { caseName } from "./case_name.ts";
 import { type HistoryCase, historyCase } from "./history_case.ts";
 

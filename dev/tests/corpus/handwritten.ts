@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { jsonLines } from "../../test_support/histories/histories.ts";
 import {
   type Event,
   history,
+  jsonLines,
   op,
   transactionHistory,
-} from "../../test_support/histories/history.ts";
+} from "@glomers/test-support/histories";
 import { caseName } from "./case_name.ts";
 import { type HistoryCase, historyCase } from "./history_case.ts";
 

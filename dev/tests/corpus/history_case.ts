@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { CompactHistory } from "../../../checkers/compact/compact_history.ts";
-import { type CheckResult, type History } from "../../../checkers/mod.ts";
+import { CompactHistory } from "@glomers/checkers/encoding";
+import { type CheckResult, type History } from "@glomers/checkers";
 import {
-  check,
+  checkFiles as check,
+  parseCheckOptions,
   summaryOf,
-} from "../../../workbench/cli/commands/check/check.ts";
-import { parseCheckOptions } from "../../../workbench/cli/commands/check/options.ts";
+} from "@glomers/cli/commands";
 
 export interface HistoryCase {
   readonly kind: "history";

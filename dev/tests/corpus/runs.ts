@@ -3,23 +3,20 @@
  *
  * @module
  */
-import { claimArguments } from "../../../lessons/lesson.ts";
-import { lessons } from "../../../lessons/lessons.ts";
-import { ErrorCode, type Program, RpcError } from "../../../lib/maelstrom.ts";
-import { brokenBasicNodes } from "../../test_support/broken/basic_nodes.ts";
-import { brokenKafkaNodes } from "../../test_support/broken/kafka_cases.ts";
+import { claimArguments, lessons } from "@glomers/maelstrom/lessons";
+import { ErrorCode, type Program, RpcError } from "@glomers/maelstrom";
 import {
+  brokenBasicNodes,
+  brokenKafkaNodes,
   brokenLinKvNodes,
-  singleNodeStore,
-} from "../../test_support/broken/lin_kv_nodes.ts";
-import {
   brokenNodesOf,
+  scalars,
+  singleNodeStore,
   type Workload,
-} from "../../test_support/broken/txn_cases.ts";
-import { scalars } from "../../test_support/broken/txn_nodes.ts";
+} from "@glomers/test-support/nodes";
 import { caseName } from "./case_name.ts";
 import { frozenKey } from "./frozen_keys.ts";
-import { type RunCase, runCase } from "../../test_support/runs/run_case.ts";
+import { type RunCase, runCase } from "@glomers/test-support/runs";
 
 // These runs are shorter than those in dev/test_support/broken/, to keep the corpus quick.
 // If a flag is repeated, the last value counts.

@@ -3,9 +3,8 @@
  * those, because it checks the facts and not the inference.
  */
 import assert from "node:assert/strict";
-import oneRoot from "../../../lessons/broadcast/5_one_root.ts";
-import oneLog from "../../../lessons/kafka/4_one_log_of_all.ts";
-import { runCase } from "../../test_support/runs/run_case.ts";
+import { oneLogOfAll as oneLog, oneRoot } from "@glomers/maelstrom/programs";
+import { runCase } from "@glomers/test-support/runs";
 
 for (const seed of ["3", "5"]) {
   Deno.test(`a sequence number in a digest is not taken for a value, seed ${seed}`, async () => {

@@ -4,14 +4,10 @@
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { isConsistent } from "../../../checkers/findings/from_prose.ts";
-import { slowestStory } from "../../../workbench/analysis/causes/slowest.ts";
+import { type Finding, isConsistent } from "@glomers/checkers/findings";
+import { slowestStory } from "@glomers/analysis/queries";
 import type { CheckedHistory, CompletedRun } from "../corpus/cases.ts";
-import {
-  type Problem,
-  verifyFindings,
-} from "../../test_support/evidence/verify.ts";
+import { type Problem, verifyFindings } from "@glomers/test-support/evidence";
 
 export type Outcome = CompletedRun | CheckedHistory;
 

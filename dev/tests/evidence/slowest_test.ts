@@ -1,7 +1,7 @@
 /** Verifies the timeline of the slowest value, which reports of valid runs show. */
 import assert from "node:assert/strict";
-import broadcast from "../../../broadcast.ts";
-import { runCase } from "../../test_support/runs/run_case.ts";
+import { broadcast } from "@glomers/maelstrom/programs";
+import { runCase } from "@glomers/test-support/runs";
 import { findingsIn, verifyOutcome } from "./outcome.ts";
 
 const subject = runCase(

@@ -1,17 +1,14 @@
 /** Tests the verifier with true and deliberately false findings. */
 import assert from "node:assert/strict";
-import { type Fact } from "../../../checkers/findings/facts.ts";
-import { type Finding, type Step } from "../../../checkers/findings/finding.ts";
-import { type Sentence } from "../../../checkers/findings/sentence.ts";
-import { type Op } from "../../../checkers/history.ts";
 import {
-  type JournalEvent,
-  Packet,
-} from "../../../workbench/cluster/network/journal.ts";
-import {
-  type Rule,
-  verifyFindings,
-} from "../../test_support/evidence/verify.ts";
+  type Fact,
+  type Finding,
+  type Sentence,
+  type Step,
+} from "@glomers/checkers/findings";
+import { type Op } from "@glomers/checkers/history";
+import { type JournalEvent, Packet } from "@glomers/cluster";
+import { type Rule, verifyFindings } from "@glomers/test-support/evidence";
 
 /** Event `i` of this history happens at `i` ms. */
 const history: readonly Op[] = ([
@@ -266,14 +263,15 @@ Deno.test("verifier: rejects findings with the same ID", () => {
 });
 
 Deno.test("verifier: imports only types from the product", () => {
-  const pending = new Set(["../../test_support/evidence/verify.ts"]);
+  const folder = new URL("../../test_support/evidence/", import.meta.url);
+  const pending = new Set(["./verify.ts"]);
   for (const file of pending) {
-    const source = Deno.readTextFileSync(new URL(file, import.meta.url));
+    const source = Deno.readTextFileSync(new URL(file, folder));
     const imports = source.matchAll(/^import \{([^}]*)\} from "(.*)"/gm);
     for (const [, names, path] of imports) {
-      if (path.startsWith("../../test_support/evidence/")) pending.add(path);
+      if (path.startsWith("./")) pending.add(path);
       else assert.match(names, /^(\s*type \w+,?)+\s*$/, `${file}: ${path}`);
     }
   }
-  assert.ok(pending.has("../../test_support/evidence/facts.ts"));
+  assert.ok(pending.has("./facts.ts"));
 });

@@ -9,7 +9,7 @@ import {
 import { ratio } from "../../bench/peers/ratios.ts";
 import { updatePage } from "../../bench/results_page.ts";
 import { noTarget, type Row } from "../../bench/row.ts";
-import { check } from "../../../checkers/mod.ts";
+import { check } from "@glomers/checkers";
 
 const verdictOf = ({ model, events }: Input) =>
   check([...events()], model).valid;

@@ -3,12 +3,12 @@
  * generates that page from a thousand seeds per claim.
  */
 import assert from "node:assert/strict";
-import listAppend from "../../../beyond/list_append.ts";
-import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
-import { simulate } from "../../../workbench/cluster/run/run.ts";
+import { listAppend } from "@glomers/maelstrom/programs";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
 import { answered, claims, runOf } from "../../tools/ladder.ts";
-import { kindsOf } from "../../../workbench/cluster/run/test_result.ts";
-import { triedOf } from "../../test_support/tries.ts";
+import { kindsOf } from "@glomers/cluster";
+import { triedOf } from "@glomers/test-support";
 
 const page = Deno.readTextFileSync(
   new URL("../../../docs/data/ladder.md", import.meta.url),

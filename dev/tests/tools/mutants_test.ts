@@ -10,8 +10,7 @@ import { checkerBugs } from "../../tools/mutants/checkers.ts";
 import { allMutants, mutants } from "../../tools/mutants/list.ts";
 import { mutate, ProjectCopy } from "../../tools/mutants/planting.ts";
 import { huntWithTests } from "../../tools/mutants/run_tests.ts";
-import { assertMentions } from "../../test_support/assertions/mentions.ts";
-import { loadWording } from "../../test_support/assertions/wording.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -96,7 +95,7 @@ Deno.test("mutants: docs/data/mutants.md has exactly one entry for each mutant",
   assert.deepEqual([...entries.keys()], allMutants.map(({ name }) => name));
   for (const { name, bug } of allMutants) {
     const [head, ...lines] = entries.get(name)?.split("\n") ?? [];
-    assert.match(head, / {2}(run +\d+ {2}\S|tests\/|NOT CAUGHT by)/);
+    assert.match(head, / {2}(run +\d+ {2}\S|\S*tests\/|NOT CAUGHT by)/);
     const hint = `deno task mutants --update ${name}`;
     assert.deepEqual(
       lines,

@@ -6,14 +6,13 @@
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import linKv from "../../../beyond/lin_kv.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
+import { linKv } from "@glomers/maelstrom/programs";
+import { TestCluster } from "@glomers/cluster/testing";
 import { type Bug } from "../../tools/mutants/bug.ts";
 import { mutate } from "../../tools/mutants/planting.ts";
 import { subtleRaftBugs } from "../../tools/mutants/subtle_raft.ts";
-import { play } from "../../test_support/scenarios/golden.ts";
-import { kindsOf } from "../../../workbench/cluster/run/test_result.ts";
-import { runOf } from "../../test_support/scenarios/raft_runs.ts";
+import { play, runOf } from "@glomers/test-support/scenarios";
+import { kindsOf } from "@glomers/cluster";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 

@@ -5,7 +5,7 @@ import {
   withStaleRange,
 } from "../../bench/peers/inputs/revisions.ts";
 import revisions from "../../bench/peers/revision_model.ts";
-import { checkLinearizability } from "../../../checkers/linearizability/check.ts";
+import { checkLinearizability } from "@glomers/checkers/workloads";
 
 /** Checks a history, and counts the calls of the model's `step`. */
 function check(input: Input) {

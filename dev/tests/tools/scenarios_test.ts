@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { ErrorCode } from "../../../lib/maelstrom.ts";
-import { type Op } from "../../../checkers/history.ts";
-import { figuresOfRun } from "../../../workbench/search/run_figures.ts";
+import { ErrorCode } from "@glomers/maelstrom";
+import { type Op } from "@glomers/checkers/history";
+import { figuresOfRun } from "@glomers/search";
 import { scenarios } from "../../tools/scenarios.ts";
 import {
   fullGrid,
@@ -12,7 +12,7 @@ import {
 } from "../../tools/scenarios/grid.ts";
 import { solutions } from "../../tools/scenarios/solutions.ts";
 import { type Subject } from "../../tools/subjects.ts";
-import { InProcessSeeds } from "../../test_support/runs/seeds.ts";
+import { InProcessSeeds } from "@glomers/test-support/runs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 

@@ -1,24 +1,19 @@
 /** Tests of merging the shards of a search. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
 import {
-  normalized,
-  rejection,
-} from "../../../dev/test_support/system/command_output.ts";
-import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
-import { merge } from "../../../workbench/cli/commands/merge.ts";
-import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
-import {
-  parseSoakOptions,
-  soak,
-  type SoakOptions,
-} from "../../../dev/tools/soak.ts";
-import { type Subject } from "../../../dev/tools/subjects.ts";
+  merge,
+  parseSimulateOptions,
+  simulateCommand,
+} from "@glomers/cli/commands";
+import { normalized, rejection } from "@glomers/test-support/system";
+import { assertSnapshot } from "@glomers/test-support";
+import { parseSoakOptions, soak, type SoakOptions } from "../../tools/soak.ts";
+import { type Subject } from "../../tools/subjects.ts";
 import {
   InProcessSeeds,
   printed as capturePrinted,
-} from "../../../dev/test_support/runs/seeds.ts";
+} from "@glomers/test-support/runs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 

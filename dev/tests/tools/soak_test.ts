@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
+import { parseSimulateOptions } from "@glomers/cli/commands";
 import { soak } from "../../tools/soak.ts";
 import { type Subject } from "../../tools/subjects.ts";
-import { InProcessSeeds, printed } from "../../test_support/runs/seeds.ts";
-import { assertMentions } from "../../test_support/assertions/mentions.ts";
+import { InProcessSeeds, printed } from "@glomers/test-support/runs";
+import { assertMentions } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 

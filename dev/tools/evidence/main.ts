@@ -5,7 +5,7 @@
  * @module
  */
 import { parseArgs } from "node:util";
-import { mutants } from "../../../dev/tools/mutants/list.ts";
+import { mutants } from "../mutants/list.ts";
 import { verifyMutants } from "./mutants.ts";
 import { programs, verifyPrograms } from "./programs.ts";
 import { addTally, emptyTally, type Tally } from "./tally.ts";

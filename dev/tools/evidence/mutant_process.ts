@@ -8,14 +8,13 @@
  *
  * @module
  */
+import { searchSpaceOfTarget, type TargetName } from "../fuzz_targets.ts";
+import { Fuzzer, isFailure, withScript } from "@glomers/search/fuzz";
 import {
-  searchSpaceOfTarget,
-  type TargetName,
-} from "../../../dev/tools/fuzz_targets.ts";
-import { Fuzzer, isFailure } from "../../../workbench/search/fuzz/fuzzer.ts";
-import { withScript } from "../../../workbench/search/fuzz/minimize.ts";
-import { completeRun, type RunCase } from "../../test_support/runs/run_case.ts";
-import { sequentialRunner } from "../../test_support/runs/fuzzing.ts";
+  completeRun,
+  type RunCase,
+  sequentialRunner,
+} from "@glomers/test-support/runs";
 import { addTally, emptyTally, verifyRun } from "./tally.ts";
 
 const [name, target, maxRuns, ...seeds] = Deno.args;

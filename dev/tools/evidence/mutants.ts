@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { entriesOf } from "../../../dev/tools/mutants.ts";
-import { type Bug } from "../../../dev/tools/mutants/bug.ts";
-import { ProjectCopy, root } from "../../../dev/tools/mutants/planting.ts";
+import { entriesOf } from "../mutants.ts";
+import { type Bug } from "../mutants/bug.ts";
+import { ProjectCopy, root } from "../mutants/planting.ts";
 import { type Tally } from "./tally.ts";
 
 /** The number of runs within which the fuzzer must find a failure to verify. */
@@ -22,7 +22,7 @@ export async function* verifyMutants(
   if (mutants.length === 0) return;
   const page = await Deno.readTextFile(`${root}/docs/data/mutants.md`);
   const entries = entriesOf(page);
-  await using copy = await ProjectCopy.create(["tests", "tools"]);
+  await using copy = await ProjectCopy.create();
   for (const mutant of mutants) {
     const { name } = mutant;
     const seeds = Array.from(

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { lessons } from "../../../lessons/lessons.ts";
+import { lessons } from "@glomers/maelstrom/lessons";
 import { caseName } from "../../tests/corpus/case_name.ts";
-import { type RunCase, runCase } from "../../test_support/runs/run_case.ts";
+import { type RunCase, runCase } from "@glomers/test-support/runs";
 import { brokenNodeCases } from "../../tests/corpus/runs.ts";
 import { type Tally, verifyRun } from "./tally.ts";
 

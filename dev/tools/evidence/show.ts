@@ -7,10 +7,10 @@
  * @module
  */
 import { parseArgs } from "node:util";
-import { formatFindings } from "../../../checkers/findings/text.ts";
+import { formatFindings } from "@glomers/checkers/findings";
 import { cases } from "../../tests/corpus/cases.ts";
 import { findingsIn, verifyOutcome } from "../../tests/evidence/outcome.ts";
-import { formatProblem } from "../../test_support/evidence/verify.ts";
+import { formatProblem } from "@glomers/test-support/evidence";
 
 /** The number of problems that are printed for each case. */
 const MAX_PROBLEMS = 5;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type RunCase } from "../../test_support/runs/run_case.ts";
+import { type RunCase } from "@glomers/test-support/runs";
 import { findingsIn, verifyOutcome } from "../../tests/evidence/outcome.ts";
-import { formatProblem } from "../../test_support/evidence/verify.ts";
+import { formatProblem } from "@glomers/test-support/evidence";
 
 /** The number of problems that are printed for each run. */
 const MAX_PROBLEMS = 3;

@@ -8,7 +8,7 @@ import { type Replacement } from "./bug.ts";
 
 export const root = fileURLToPath(new URL("../../..", import.meta.url));
 
-/** The files and folders that a simulation needs, besides the programs in the root folder. */
+/** The files and folders of the workspace, besides the programs at its top. */
 const SOURCES: readonly string[] = [
   "deno.json",
   "deno.lock",
@@ -16,7 +16,9 @@ const SOURCES: readonly string[] = [
   "lib",
   "checkers",
   "workbench",
-  "viewer",
+  "dev",
+  "exercises",
+  "lessons",
 ];
 
 /**
@@ -50,10 +52,9 @@ export class ProjectCopy {
 
   private constructor(readonly folder: string) {}
 
-  /** @param extra additional folders to copy */
-  static async create(extra: readonly string[] = []): Promise<ProjectCopy> {
+  static async create(): Promise<ProjectCopy> {
     const folder = await Deno.makeTempDir({ prefix: "mutant-" });
-    for (const path of [...SOURCES, ...extra]) await copy(path, folder);
+    for (const path of SOURCES) await copy(path, folder);
     for await (const { name, isFile } of Deno.readDir(root)) {
       if (isFile && name.endsWith(".ts")) await copy(name, folder);
     }

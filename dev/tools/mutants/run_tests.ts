@@ -29,7 +29,7 @@ export async function huntWithTests(
   mutant: CheckerBug,
   signal?: AbortSignal,
 ): Promise<TestCatch> {
-  await using copy = await ProjectCopy.create(["tests"]);
+  await using copy = await ProjectCopy.create();
   await copy.plant(mutant);
   const failedTest = await firstFailedTest(copy.folder, [mutant.test], signal);
   if (failedTest === undefined) return { mutant, failedTest, falseAlarms: 0 };

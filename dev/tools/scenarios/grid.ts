@@ -4,20 +4,20 @@
  *
  * @module
  */
-import { median } from "../../../checkers/result.ts";
+import { median } from "@glomers/checkers/history";
 import {
   commandFor,
   commandOnPage,
   parseRun,
-} from "../../../workbench/cluster/run/run_flags.ts";
-import { type SimulatedRun } from "../../../workbench/cluster/run_options.ts";
-import { type Seeds } from "../../../workbench/search/seeds.ts";
-import { type Subject } from "../subjects.ts";
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 import {
   type SeedJob,
+  type Seeds,
+  type Times,
   type Verdict,
-} from "../../../workbench/search/verdict.ts";
-import { type Times } from "../../../workbench/search/run_figures.ts";
+} from "@glomers/search";
+import { type Subject } from "../subjects.ts";
 
 /** One combination of latency, cluster size and fault. */
 export interface Setting {

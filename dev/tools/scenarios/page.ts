@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { markdown } from "../../../workbench/terminal/table.ts";
+import { markdown } from "@glomers/terminal";
 import {
   baseline,
   type Figures,
@@ -15,7 +15,7 @@ import {
   RATE,
   TIME_LIMIT,
 } from "./grid.ts";
-import { type Times } from "../../../workbench/search/run_figures.ts";
+import { type Times } from "@glomers/search";
 import { type Subject } from "../subjects.ts";
 import { measuredAt } from "../measured_at.ts";
 

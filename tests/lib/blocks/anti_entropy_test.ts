@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { AntiEntropy, integer, Sequences } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
+import { TestCluster } from "@glomers/cluster/testing";
 
 /** Creates three replicas. n0 and n1 start with `count` values, n2 with none. */
 async function replicas(count: number, latency: number) {

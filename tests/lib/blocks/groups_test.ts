@@ -6,8 +6,8 @@ import {
   Node,
   type Program,
 } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+import { loadWording } from "@glomers/test-support";
 import snapshots from "../../snapshots/lib/blocks/groups_test.snap" with {
   type: "text",
 };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import { HeapTrees } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
+import { TestCluster } from "@glomers/cluster/testing";
 
 /**
  * Starts a cluster and returns each node's `HeapTrees`, ordered by node index.

@@ -1,12 +1,11 @@
 /** Tests how a Raft server recovers from the files on its disk. */
 import assert from "node:assert/strict";
-import fc from "../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import { type Disk, integer } from "../../../lib/maelstrom.ts";
 import { RaftLog } from "../../../lib/blocks/raft_log.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { SimulatedDisk } from "../../../workbench/cluster/disk/simulated_disk.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { Random } from "@glomers/cluster";
+import { SimulatedDisk } from "@glomers/cluster/simulation";
+import { assertMentions, loadWording } from "@glomers/test-support";
 import snapshots from "../../snapshots/lib/blocks/raft_log_test.snap" with {
   type: "text",
 };

@@ -8,10 +8,7 @@ import {
   type Node,
   Raft,
 } from "../../../lib/maelstrom.ts";
-import {
-  TestCluster,
-  type TestClusterOptions,
-} from "../../../workbench/cluster/testing.ts";
+import { TestCluster, type TestClusterOptions } from "@glomers/cluster/testing";
 
 type Server = Pick<Raft<unknown, unknown>, "isLeader" | "log">;
 

@@ -5,7 +5,7 @@ import {
   type Answer,
   TestCluster,
   type TestClusterOptions,
-} from "../../../workbench/cluster/testing.ts";
+} from "@glomers/cluster/testing";
 
 type Store = Pick<Raft<unknown, unknown>, "isLeader" | "log" | "members">;
 

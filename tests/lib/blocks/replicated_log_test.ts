@@ -8,7 +8,7 @@ import {
   ReplicatedLog,
   string,
 } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
+import { TestCluster } from "@glomers/cluster/testing";
 
 const LATENCY = 10;
 const askMessage = message("ask", {}, { value: json });

@@ -3,7 +3,7 @@ import {
   SelectiveRepeat,
   type SelectiveRepeatOptions,
 } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
+import { TestCluster } from "@glomers/cluster/testing";
 
 /** Creates a sender and records the time and items of each transmission. */
 async function createSender(

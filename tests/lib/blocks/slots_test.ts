@@ -6,8 +6,8 @@ import {
   SlotLog,
   string,
 } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+import { assertMentions } from "@glomers/test-support";
 
 const LATENCY = 10;
 const askMessage = message("ask", {}, { value: json });

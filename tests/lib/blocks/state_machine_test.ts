@@ -6,7 +6,7 @@ import {
   StateMachine,
   string,
 } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
+import { TestCluster } from "@glomers/cluster/testing";
 
 const say = message("say", { word: string }, { place: json });
 const hear = message("hear", {}, { words: json });

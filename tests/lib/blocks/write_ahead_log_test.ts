@@ -6,7 +6,7 @@ import {
   string,
   WriteAheadLog,
 } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
+import { TestCluster } from "@glomers/cluster/testing";
 
 const append = message("append", { value: string }, {});
 const read = message("read", {}, { values: json });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { integer, message, StateMachine } from "../../../lib/maelstrom.ts";
-import { TestCluster } from "../../../workbench/cluster/testing.ts";
+import { TestCluster } from "@glomers/cluster/testing";
 
 const submit = message("submit", {}, {});
 

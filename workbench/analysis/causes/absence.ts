@@ -5,10 +5,7 @@
  *
  * @module
  */
-import {
-  type Fact,
-  type MessagePattern,
-} from "../../../checkers/findings/facts.ts";
+import { type Fact, type MessagePattern } from "@glomers/checkers/findings";
 import { type RunDocument } from "../run/document.ts";
 import { JournalView, type Message } from "./journal_view.ts";
 

@@ -4,11 +4,8 @@
  *
  * @module
  */
-import {
-  completeFindings,
-  type Finding,
-} from "../../../checkers/findings/finding.ts";
-import { type LoggedProblem } from "../../../checkers/run/logged.ts";
+import { completeFindings, type Finding } from "@glomers/checkers/findings";
+import { type LoggedProblem } from "@glomers/checkers/run";
 import { withProtocolBugs } from "./protocol/rank.ts";
 import { type RunDocument } from "../run/document.ts";
 import { explainByWorkload } from "./workloads.ts";

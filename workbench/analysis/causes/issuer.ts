@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Fact } from "../../../checkers/findings/facts.ts";
+import { type Fact } from "@glomers/checkers/findings";
 import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
 import { mentions } from "./absence.ts";
 import { JournalView, type Message, sentDuring } from "./journal_view.ts";

@@ -7,9 +7,10 @@
 import {
   type Cause,
   type Finding,
-} from "../../../checkers/findings/finding.ts";
-import { say, token } from "../../../checkers/findings/sentence.ts";
-import { nameOf } from "../../../checkers/findings/words.ts";
+  nameOf,
+  say,
+  token,
+} from "@glomers/checkers/findings";
 import { ROUNDING, type RunDocument } from "../run/document.ts";
 import { operationPositions } from "../run/references.ts";
 import {

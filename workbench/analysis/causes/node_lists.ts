@@ -1,5 +1,5 @@
 /** Formats lists of nodes. @module */
-import { list, plain } from "../../../checkers/findings/sentence.ts";
+import { list, plain } from "@glomers/checkers/findings";
 
 /**
  * The maximum number of nodes to list by name. A longer list is replaced by a

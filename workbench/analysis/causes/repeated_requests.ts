@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Fact } from "../../../checkers/findings/facts.ts";
+import { type Fact } from "@glomers/checkers/findings";
 import { type JournalView, type Message } from "./journal_view.ts";
 import { deliveredFact, sentFact } from "./steps.ts";
 

@@ -7,9 +7,10 @@
 import {
   completeFindings,
   type Finding,
+  say,
   type Step,
-} from "../../../checkers/findings/finding.ts";
-import { say, token } from "../../../checkers/findings/sentence.ts";
+  token,
+} from "@glomers/checkers/findings";
 import { type RunDocument } from "../run/document.ts";
 import { requiredSpread, slowest, type SpreadValue } from "../values/spread.ts";
 import { Message } from "./journal_view.ts";

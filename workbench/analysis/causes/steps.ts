@@ -7,13 +7,14 @@
  * @module
  */
 import {
+  capital,
   type Fact,
+  type Finding,
   type MessagePattern,
-} from "../../../checkers/findings/facts.ts";
-import { type Finding, type Step } from "../../../checkers/findings/finding.ts";
-import { type Sentence } from "../../../checkers/findings/sentence.ts";
-import { capital } from "../../../checkers/findings/words.ts";
-import { who } from "../../../checkers/history.ts";
+  type Sentence,
+  type Step,
+} from "@glomers/checkers/findings";
+import { who } from "@glomers/checkers/history";
 import {
   type Fault,
   type Operation,

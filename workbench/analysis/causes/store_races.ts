@@ -4,8 +4,7 @@
  *
  * @module
  */
-import { type Cause } from "../../../checkers/findings/finding.ts";
-import { say } from "../../../checkers/findings/sentence.ts";
+import { type Cause, say } from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { outcomeFact } from "./steps.ts";
 import { storeFacts, StoreLog, type StoreRequest } from "./store_requests.ts";

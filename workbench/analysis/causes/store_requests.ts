@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Fact } from "../../../checkers/findings/facts.ts";
-import { countLeading } from "../../../checkers/util/count_leading.ts";
+import { type Fact } from "@glomers/checkers/findings";
+import { countLeading } from "@glomers/checkers/util";
 import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
 import { JournalView, type Message } from "./journal_view.ts";
 import { sentFact } from "./steps.ts";

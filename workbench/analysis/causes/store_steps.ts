@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { type Step } from "../../../checkers/findings/finding.ts";
 import {
+  displayValue,
   say,
   type Sentence,
+  type Step,
   type Token,
-} from "../../../checkers/findings/sentence.ts";
-import { displayValue } from "../../../checkers/findings/words.ts";
+} from "@glomers/checkers/findings";
 import { sentFact, sentStep } from "./steps.ts";
 import { type StoreRequest } from "./store_requests.ts";
 

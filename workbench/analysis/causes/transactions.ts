@@ -6,10 +6,10 @@
 import {
   type Cause,
   type Finding,
-} from "../../../checkers/findings/finding.ts";
-import { say } from "../../../checkers/findings/sentence.ts";
-import { nameOf } from "../../../checkers/findings/words.ts";
-import { who } from "../../../checkers/history.ts";
+  nameOf,
+  say,
+} from "@glomers/checkers/findings";
+import { who } from "@glomers/checkers/history";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { neverCommunicated } from "./absence.ts";
 import { requestsDuring } from "./issuer.ts";

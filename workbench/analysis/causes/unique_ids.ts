@@ -3,11 +3,7 @@
  *
  * @module
  */
-import {
-  type Cause,
-  type Finding,
-} from "../../../checkers/findings/finding.ts";
-import { say } from "../../../checkers/findings/sentence.ts";
+import { type Cause, type Finding, say } from "@glomers/checkers/findings";
 import { type RunDocument } from "../run/document.ts";
 import { neverDelivered, serversOf } from "./absence.ts";
 import { describeScatter, determiningInput, numberIn } from "./ids/inputs.ts";

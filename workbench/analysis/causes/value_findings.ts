@@ -6,8 +6,9 @@
 import {
   completeFindings,
   type Finding,
-} from "../../../checkers/findings/finding.ts";
-import { say, token } from "../../../checkers/findings/sentence.ts";
+  say,
+  token,
+} from "@glomers/checkers/findings";
 import { type RunDocument } from "../run/document.ts";
 import { requiredSpread } from "../values/spread.ts";
 import { explainLostValue } from "./values/lost_values.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { operationPosition, operationPositions } from "./references.ts";
-import { type Finding } from "../../../checkers/findings/finding.ts";
+import { type Finding } from "@glomers/checkers/findings";
 import {
   type Client,
   type Fault,
@@ -21,18 +21,21 @@ import {
   exitReasonOf,
   faultPeriods,
   instantFaultOf,
+  type LoggedProblem,
   victimsOf,
-} from "../../../checkers/run/faults.ts";
-import { type Evidence, type Validity } from "../../../checkers/result.ts";
-import { type LoggedProblem } from "../../../checkers/run/logged.ts";
-import { type History } from "../../../checkers/history.ts";
+} from "@glomers/checkers/run";
+import {
+  type Evidence,
+  type History,
+  type Validity,
+} from "@glomers/checkers/history";
 import { describeEarlyRetries } from "../causes/early_retries.ts";
 import { diagnose } from "../causes/diagnose.ts";
 import {
   describeLogStop,
   describeReplicaStop,
   type LogRecord,
-} from "../../cluster/revealed_logs/log_records.ts";
+} from "@glomers/cluster";
 import { isClient, shortened } from "./recording.ts";
 import {
   type BlockedSenders,

@@ -8,12 +8,9 @@
  * @module
  */
 
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { type Evidence, type Validity } from "../../../checkers/result.ts";
-import {
-  type LogRecord,
-  type ReplicaRecord,
-} from "../../cluster/revealed_logs/log_records.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { type Evidence, type Validity } from "@glomers/checkers/history";
+import { type LogRecord, type ReplicaRecord } from "@glomers/cluster";
 
 /** All the data that a report shows about a run. */
 export interface RunDocument {

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Sentence } from "../../../checkers/findings/sentence.ts";
-import { type Validity } from "../../../checkers/result.ts";
+import { type Sentence } from "@glomers/checkers/findings";
+import { type Validity } from "@glomers/checkers/history";
 import { type Forgiven } from "./document.ts";
 
 /** The summary of one run in the list. */

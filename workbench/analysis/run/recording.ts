@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { truncateWithLength } from "../../../checkers/util/truncate.ts";
+import { truncateWithLength } from "@glomers/checkers/util";
 import {
   ARRIVED,
   type Fate,

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { countLeading } from "../../../checkers/util/count_leading.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { countLeading } from "@glomers/checkers/util";
 import { type Messages, type Operation, type RunDocument } from "./document.ts";
 
 type Operations = readonly Pick<Operation, "index" | "completed">[];

@@ -14,7 +14,7 @@
  *
  * @module
  */
-import { countLeading } from "../../../checkers/util/count_leading.ts";
+import { countLeading } from "@glomers/checkers/util";
 import { ARRIVED, type Messages, type RunDocument } from "../run/document.ts";
 import { isClient } from "../run/recording.ts";
 import { micros } from "../run/pack.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { bundle, type Entry } from "../../../workbench/bundles/bundle.ts";
+import { bundle, type Entry } from "../bundle.ts";
 
 for (
   const [entry, packages] of [

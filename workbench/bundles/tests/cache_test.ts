@@ -1,16 +1,9 @@
 /** Checks that the cache never returns an outdated or damaged bundle. */
 import assert from "node:assert/strict";
-import {
-  MIN_AGE,
-  type Recipe,
-  runDeno,
-} from "../../../workbench/bundles/build.ts";
-import { cachedBundle, OLD_BUILDS } from "../../../workbench/bundles/cache.ts";
-import {
-  findBundle,
-  type Manifest,
-} from "../../../workbench/bundles/manifest.ts";
-import { folderWith } from "../../../dev/test_support/system/files.ts";
+import { MIN_AGE, type Recipe, runDeno } from "../build.ts";
+import { cachedBundle, OLD_BUILDS } from "../cache.ts";
+import { findBundle, type Manifest } from "../manifest.ts";
+import { folderWith } from "@glomers/test-support/system";
 
 /** A small project with a cache. */
 class Project implements Disposable {

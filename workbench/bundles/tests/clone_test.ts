@@ -1,8 +1,7 @@
 /** Damages and edits a copy of the project, and checks a history with it. */
 import assert from "node:assert/strict";
-import { folderWith } from "../../../dev/test_support/system/files.ts";
-import { TRIES_ALL } from "../../../dev/test_support/tries.ts";
-import { shell } from "../../../dev/test_support/system/learner.ts";
+import { folderWith, shell } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const HISTORY = `process,type,f,value
 0,invoke,write,1
@@ -16,7 +15,7 @@ const COPY = `
   mkdir clone
   clone=$PWD/clone
   cd "$(dirname "$GLOMERS")"
-  cp -R run.sh *.ts *.json deno.lock checkers exercises lab lessons lib viewer \\
+  cp -R run.sh *.ts *.json deno.lock checkers dev exercises lessons lib \\
     workbench "$clone"
   sleep 3`;
 

@@ -16,10 +16,9 @@ import {
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import process from "node:process";
-import { quoted } from "../../flags/flags.ts";
-import { RunError, UnsupportedError } from "../../cluster/nodes/node_host.ts";
-import { warn } from "../../terminal/print.ts";
-import { pathArgument } from "../../cluster/run/path_argument.ts";
+import { pathArgument, quoted } from "@glomers/flags";
+import { RunError, UnsupportedError } from "@glomers/cluster/errors";
+import { warn } from "@glomers/terminal";
 import { cargoBinaryArguments, isInCargoProject } from "./cargo_binaries.ts";
 import { goSourceArguments } from "./go_overlay.ts";
 import { severalPrograms } from "./several_programs.ts";

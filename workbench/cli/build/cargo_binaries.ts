@@ -9,7 +9,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
-import { RunError } from "../../cluster/nodes/node_host.ts";
+import { RunError } from "@glomers/cluster/errors";
 import { severalPrograms } from "./several_programs.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;

@@ -4,9 +4,8 @@
  * @module
  */
 import { relative } from "node:path";
-import { quoted } from "../../flags/flags.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { pathArgument } from "../../cluster/run/path_argument.ts";
+import { pathArgument, quoted } from "@glomers/flags";
+import { RunError } from "@glomers/cluster/errors";
 
 /** Returns an error that lists the paths that `--program` accepts instead. */
 export function severalPrograms(

@@ -5,14 +5,16 @@
  */
 import { lstatSync, readdirSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { counted } from "../../../checkers/findings/words.ts";
-import { number, type Values } from "../../flags/flags.ts";
-import { say } from "../../terminal/print.ts";
-import { Arguments, type Command } from "../../flags/arguments.ts";
-import { type CommandModule } from "../../flags/command_module.ts";
-import { isInProgress, RUN } from "../../store/run_folder.ts";
-import { removeRun } from "../../store/store.ts";
-import { workloadSpecs } from "../../cluster/workloads/mod.ts";
+import { counted } from "@glomers/checkers/findings";
+import { number, type Values } from "@glomers/flags";
+import { say } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
+import { isInProgress, removeRun, RUN } from "@glomers/store";
+import { workloadSpecs } from "@glomers/cluster/workloads";
 
 const flags = {
   "keep": number("natural", {

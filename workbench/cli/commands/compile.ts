@@ -7,9 +7,9 @@
  * @module
  */
 import { basename, join, relative, resolve } from "node:path";
-import { messageOf } from "../../../lib/errors.ts";
-import { type Message, parseMessage } from "../../../lib/maelstrom.ts";
-import { beyond } from "../../cluster/workloads/challenges.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { type Message, parseMessage } from "@glomers/maelstrom";
+import { beyond } from "@glomers/cluster/workloads";
 
 const ROOT = resolve(import.meta.dirname ?? "", "../../..");
 

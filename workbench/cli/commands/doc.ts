@@ -10,28 +10,26 @@ import {
   canonical,
   consistencyModelNames,
   friendly,
+  judges,
+  models,
   ruledOut,
   weakerThan,
-} from "../../../checkers/dependencies/consistency_models.ts";
-import { anomalyNames } from "../../../checkers/findings/anomaly_names.ts";
+} from "@glomers/checkers/pipeline";
+import { anomalyNames } from "@glomers/checkers/findings";
 import { checkFlags, modelFlags } from "./check/options.ts";
-import { judges } from "../../../checkers/models/by_name.ts";
-import { models } from "../../../checkers/models/listing.ts";
-import { isModulePath } from "../../cluster/user_file.ts";
-import { loadWorkload } from "../../cluster/workloads/load.ts";
-import { workloadSpecs } from "../../cluster/workloads/mod.ts";
-import { type Workload } from "../../cluster/workloads/workload.ts";
+import { isModulePath, workloadFlags } from "@glomers/cluster/options";
+import { loadWorkload } from "@glomers/cluster/user-modules";
+import { type Workload, workloadSpecs } from "@glomers/cluster/workloads";
 import {
   Arguments,
   type Command,
+  type CommandModule,
   formatFlagList,
-} from "../../flags/arguments.ts";
-import { toggle, UsageError } from "../../flags/flags.ts";
-import { type CommandModule } from "../../flags/command_module.ts";
+} from "@glomers/flags/command";
+import { toggle, UsageError } from "@glomers/flags";
 import { fuzzFlags } from "./fuzz/options.ts";
 import { simulationFlags } from "./simulate/options.ts";
 import { additionalFlags, maelstromFlags } from "./test.ts";
-import { workloadFlags } from "../../cluster/run/run_flags.ts";
 
 const ROOT = resolve(import.meta.dirname ?? ".", "../../..");
 

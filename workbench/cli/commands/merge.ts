@@ -6,15 +6,21 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { counted } from "../../../checkers/findings/words.ts";
-import { messageOf } from "../../../lib/errors.ts";
-import { UsageError } from "../../flags/flags.ts";
-import { differenceBetween } from "../../search/shards/compare_shards.ts";
-import { relocateReplay } from "../../search/shards/relocate_replay.ts";
-import { Tally, type TallyFile } from "../../search/shards/tally.ts";
-import { say } from "../../terminal/print.ts";
-import { Arguments, type Command } from "../../flags/arguments.ts";
-import { type CommandModule } from "../../flags/command_module.ts";
+import { counted } from "@glomers/checkers/findings";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { UsageError } from "@glomers/flags";
+import {
+  differenceBetween,
+  relocateReplay,
+  Tally,
+  type TallyFile,
+} from "@glomers/search/shards";
+import { say } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
 import { printResult } from "../terminal/output.ts";
 
 const syntax: Command = {

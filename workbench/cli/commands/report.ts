@@ -4,9 +4,12 @@
  * @module
  */
 import { relative } from "node:path";
-import { say } from "../../terminal/print.ts";
-import { Arguments, type Command } from "../../flags/arguments.ts";
-import { type CommandModule } from "../../flags/command_module.ts";
+import { say } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
 
 const syntax: Command = {
   name: "workbench report",
@@ -23,7 +26,7 @@ export const command: CommandModule = {
     const { words: folders } = new Arguments(args, syntax);
     // Import the renderer lazily, so that printing help or a usage error does
     // not load the renderer's dependencies.
-    const { writeReport } = await import("../../store/write_report.ts");
+    const { writeReport } = await import("@glomers/store/report");
     for (const folder of folders.length > 0 ? folders : ["store/latest"]) {
       say(relative("", await writeReport(folder)));
     }

@@ -4,17 +4,14 @@
  * @module
  */
 import { resolve } from "node:path";
-import { type History } from "../../../checkers/history.ts";
-import { number, text, UsageError } from "../../flags/flags.ts";
-import { type RunOptions } from "../../cluster/run_options.ts";
-import { say, warn } from "../../terminal/print.ts";
-import { Arguments, type Command } from "../../flags/arguments.ts";
-import { runTest } from "../../store/run.ts";
+import { type History } from "@glomers/checkers/history";
+import { number, text, UsageError } from "@glomers/flags";
 import {
   ignoredBy,
   maelstromRunFlags,
   nodeFlags,
   ownersOf,
+  type RunOptions,
   runOptions,
   simulateCommandFor,
   testCommandFor,
@@ -22,10 +19,16 @@ import {
   workbenchRunFlags,
   workload,
   workloadOf,
-} from "../../cluster/run/run_flags.ts";
+} from "@glomers/cluster/options";
+import { say, warn } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
+import { runTest } from "@glomers/store/run";
 import { exitCode } from "../exit_code.ts";
-import { succeededIn, type TestResult } from "../../cluster/run/test_result.ts";
-import { type CommandModule } from "../../flags/command_module.ts";
+import { succeededIn, type TestResult } from "@glomers/cluster";
 import { givenProgram } from "../given_file.ts";
 import { adviseWorkload } from "../missing_workload.ts";
 import { loadCustomWorkload } from "../custom_workload.ts";

@@ -6,7 +6,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { basename, delimiter, dirname, join } from "node:path";
 import process from "node:process";
-import { RunError } from "../../cluster/nodes/node_host.ts";
+import { RunError } from "@glomers/cluster/errors";
 import { isFile } from "../given_file.ts";
 import { type Toolchain } from "./languages.ts";
 import { type Project } from "./project.ts";

@@ -11,8 +11,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { exercises } from "../../../exercises/exercises.ts";
-import { INSTALLATION } from "../../bundles/installation.ts";
+import { exercises } from "@glomers/maelstrom/exercises";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import { type Language } from "./languages.ts";
 import { Project } from "./project.ts";
 import { formatWorkflow, WORKFLOW_FILE } from "./workflow.ts";

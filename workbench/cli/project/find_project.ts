@@ -6,7 +6,7 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { commandArgumentsOf } from "../../flags/arguments.ts";
+import { commandArgumentsOf } from "@glomers/flags/command";
 
 /** The file that marks a project and holds its language and progress. */
 export const PROJECT_FILE = "glomers.json";

@@ -5,9 +5,9 @@
  */
 import { isAbsolute, join, resolve, sep } from "node:path";
 import process from "node:process";
-import { quoted } from "../../flags/flags.ts";
-import { calledAs, isOneProgram } from "../../flags/called_as.ts";
-import { INSTALLATION } from "../../bundles/installation.ts";
+import { quoted } from "@glomers/flags";
+import { calledAs, isOneProgram } from "@glomers/flags/command";
+import { INSTALLATION } from "@glomers/bundles/installation";
 
 const RUN_SH = join(INSTALLATION, "run.sh");
 

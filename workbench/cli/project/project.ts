@@ -6,11 +6,10 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import process from "node:process";
-import { UsageError } from "../../flags/flags.ts";
-import { messageOf } from "../../../lib/errors.ts";
-import { isObject } from "../../../lib/shapes.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { calledAs } from "../../flags/called_as.ts";
+import { UsageError } from "@glomers/flags";
+import { isObject, messageOf } from "@glomers/maelstrom/basics";
+import { RunError } from "@glomers/cluster/errors";
+import { calledAs } from "@glomers/flags/command";
 import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";
 import { type Language, LANGUAGE_CHOICES, languages } from "./languages.ts";
 

@@ -8,8 +8,8 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import process from "node:process";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { INSTALLATION, IS_PACKAGE } from "../../bundles/installation.ts";
+import { RunError } from "@glomers/cluster/errors";
+import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
 import { type Language } from "./languages.ts";
 
 export const WORKFLOW_FILE = ".github/workflows/glomers.yml";

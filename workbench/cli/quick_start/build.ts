@@ -4,18 +4,18 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { type Recipe, runDeno } from "../../bundles/build.ts";
-import { INSTALLATION } from "../../bundles/installation.ts";
+import { type Recipe, runDeno } from "@glomers/bundles";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import { CHECK_BUNDLE } from "./key.ts";
 
 /** The time limit of each step, including the bundler's download, in ms. */
 const TIMEOUT = 30_000;
 
 const urlOf = (path: string) => new URL(path, import.meta.url).href;
-const pathOf = (path: string) => fileURLToPath(urlOf(path));
 
-const CONFIG = pathOf("../../judge.json");
-const LOCK = pathOf("../../judge.lock");
+const INSTALLATION_MODULE = "@glomers/bundles/installation";
+const CONFIG = `${INSTALLATION}deno.json`;
+const LOCK = `${INSTALLATION}deno.lock`;
 
 /** The replacements of slow modules; see `builtins/on_demand.ts`. */
 const replacements = {
@@ -42,7 +42,7 @@ const FIXED_INSTALLATION = `export const INSTALLATION = ${
 export const checkRecipe = (timeout: number = TIMEOUT): Recipe => ({
   ...CHECK_BUNDLE,
   root: INSTALLATION,
-  settings: [CONFIG, LOCK, pathOf("build.ts")],
+  settings: [LOCK, fileURLToPath(import.meta.url)],
   isOptional: true,
   timeout,
   configure,
@@ -63,30 +63,38 @@ export const checkRecipe = (timeout: number = TIMEOUT): Recipe => ({
 
 function configure(folder: string): string[] {
   Deno.writeTextFileSync(`${folder}/installation.js`, FIXED_INSTALLATION);
-  const imports = withSubpaths({
-    ...JSON.parse(Deno.readTextFileSync(CONFIG)).imports,
+  const imports = {
+    ...npmImports(),
     ...replacements,
-    [urlOf("../../bundles/installation.ts")]: "./installation.js",
-  });
+    // Other packages import the module by name, and its own package by path.
+    [INSTALLATION_MODULE]: "./installation.js",
+    [import.meta.resolve(INSTALLATION_MODULE)]: "./installation.js",
+  };
   const importMap = `${folder}/import_map.json`;
   Deno.writeTextFileSync(importMap, JSON.stringify({ imports }));
   // The bundler may add to the lock file, so it gets a writable copy.
   Deno.writeFileSync(`${folder}/packages.lock`, Deno.readFileSync(LOCK));
   return [
-    "--no-config",
-    "--node-modules-dir=none",
+    `--config=${CONFIG}`,
     `--import-map=${importMap}`,
     `--lock=${folder}/packages.lock`,
   ];
 }
 
 /**
- * Adds an entry for the files inside each package. Deno does this for the
- * imports of a configuration file, but not for an import map.
+ * Returns the project's npm packages, with an entry for the files inside each.
+ * Deno adds those entries to a configuration file, but not to an import map.
  */
-function withSubpaths(imports: Record<string, string>): Record<string, string> {
-  const subpaths = Object.entries(imports)
-    .filter(([, target]) => target.startsWith("npm:"))
-    .map(([name, target]) => [`${name}/`, `${target.replace(":", ":/")}/`]);
-  return { ...imports, ...Object.fromEntries(subpaths) };
+function npmImports(): Record<string, string> {
+  const { imports }: { imports: Record<string, string> } = JSON.parse(
+    Deno.readTextFileSync(CONFIG),
+  );
+  return Object.fromEntries(
+    Object.entries(imports)
+      .filter(([, target]) => /^npm:[^/]/.test(target))
+      .flatMap(([name, target]) => [
+        [name, target],
+        [`${name}/`, `${target.replace(":", ":/")}/`],
+      ]),
+  );
 }

@@ -7,5 +7,5 @@ import { loadOrExit } from "./load.ts";
 
 const { runChallenges } = await loadOrExit<
   typeof import("../run_challenges.ts")
->(new URL("../run_challenges.ts", import.meta.url));
+>(import.meta.resolve("../run_challenges.ts"));
 await runChallenges();

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { UsageError } from "../../flags/flags.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { usage, wantsHelp } from "../../flags/arguments.ts";
+import { UsageError } from "@glomers/flags";
+import { RunError } from "@glomers/cluster/errors";
+import { usage, wantsHelp } from "@glomers/flags/command";
 import { runCommand } from "../command.ts";
 import { command } from "../commands/check/check.ts";
 import {

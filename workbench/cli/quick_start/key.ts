@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type BundleKey } from "../../bundles/manifest.ts";
+import { type BundleKey } from "@glomers/bundles/manifest";
 
 export const CHECK_BUNDLE: BundleKey = {
   name: "check",

@@ -10,9 +10,9 @@
  * it. It also exits with 1 if that fails, which would mean "invalid", so this
  * function exits with 2 instead.
  */
-export async function loadOrExit<Module>(url: URL): Promise<Module> {
+export async function loadOrExit<Module>(url: string): Promise<Module> {
   try {
-    return await import(url.href);
+    return await import(url);
   } catch (error) {
     console.error(
       `glomers cannot start: ${

@@ -12,7 +12,7 @@ import {
   cacheFolders,
   findBundle,
   type Manifest,
-} from "../../bundles/manifest.ts";
+} from "@glomers/bundles/manifest";
 import { CHECK_BUNDLE } from "./key.ts";
 import { loadOrExit } from "./load.ts";
 
@@ -49,10 +49,10 @@ async function build(
   folders: readonly string[],
 ): Promise<Manifest | undefined> {
   const { checkRecipe } = await loadOrExit<typeof import("./build.ts")>(
-    new URL("./build.ts", import.meta.url),
+    import.meta.resolve("./build.ts"),
   );
   const { cachedBundle } = await loadOrExit<
-    typeof import("../../bundles/cache.ts")
-  >(new URL("../../bundles/cache.ts", import.meta.url));
+    typeof import("@glomers/bundles")
+  >(import.meta.resolve("@glomers/bundles"));
   return cachedBundle(checkRecipe(), folders);
 }

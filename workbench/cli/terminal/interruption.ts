@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { onOutputFailure } from "../../terminal/standard_streams.ts";
+import { onOutputFailure } from "@glomers/terminal/streams";
 
 const numbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 

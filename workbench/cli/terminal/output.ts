@@ -4,12 +4,11 @@
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { formatFindings } from "../../../checkers/findings/text.ts";
+import { type Finding, formatFindings } from "@glomers/checkers/findings";
 import process from "node:process";
-import { toggle } from "../../flags/flags.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { type Validity } from "../../../checkers/result.ts";
+import { toggle } from "@glomers/flags";
+import { stringifyJson } from "@glomers/checkers/util";
+import { type Validity } from "@glomers/checkers/history";
 import {
   divert,
   escapeControls,
@@ -17,7 +16,7 @@ import {
   printTrusted,
   say,
   truncated,
-} from "../../terminal/print.ts";
+} from "@glomers/terminal";
 
 /** The flags of every command that prints a verdict. */
 export const outputFlags = {

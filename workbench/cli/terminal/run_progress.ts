@@ -7,9 +7,9 @@ import {
   type FaultPeriod,
   faultPeriods,
   victimsOf,
-} from "../../../checkers/run/faults.ts";
-import { type History, NEMESIS, type Op } from "../../../checkers/history.ts";
-import { StatusLine } from "../../terminal/status_line.ts";
+} from "@glomers/checkers/run";
+import { type History, NEMESIS, type Op } from "@glomers/checkers/history";
+import { StatusLine } from "@glomers/terminal/streams";
 
 /** The interval between updates, in ms. */
 const INTERVAL = 250;

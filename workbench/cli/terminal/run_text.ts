@@ -4,16 +4,12 @@
  * @module
  */
 import { relative } from "node:path";
-import { formatFindings } from "../../../checkers/findings/text.ts";
+import { formatFindings } from "@glomers/checkers/findings";
 import {
   explainedTypes,
   formatMaelstromVerdict,
-} from "../../../checkers/result.ts";
-import {
-  kindsOf,
-  notesOf,
-  type TestResult,
-} from "../../cluster/run/test_result.ts";
+} from "@glomers/checkers/history";
+import { kindsOf, notesOf, type TestResult } from "@glomers/cluster";
 import { formatQuantiles, formatVerdictLine, row } from "./summary.ts";
 
 /** Options and additional text for printing a run's result. */

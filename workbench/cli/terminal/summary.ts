@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { type Quantiles, type Validity } from "../../../checkers/result.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { type Quantiles, type Validity } from "@glomers/checkers/history";
 
 const LABEL_WIDTH = 14;
 

@@ -1,4 +1,4 @@
-import { UsageError } from "../../../workbench/flags/flags.ts";
+import { UsageError } from "@glomers/flags";
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import {
@@ -9,20 +9,20 @@ import {
   label,
   select,
   testArguments,
-} from "../../../workbench/cluster/workloads/challenges.ts";
-import { workloads } from "../../../lib/maelstrom.ts";
-import { summarize } from "../../../workbench/store/maelstrom_results.ts";
-import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { explain } from "../../../workbench/cli/commands/challenges/challenges.ts";
-import { parse } from "../../../workbench/cli/commands/challenges/options.ts";
+} from "@glomers/cluster/workloads";
+import { workloads } from "@glomers/maelstrom";
+import { summarize } from "@glomers/store/maelstrom";
+import { parseTestOptions } from "../commands/test.ts";
+import { explain } from "../commands/challenges/challenges.ts";
+import { parse } from "../commands/challenges/options.ts";
 import {
   faults,
   formatTargets,
   judge,
   table,
-} from "../../../workbench/cli/commands/challenges/table.ts";
-import { rejections } from "../../../dev/test_support/system/command_output.ts";
-import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
+} from "../commands/challenges/table.ts";
+import { rejections } from "@glomers/test-support/system";
+import { assertSnapshot } from "@glomers/test-support";
 
 const [echo] = select(["1"]);
 const [efficient] = select(["3d", "3e"]);

@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
-import {
-  clean,
-  parseCleanOptions,
-} from "../../../workbench/cli/commands/clean.ts";
-import { lockRun } from "../../../workbench/store/run_folder.ts";
-import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { rejections } from "../../../dev/test_support/system/command_output.ts";
+import { clean, parseCleanOptions } from "../commands/clean.ts";
+import { lockRun } from "@glomers/store";
+import { assertMentions, assertSnapshot } from "@glomers/test-support";
+import { rejections } from "@glomers/test-support/system";
 
 /** A process ID that is not in use. */
 const UNUSED_PID = 2 ** 30;

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
-import { checkInit } from "../../../workbench/cli/commands/compile.ts";
+import { checkInit } from "../commands/compile.ts";
 
 const ROOT = resolve(import.meta.dirname ?? "", "../../..");
 

@@ -3,18 +3,12 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { quoted } from "../../../workbench/flags/flags.ts";
-import { buildProgram } from "../../../workbench/cli/build/build_program.ts";
-import { calledAs } from "../../../workbench/flags/called_as.ts";
-import {
-  commandFor,
-  parseRun,
-} from "../../../workbench/cluster/run/run_flags.ts";
-import { SeedPool } from "../../../workbench/search/seed_pool.ts";
-import {
-  AWKWARD_NAMES,
-  folderWith,
-} from "../../../dev/test_support/system/files.ts";
+import { quoted } from "@glomers/flags";
+import { buildProgram } from "../build/build_program.ts";
+import { calledAs } from "@glomers/flags/command";
+import { commandFor, parseRun } from "@glomers/cluster/options";
+import { SeedPool } from "@glomers/search/pool";
+import { AWKWARD_NAMES, folderWith } from "@glomers/test-support/system";
 
 // cspell:ignore nöde
 

@@ -4,17 +4,18 @@ import { spawnSync } from "node:child_process";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { quoted } from "../../../workbench/flags/flags.ts";
-import { merge } from "../../../workbench/cli/commands/merge.ts";
-import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
-import { differenceBetween } from "../../../workbench/search/shards/compare_shards.ts";
-import { digestOf, originOf } from "../../../workbench/search/shards/origin.ts";
+import { quoted } from "@glomers/flags";
+import { merge } from "../commands/merge.ts";
+import { parseRun } from "@glomers/cluster/options";
 import {
+  differenceBetween,
+  digestOf,
+  originOf,
   Tally,
   type TallyFile,
-} from "../../../workbench/search/shards/tally.ts";
-import { folderWith } from "../../../dev/test_support/system/files.ts";
-import { printed } from "../../../dev/test_support/runs/seeds.ts";
+} from "@glomers/search/shards";
+import { folderWith } from "@glomers/test-support/system";
+import { printed } from "@glomers/test-support/runs";
 
 const root = new URL("../../../", import.meta.url);
 const runSh = quoted([fileURLToPath(new URL("run.sh", root))]);

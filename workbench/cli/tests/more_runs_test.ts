@@ -1,13 +1,13 @@
 /** Tests of the command that is suggested after a challenge. */
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
-import { suggestMoreRuns } from "../../../workbench/cli/commands/challenges/more_runs.ts";
-import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
+import { suggestMoreRuns } from "../commands/challenges/more_runs.ts";
+import { parseRun } from "@glomers/cluster/options";
 import {
   challenges,
   searchArguments,
   select,
-} from "../../../workbench/cluster/workloads/challenges.ts";
+} from "@glomers/cluster/workloads";
 
 /** Returns the suggestion on a machine that cannot trace executables. */
 const hint = (bin: string, passed = true) =>

@@ -1,22 +1,13 @@
 import assert from "node:assert/strict";
-import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
-import {
-  flagsWithoutEffect,
-  parseTestOptions,
-} from "../../../workbench/cli/commands/test.ts";
-import {
-  rejection,
-  rejections,
-} from "../../../dev/test_support/system/command_output.ts";
-import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
-import {
-  commandFor,
-  parseRun,
-} from "../../../workbench/cluster/run/run_flags.ts";
-import { wantsHelp } from "../../../workbench/flags/arguments.ts";
-import { UsageError } from "../../../workbench/flags/flags.ts";
-import { parse as parseChallenges } from "../../../workbench/cli/commands/challenges/options.ts";
-import { workloadSpecs } from "../../../workbench/cluster/workloads/mod.ts";
+import { parseSimulateOptions } from "../commands/simulate/options.ts";
+import { flagsWithoutEffect, parseTestOptions } from "../commands/test.ts";
+import { rejection, rejections } from "@glomers/test-support/system";
+import { assertSnapshot } from "@glomers/test-support";
+import { commandFor, parseRun } from "@glomers/cluster/options";
+import { wantsHelp } from "@glomers/flags/command";
+import { UsageError } from "@glomers/flags";
+import { parse as parseChallenges } from "../commands/challenges/options.ts";
+import { workloadSpecs } from "@glomers/cluster/workloads";
 
 // cspell:ignore cout unifrm
 

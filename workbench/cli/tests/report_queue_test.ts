@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { formatVerdictLine } from "../../../workbench/cli/terminal/summary.ts";
-import { ReportQueue } from "../../../workbench/cli/report_queue.ts";
-import { linesOf } from "../../../checkers/util/lines.ts";
+import { formatVerdictLine } from "../terminal/summary.ts";
+import { ReportQueue } from "../report_queue.ts";
+import { linesOf } from "@glomers/checkers/util";
 
 const path = (name: string) =>
   fileURLToPath(new URL(`../../../${name}`, import.meta.url));

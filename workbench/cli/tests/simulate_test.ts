@@ -4,17 +4,16 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
-import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
+import { simulateCommand } from "../commands/simulate/simulate.ts";
+import { parseRun } from "@glomers/cluster/options";
 import {
   explainHashMismatch,
   NOT_DETERMINISTIC,
-} from "../../../workbench/search/describe.ts";
-import { SeedPool } from "../../../workbench/search/seed_pool.ts";
-import { captured } from "../../../dev/test_support/system/command_output.ts";
-import { InProcessSeeds } from "../../../dev/test_support/runs/seeds.ts";
-import { TRIES_ALL } from "../../../dev/test_support/tries.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
+  SeedPool,
+} from "@glomers/search/pool";
+import { captured } from "@glomers/test-support/system";
+import { InProcessSeeds } from "@glomers/test-support/runs";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 
 // cspell:ignore ecko wiat
 
@@ -270,7 +269,7 @@ Deno.test("simulate: a program's console output is shown in a replay but not in 
     );
     await Deno.writeTextFile(
       file,
-      text.replaceAll("../../lib/", `file://${root}lib/`)
+      text.replaceAll("../../../lib/", `file://${root}lib/`)
         .replace("messages.push", 'console.error("here I am"); messages.push'),
     );
     const flags = `-w broadcast --program ${file} --time-limit 2 --rate 20`;

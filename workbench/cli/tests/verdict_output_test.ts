@@ -1,19 +1,16 @@
 /** Tests of the verdict that `simulate` prints, as text and as JSON. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { type FindingJson } from "../../../checkers/findings/text.ts";
-import { parseSimulateOptions } from "../../../workbench/cli/commands/simulate/options.ts";
-import { simulateCommand } from "../../../workbench/cli/commands/simulate/simulate.ts";
-import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { adviseWorkload } from "../../../workbench/cli/missing_workload.ts";
-import { printRun } from "../../../workbench/cli/print_run.ts";
-import { testCommandFor } from "../../../workbench/cluster/run/run_flags.ts";
-import { InProcessSeeds } from "../../../dev/test_support/runs/seeds.ts";
-import {
-  captured,
-  normalized,
-} from "../../../dev/test_support/system/command_output.ts";
-import { assertSnapshot } from "../../../dev/test_support/assertions/snapshot.ts";
+import { type FindingJson } from "@glomers/checkers/findings";
+import { parseSimulateOptions } from "../commands/simulate/options.ts";
+import { simulateCommand } from "../commands/simulate/simulate.ts";
+import { parseTestOptions } from "../commands/test.ts";
+import { adviseWorkload } from "../missing_workload.ts";
+import { printRun } from "../print_run.ts";
+import { testCommandFor } from "@glomers/cluster/options";
+import { InProcessSeeds } from "@glomers/test-support/runs";
+import { captured, normalized } from "@glomers/test-support/system";
+import { assertSnapshot } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type Body } from "../../../lib/maelstrom.ts";
+import { type Body } from "@glomers/maelstrom";
 
 /** Mixes a 32-bit value into a hash. */
 export function mixHash(hash: number, value: number): number {

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Disk, DiskError } from "../../../lib/maelstrom.ts";
+import { type Disk, DiskError } from "@glomers/maelstrom";
 import { type Random } from "../clock/random.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { flipRandomBit, SimulatedFile, sizeOf } from "./simulated_file.ts";

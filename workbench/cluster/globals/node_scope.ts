@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { type Runtime } from "../../../lib/maelstrom.ts";
+import { type Runtime } from "@glomers/maelstrom";
 import { START_DATE } from "../clock/start_date.ts";
 import { type Random } from "../clock/random.ts";
 import { GlobalVariables } from "./global_variables.ts";

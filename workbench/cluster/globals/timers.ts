@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Runtime, type Timer } from "../../../lib/maelstrom.ts";
+import { type Runtime, type Timer } from "@glomers/maelstrom";
 
 /** The longest delay, in ms. A timer with a longer delay fires after 1 ms. */
 const MAX_DELAY = 2 ** 31 - 1;

@@ -11,9 +11,9 @@ import {
   object,
   string,
   tuple,
-} from "../../../lib/maelstrom.ts";
-import { counted } from "../../../checkers/findings/words.ts";
-import { type History, type Op } from "../../../checkers/history.ts";
+} from "@glomers/maelstrom";
+import { counted } from "@glomers/checkers/findings";
+import { type History, type Op } from "@glomers/checkers/history";
 
 /**
  * A Raft log entry that carries a command, as opposed to a membership change or

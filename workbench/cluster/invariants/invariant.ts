@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type History } from "../../../checkers/history.ts";
+import { type History } from "@glomers/checkers/history";
 
 /**
  * A check of one kind of internal state, which nodes expose by calling

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type History } from "../../../checkers/history.ts";
+import { type History } from "@glomers/checkers/history";
 import { type Invariant } from "./invariant.ts";
 import { KafkaInvariant } from "./kafka.ts";
 import { ListsInvariant } from "./lists.ts";

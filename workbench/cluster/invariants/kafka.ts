@@ -10,9 +10,9 @@ import {
   natural,
   string,
   tuple,
-} from "../../../lib/shapes.ts";
-import { sameJson } from "../../../checkers/util/json.ts";
-import { type History } from "../../../checkers/history.ts";
+} from "@glomers/maelstrom/basics";
+import { sameJson } from "@glomers/checkers/util";
+import { type History } from "@glomers/checkers/history";
 import { Checksums } from "./checksums.ts";
 import { type Invariant } from "./invariant.ts";
 import { MapWatcher } from "./map_watcher.ts";

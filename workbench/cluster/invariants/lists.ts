@@ -11,10 +11,10 @@
  *
  * @module
  */
-import { canonicalJson } from "../../../lib/maelstrom.ts";
-import { counted } from "../../../checkers/findings/words.ts";
-import { sameJson } from "../../../checkers/util/json.ts";
-import { type History, pairs } from "../../../checkers/history.ts";
+import { canonicalJson } from "@glomers/maelstrom";
+import { counted } from "@glomers/checkers/findings";
+import { sameJson } from "@glomers/checkers/util";
+import { type History, pairs } from "@glomers/checkers/history";
 import { type Invariant } from "./invariant.ts";
 
 /** `["r", key, null]`, `["append", key, element]` or `["w", key, value]`. */

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { type Raft } from "../../../lib/maelstrom.ts";
-import { type History } from "../../../checkers/history.ts";
+import { type Raft } from "@glomers/maelstrom";
+import { type History } from "@glomers/checkers/history";
 import { lostWrite } from "./acknowledged.ts";
 import { type Invariant } from "./invariant.ts";
 

@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { sameJson } from "../../../checkers/util/json.ts";
-import { packJson } from "../../../checkers/util/packed_json.ts";
+import { packJson, sameJson } from "@glomers/checkers/util";
 import { type Invariant } from "./invariant.ts";
 
 /** A node's copy of a `ReplicatedLog`. */

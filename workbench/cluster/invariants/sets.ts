@@ -7,8 +7,8 @@
  *
  * @module
  */
-import { canonicalJson } from "../../../lib/maelstrom.ts";
-import { type History, pairs } from "../../../checkers/history.ts";
+import { canonicalJson } from "@glomers/maelstrom";
+import { type History, pairs } from "@glomers/checkers/history";
 import { type Invariant } from "./invariant.ts";
 
 /** The state that a node exposes by calling `node.reveal`. */

@@ -10,7 +10,7 @@
  *
  * @module
  */
-import { type History, pairs } from "../../../checkers/history.ts";
+import { type History, pairs } from "@glomers/checkers/history";
 import { type Invariant } from "./invariant.ts";
 
 /** A sum with its version number. */

@@ -6,7 +6,7 @@
  */
 import { type LatencyDistribution } from "./latency.ts";
 import { Choices } from "../choices.ts";
-import { UnusableError } from "../nodes/node_host.ts";
+import { UnusableError } from "../errors.ts";
 import { Random } from "../clock/random.ts";
 
 const EXAMPLE = "`export default (mean, random) => 2 * mean * random.float()`";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Program } from "../../../lib/maelstrom.ts";
+import { type Program } from "@glomers/maelstrom";
 import { type LoadedProgram } from "./loaded_program.ts";
 import { exportedNames, ModuleGraph, type ModuleHost } from "./module_graph.ts";
 import { ModuleRegistry } from "./module_instance.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Program } from "../../../lib/maelstrom.ts";
+import { type Program } from "@glomers/maelstrom";
 import { type NodeScope } from "../globals/node_scope.ts";
 
 /** A compiled program. */

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { messageOf } from "../../../lib/errors.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { type CompiledModule, compileModule } from "./compile_module.ts";
 import {
   type ImportedName,

@@ -3,11 +3,12 @@
  *
  * @module
  */
-import * as library from "../../../lib/maelstrom.ts";
+import * as library from "@glomers/maelstrom";
 
 /** The package names of the library. */
 export const LIBRARY_NAMES: readonly string[] = [
   "glomers",
+  "@glomers/maelstrom",
   "@gossip-glomers/maelstrom",
 ];
 

@@ -6,7 +6,7 @@
  */
 import { decode } from "@jridgewell/sourcemap-codec";
 import { transform, type TransformResult } from "sucrase";
-import { messageOf } from "../../../lib/errors.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { ProgramError } from "./program_error.ts";
 
 /**

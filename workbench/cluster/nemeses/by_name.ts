@@ -11,7 +11,7 @@ import { oneWay } from "./one_way.ts";
 import { partition } from "./partition.ts";
 import { kill, pause } from "./kill_and_pause.ts";
 import { Choices } from "../choices.ts";
-import { UnusableError } from "../nodes/node_host.ts";
+import { UnusableError } from "../errors.ts";
 
 const EXAMPLE =
   "`export default (cluster, random) => ({ begin() {...}, end() {...} })`";

@@ -9,8 +9,8 @@
  *
  * @module
  */
-import { truncate } from "../../../checkers/util/truncate.ts";
-import { messageOf } from "../../../lib/errors.ts";
+import { truncate } from "@glomers/checkers/util";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { isKillKind, type KillKind } from "./kill_kind.ts";
 
 /** The maximum length of a value that an error message quotes. */

@@ -9,8 +9,8 @@
  *
  * @module
  */
-import { ErrorCode, isCode, RpcError } from "../../../lib/maelstrom.ts";
-import { errorTitle } from "../../../checkers/run/failures.ts";
+import { ErrorCode, isCode, RpcError } from "@glomers/maelstrom";
+import { errorTitle } from "@glomers/checkers/run";
 import { type Random } from "../clock/random.ts";
 import { type RpcResult } from "../network/rpc_client.ts";
 import { failure } from "../completion.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Body } from "../../../lib/maelstrom.ts";
+import { type Body } from "@glomers/maelstrom";
 import { type RpcResult } from "../network/rpc_client.ts";
 import {
   type Disturbance,

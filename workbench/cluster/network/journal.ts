@@ -3,15 +3,10 @@
  *
  * @module
  */
-import { type Body } from "../../../lib/maelstrom.ts";
-import { mayBeInexact, parseExact } from "../../../lib/json.ts";
-import { plainCopy } from "../../../lib/plain_copy.ts";
-import { isClient } from "../../../checkers/history.ts";
-import {
-  copyJson,
-  parseJson,
-  stringifyJson,
-} from "../../../checkers/util/json.ts";
+import { type Body } from "@glomers/maelstrom";
+import { mayBeInexact, parseExact, plainCopy } from "@glomers/maelstrom/basics";
+import { isClient } from "@glomers/checkers/history";
+import { copyJson, parseJson, stringifyJson } from "@glomers/checkers/util";
 
 /**
  * A message in the network.

@@ -8,8 +8,8 @@
  *
  * @module
  */
-import { type Body } from "../../../lib/maelstrom.ts";
-import { isClient } from "../../../checkers/history.ts";
+import { type Body } from "@glomers/maelstrom";
+import { isClient } from "@glomers/checkers/history";
 import { involvesClient, type Journal, type Loss, Packet } from "./journal.ts";
 import { type Random } from "../clock/random.ts";
 import { type LatencyDistribution } from "../latencies/latency.ts";

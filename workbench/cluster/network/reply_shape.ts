@@ -3,10 +3,8 @@
  *
  * @module
  */
-import { isInteger } from "../../../checkers/util/integers.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { truncate } from "../../../checkers/util/truncate.ts";
-import { type Body, type Shape } from "../../../lib/maelstrom.ts";
+import { isInteger, stringifyJson, truncate } from "@glomers/checkers/util";
+import { type Body, type Shape } from "@glomers/maelstrom";
 
 /** The fields that every reply may have. */
 const ENVELOPE: ReadonlySet<string> = new Set([

@@ -4,13 +4,8 @@
  *
  * @module
  */
-import {
-  type Body,
-  ErrorCode,
-  RpcError,
-  type Shape,
-} from "../../../lib/maelstrom.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
+import { type Body, ErrorCode, RpcError, type Shape } from "@glomers/maelstrom";
+import { stringifyJson } from "@glomers/checkers/util";
 import { type Packet } from "./journal.ts";
 import { type Network } from "./network.ts";
 import { extraField, hasValidId, mismatchOf } from "./reply_shape.ts";

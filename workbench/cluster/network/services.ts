@@ -7,8 +7,8 @@
  *
  * @module
  */
-import { type Body, ErrorCode } from "../../../lib/maelstrom.ts";
-import { sameJson, stringifyJson } from "../../../checkers/util/json.ts";
+import { type Body, ErrorCode } from "@glomers/maelstrom";
+import { sameJson, stringifyJson } from "@glomers/checkers/util";
 import { type Random } from "../clock/random.ts";
 import { StoredValues } from "./stored_values.ts";
 

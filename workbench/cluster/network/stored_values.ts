@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { packJson } from "../../../checkers/util/packed_json.ts";
+import { packJson } from "@glomers/checkers/util";
 
 /** The number of keys whose values are kept as objects, which is faster. */
 const UNPACKED_KEYS = 20_000;

@@ -6,7 +6,7 @@
 import { statSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import process from "node:process";
-import { RunError } from "./node_host.ts";
+import { RunError } from "../errors.ts";
 
 /**
  * The environment variable that holds the path of the Deno that the npm package

@@ -15,7 +15,7 @@ import {
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { quoted } from "../../flags/flags.ts";
+import { quoted } from "@glomers/flags";
 import { DOWNLOADED_DENO } from "./deno_on_path.ts";
 import { JAVASCRIPT_FILE, scriptKindOf } from "./script_kind.ts";
 

@@ -4,9 +4,8 @@
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { type History } from "../../../checkers/history.ts";
-import { type Validity } from "../../../checkers/result.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { type History, type Validity } from "@glomers/checkers/history";
 import { type Random } from "../clock/random.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { type ClockOptions } from "../clock/skewed_clock.ts";

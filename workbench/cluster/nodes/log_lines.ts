@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Lines } from "../../../checkers/util/lines.ts";
+import { Lines } from "@glomers/checkers/util";
 
 /**
  * The length, in characters, at which a line is returned even though its

@@ -3,11 +3,8 @@
  *
  * @module
  */
-import {
-  type LoggedProblem,
-  type Occurrence,
-} from "../../../checkers/run/logged.ts";
-import { truncate } from "../../../checkers/util/truncate.ts";
+import { type LoggedProblem, type Occurrence } from "@glomers/checkers/run";
+import { truncate } from "@glomers/checkers/util";
 import { type TraceFormat, traceFormats } from "./stack_traces.ts";
 
 /** The maximum number of distinct problems to keep. */

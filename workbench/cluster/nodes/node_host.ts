@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Body } from "../../../lib/maelstrom.ts";
+import { type Body } from "@glomers/maelstrom";
 import { type Packet } from "../network/journal.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 
@@ -70,32 +70,4 @@ export interface NodeEvents {
   unsupported?(text: string): void;
   /** The node exited for a reason that is not a bug, such as a full disk. */
   stopped?(why: string): void;
-}
-
-/**
- * An error that ends the run. The message explains the cause and the remedy.
- */
-export class RunError extends Error {
-  override readonly name: string = "RunError";
-}
-
-/** A node exited or crashed during a run. */
-export class NodeExited extends RunError {
-  /** @param at the time of the exit, in ms */
-  constructor(message: string, readonly node: string, readonly at: number) {
-    super(message);
-  }
-}
-
-/**
- * A configuration error that would make every run fail, such as an invalid flag
- * for a node.
- */
-export class UnusableError extends RunError {
-  override readonly name: string = "UnusableError";
-}
-
-/** The simulator cannot run a node that may work as a real process. */
-export class UnsupportedError extends UnusableError {
-  override readonly name = "UnsupportedError";
 }

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { NestingError, parseShallow } from "../../../checkers/util/json.ts";
-import { isObject } from "../../../lib/shapes.ts";
+import { NestingError, parseShallow } from "@glomers/checkers/util";
+import { isObject } from "@glomers/maelstrom/basics";
 
 /** The outer fields of a message. Maelstrom rejects unknown fields. */
 export interface Envelope {

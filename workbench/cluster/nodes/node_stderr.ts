@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { truncate } from "../../../checkers/util/truncate.ts";
+import { truncate } from "@glomers/checkers/util";
 import { LogLines } from "./log_lines.ts";
 import { MAX_QUOTED_LINE } from "./node_stdout.ts";
 

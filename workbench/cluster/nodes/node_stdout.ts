@@ -6,12 +6,9 @@
  *
  * @module
  */
-import { truncate } from "../../../checkers/util/truncate.ts";
-import { messageOf } from "../../../lib/errors.ts";
-import { type Body } from "../../../lib/maelstrom.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { Lines } from "../../../checkers/util/lines.ts";
-import { isObject } from "../../../lib/shapes.ts";
+import { Lines, stringifyJson, truncate } from "@glomers/checkers/util";
+import { isObject, messageOf } from "@glomers/maelstrom/basics";
+import { type Body } from "@glomers/maelstrom";
 import { type NodeEvents } from "./node_host.ts";
 import { type Envelope, parseEnvelope } from "./node_output.ts";
 

@@ -6,22 +6,18 @@
  */
 import { existsSync, realpathSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { truncate } from "../../../checkers/util/truncate.ts";
-import { messageOf } from "../../../lib/errors.ts";
-import { quoted } from "../../flags/flags.ts";
+import { truncate } from "@glomers/checkers/util";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { quoted } from "@glomers/flags";
 import { findShebangProblem, startCommand } from "./executable.ts";
 import { type Packet } from "../network/journal.ts";
-import {
-  type NodeEvents,
-  type NodeHost,
-  RunError,
-  UnusableError,
-} from "./node_host.ts";
+import { type NodeEvents, type NodeHost } from "./node_host.ts";
+import { RunError, UnusableError } from "../errors.ts";
 import { MAX_QUOTED_LINE, NodeStdout } from "./node_stdout.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
 import { type LogBudget } from "./log_limit.ts";
 import { LogLines } from "./log_lines.ts";
-import { print } from "../../terminal/print.ts";
+import { print } from "@glomers/terminal";
 
 /** The file that stores a node's stderr. */
 export interface LogFile {

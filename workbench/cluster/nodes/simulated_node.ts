@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { Node, type Program, type Runtime } from "../../../lib/maelstrom.ts";
-import { formatStartupError } from "../../../lib/command_line.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
+import { Node, type Program, type Runtime } from "@glomers/maelstrom";
+import { formatStartupError } from "@glomers/maelstrom/basics";
+import { stringifyJson } from "@glomers/checkers/util";
 import { NodeScope } from "../globals/node_scope.ts";
 import { type LoadedProgram } from "../loader/loaded_program.ts";
 import { ProgramError } from "../loader/program_error.ts";

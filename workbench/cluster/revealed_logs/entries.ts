@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { truncateWithLength } from "../../../checkers/util/truncate.ts";
-import { isObject } from "../../../lib/shapes.ts";
+import { stringifyJson, truncateWithLength } from "@glomers/checkers/util";
+import { isObject } from "@glomers/maelstrom/basics";
 import { type LogEntry, MAX_ENTRY_TEXT } from "./log_records.ts";
 import { abbreviate } from "./abbreviate.ts";
 

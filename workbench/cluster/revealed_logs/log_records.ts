@@ -15,7 +15,7 @@ import {
   optional,
   string,
   tuple,
-} from "../../../lib/shapes.ts";
+} from "@glomers/maelstrom/basics";
 
 /** The length at which an entry's text is truncated, in characters. */
 export const MAX_ENTRY_TEXT = 200;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { messageOf } from "../../../lib/errors.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
 import {
   type LogChange,
   type LogEntry,

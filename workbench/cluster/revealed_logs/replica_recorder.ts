@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { show } from "../../../checkers/findings/words.ts";
-import { messageOf } from "../../../lib/errors.ts";
+import { show } from "@glomers/checkers/findings";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { type ReplicaRecord } from "./log_records.ts";
 import { type Observer } from "../invariants/invariants.ts";
 import { type Versions } from "../invariants/txn.ts";

@@ -4,8 +4,13 @@
  *
  * @module
  */
-import { isObject, natural, type Shape, string } from "../../../lib/shapes.ts";
-import { type Raft } from "../../../lib/maelstrom.ts";
+import {
+  isObject,
+  natural,
+  type Shape,
+  string,
+} from "@glomers/maelstrom/basics";
+import { type Raft } from "@glomers/maelstrom";
 import { type LogEntry } from "./log_records.ts";
 import { type RevealedKafka } from "../invariants/kafka.ts";
 import { MapWatcher } from "../invariants/map_watcher.ts";

@@ -7,8 +7,8 @@
  *
  * @module
  */
-import { type History, NEMESIS, type Op } from "../../../checkers/history.ts";
-import { type EventPacker } from "../../../checkers/util/packed_events.ts";
+import { type History, NEMESIS, type Op } from "@glomers/checkers/history";
+import { type EventPacker } from "@glomers/checkers/util";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { type Ending } from "../nemeses/nemesis.ts";
 import { type Random } from "../clock/random.ts";

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { type Body } from "../../../lib/maelstrom.ts";
+import { type Body } from "@glomers/maelstrom";
 import { type Adversary } from "../adversary/adversary.ts";
 import { Cluster } from "../cluster.ts";
-import { type History } from "../../../checkers/history.ts";
-import { EventPacker } from "../../../checkers/util/packed_events.ts";
+import { type History } from "@glomers/checkers/history";
+import { EventPacker } from "@glomers/checkers/util";
 import {
   FaultScriptRunner,
   type ScriptReport,
@@ -22,14 +22,13 @@ import { Knowledge } from "../knowledge.ts";
 import { faultCycles } from "../nemeses/by_name.ts";
 import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
 import { Network } from "../network/network.ts";
+import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";
 import {
-  type NodeEvents,
   NodeExited,
-  type NodeHost,
   RunError,
   UnsupportedError,
   UnusableError,
-} from "../nodes/node_host.ts";
+} from "../errors.ts";
 import { boundOf, type RunOptions } from "../run_options.ts";
 import { Random } from "../clock/random.ts";
 import { CLIENT_TIMEOUT, RpcClient } from "../network/rpc_client.ts";
@@ -42,8 +41,8 @@ import {
   type WorkloadSpec,
 } from "../workloads/workload.ts";
 import { LogScanner } from "../nodes/log_scanner.ts";
-import { type LoggedProblem } from "../../../checkers/run/logged.ts";
-import { print } from "../../terminal/print.ts";
+import { type LoggedProblem } from "@glomers/checkers/run";
+import { print } from "@glomers/terminal";
 
 /** Seconds between the end of the faults and the final operations. */
 const RECOVERY = 10;

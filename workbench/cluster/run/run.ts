@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type History } from "../../../checkers/history.ts";
+import { type History } from "@glomers/checkers/history";
 import { RealScheduler } from "../clock/scheduler.ts";
 import { checkedLatency, latencies } from "../latencies/by_name.ts";
 import { nemeses } from "../nemeses/by_name.ts";

@@ -7,7 +7,7 @@
  */
 import { relative, resolve } from "pathe";
 import { parseArgs } from "@pkgjs/parseargs";
-import { truncate } from "../../../checkers/util/truncate.ts";
+import { truncate } from "@glomers/checkers/util";
 import { freshSeed, Random } from "../clock/random.ts";
 import {
   checkNodes,
@@ -25,14 +25,13 @@ import { type RunOptions, type SimulatedRun } from "../run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";
 import { workloadSpecs } from "../workloads/mod.ts";
 import { type Workload } from "../workloads/workload.ts";
-import { calledAs } from "../../flags/called_as.ts";
-import { pathArgument } from "./path_argument.ts";
 import {
   Arguments,
   argumentsFor,
+  calledAs,
   type Command,
   commandArgumentsOf,
-} from "../../flags/arguments.ts";
+} from "@glomers/flags/command";
 import {
   type Flag,
   type Flags,
@@ -41,13 +40,14 @@ import {
   numberOr,
   oneOf,
   optional,
+  pathArgument,
   quoted,
   ranges,
   someOf,
   text,
   toggle,
   UsageError,
-} from "../../flags/flags.ts";
+} from "@glomers/flags";
 
 /** The maximum length of a node ID that an error message quotes. */
 const MAX_QUOTED_ID = 40;

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { type Program } from "../../../lib/maelstrom.ts";
+import { type Program } from "@glomers/maelstrom";
 import { Adversary, type AdversaryReport } from "../adversary/adversary.ts";
 import { type FaultPlan } from "../adversary/fault_plan.ts";
 import { jumpsOf } from "../nemeses/fault_script.ts";
-import { type History } from "../../../checkers/history.ts";
+import { type History } from "@glomers/checkers/history";
 import { type Journal, type JournalSink } from "../network/journal.ts";
 import { Random } from "../clock/random.ts";
 import { VirtualScheduler } from "../clock/scheduler.ts";
@@ -32,7 +32,7 @@ import {
 } from "../run_options.ts";
 import { type TestResult } from "./test_result.ts";
 import { type Workload } from "../workloads/workload.ts";
-import { print } from "../../terminal/print.ts";
+import { print } from "@glomers/terminal";
 import { limitedLog, LogBudget } from "../nodes/log_limit.ts";
 import { type Launcher } from "../nodes/launcher.ts";
 import { LogRecorder } from "../revealed_logs/recorder.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { isObject } from "../../../lib/shapes.ts";
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { type LoggedProblem } from "../../../checkers/run/logged.ts";
+import { isObject } from "@glomers/maelstrom/basics";
+import { type Finding, type Story } from "@glomers/checkers/findings";
+import { type LoggedProblem } from "@glomers/checkers/run";
 import { type NetStats } from "../network/journal.ts";
 import {
   anomalyTypes,
@@ -13,9 +13,7 @@ import {
   type MaelstromVerdict,
   type Quantiles,
   type Validity,
-} from "../../../checkers/result.ts";
-
-import { type Story } from "../../../checkers/findings/stories.ts";
+} from "@glomers/checkers/history";
 
 /** The verdict, findings and statistics of a run. */
 export interface TestResult {

@@ -3,27 +3,27 @@
  *
  * @module
  */
-import { textDraft } from "../../../checkers/findings/build.ts";
-import { type Draft } from "../../../checkers/findings/finding.ts";
 import {
+  type Draft,
   findingsOf,
   replaceFindings,
-} from "../../../checkers/findings/from_prose.ts";
-import { reported } from "../../../checkers/findings/stories.ts";
-import { type History } from "../../../checkers/history.ts";
+  reported,
+  textDraft,
+} from "@glomers/checkers/findings";
 import {
   asMaelstrom,
   type CheckResult,
   combine,
+  type History,
   type Validity,
   withStricterFindings,
   worst,
-} from "../../../checkers/result.ts";
+} from "@glomers/checkers/history";
 import {
+  countFaults,
   isTimeout,
   summarizeFailures,
-} from "../../../checkers/run/failures.ts";
-import { countFaults } from "../../../checkers/run/faults.ts";
+} from "@glomers/checkers/run";
 import { type Broken } from "../invariants/invariants.ts";
 import { type RunOptions } from "../run_options.ts";
 import { type TestResult } from "./test_result.ts";

@@ -1,15 +1,11 @@
 import assert from "node:assert/strict";
-import { Cluster } from "../../../workbench/cluster/cluster.ts";
-import { Journal } from "../../../workbench/cluster/network/journal.ts";
-import {
-  Network,
-  type NetworkOptions,
-} from "../../../workbench/cluster/network/network.ts";
-import { type NodeHost } from "../../../workbench/cluster/nodes/node_host.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { VirtualScheduler } from "../../../workbench/cluster/clock/scheduler.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { Cluster } from "../cluster.ts";
+import { Journal } from "../network/journal.ts";
+import { Network, type NetworkOptions } from "../network/network.ts";
+import { type NodeHost } from "../nodes/node_host.ts";
+import { Random } from "../clock/random.ts";
+import { VirtualScheduler } from "../clock/scheduler.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

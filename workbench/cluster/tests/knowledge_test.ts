@@ -6,14 +6,13 @@ import {
   message,
   type Node,
   type Program,
-} from "../../../lib/maelstrom.ts";
-import { Packet } from "../../../workbench/cluster/network/journal.ts";
-import { Knowledge } from "../../../workbench/cluster/knowledge.ts";
-import { UsageError } from "../../../workbench/flags/flags.ts";
-import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
+} from "@glomers/maelstrom";
+import { Packet } from "../network/journal.ts";
+import { Knowledge } from "../knowledge.ts";
+import { UsageError } from "@glomers/flags";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../run/run.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

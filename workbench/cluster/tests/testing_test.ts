@@ -7,10 +7,9 @@ import {
   message,
   type Node,
   workloads,
-} from "../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { TestCluster } from "../testing.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

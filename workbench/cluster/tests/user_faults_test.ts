@@ -3,20 +3,16 @@
  * docs/extending.md.
  */
 import assert from "node:assert/strict";
-import broadcast from "../../../broadcast.ts";
-import {
-  commandFor,
-  parseRun,
-} from "../../../workbench/cluster/run/run_flags.ts";
-import { faultPeriods } from "../../../checkers/run/faults.ts";
-import { Journal } from "../../../workbench/cluster/network/journal.ts";
-import { trace } from "../../../workbench/store/trace.ts";
-import { NEMESIS } from "../../../checkers/history.ts";
-import { SeedPool } from "../../../workbench/search/seed_pool.ts";
-import { codeOf } from "../../../dev/test_support/system/page_code.ts";
+import { broadcast } from "@glomers/maelstrom/programs";
+import { commandFor, parseRun } from "../run/run_flags.ts";
+import { faultPeriods } from "@glomers/checkers/run";
+import { Journal } from "../network/journal.ts";
+import { trace } from "@glomers/store/document";
+import { NEMESIS } from "@glomers/checkers/history";
+import { SeedPool } from "@glomers/search/pool";
+import { codeOf } from "@glomers/test-support/system";
 import { simulate } from "../run/run.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

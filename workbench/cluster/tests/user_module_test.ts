@@ -1,22 +1,15 @@
 /** Tests the loading of users' modules and the errors for unusable modules. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
-import { latencies } from "../../../workbench/cluster/latencies/by_name.ts";
-import {
-  faultCycles,
-  nemeses,
-} from "../../../workbench/cluster/nemeses/by_name.ts";
-import { type Victim } from "../../../workbench/cluster/nemeses/nemesis.ts";
-import { Random } from "../../../workbench/cluster/clock/random.ts";
-import { type ExportRequirements } from "../../../workbench/cluster/user_file.ts";
-import {
-  loadChoice,
-  loadUserModule,
-} from "../../../workbench/cluster/user_module.ts";
-import { loadWorkload } from "../../../workbench/cluster/workloads/load.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { RunError } from "../errors.ts";
+import { latencies } from "../latencies/by_name.ts";
+import { faultCycles, nemeses } from "../nemeses/by_name.ts";
+import { type Victim } from "../nemeses/nemesis.ts";
+import { Random } from "../clock/random.ts";
+import { type ExportRequirements } from "../user_file.ts";
+import { loadChoice, loadUserModule } from "../user_module.ts";
+import { loadWorkload } from "../workloads/load.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

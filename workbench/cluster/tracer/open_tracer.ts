@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { messageOf } from "../../../lib/errors.ts";
-import { UnsupportedError, UnusableError } from "../nodes/node_host.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { UnsupportedError, UnusableError } from "../errors.ts";
 import { type SimulatedRun } from "../run_options.ts";
-import { type Tracer } from "./tracer.ts";
+import type { Tracer } from "./tracer.ts";
 
 /**
  * Creates the tracer for one run.

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { type History } from "../../../checkers/history.ts";
-import { isTimeout } from "../../../checkers/run/failures.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { type History } from "@glomers/checkers/history";
+import { isTimeout } from "@glomers/checkers/run";
 
 /** The time after which a request counts as unanswered, in ms. */
 const OVERDUE = 500;

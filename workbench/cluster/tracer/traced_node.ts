@@ -5,8 +5,8 @@
  */
 import { rmSync } from "node:fs";
 import { constants } from "node:os";
-import { isClient } from "../../../checkers/history.ts";
-import { truncate } from "../../../checkers/util/truncate.ts";
+import { isClient } from "@glomers/checkers/history";
+import { truncate } from "@glomers/checkers/util";
 import { type Timer, type VirtualScheduler } from "../clock/scheduler.ts";
 import { type Clock, createFaultyClock } from "../clock/skewed_clock.ts";
 import { type Packet } from "../network/journal.ts";

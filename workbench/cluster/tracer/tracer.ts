@@ -12,8 +12,8 @@ import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { type History } from "../../../checkers/history.ts";
-import { quoted } from "../../flags/flags.ts";
+import { type History } from "@glomers/checkers/history";
+import { quoted } from "@glomers/flags";
 import { Random } from "../clock/random.ts";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { hasExecutePermission, startCommand } from "../nodes/executable.ts";
@@ -22,12 +22,8 @@ import {
   type Launcher,
   type ReviewedResult,
 } from "../nodes/launcher.ts";
-import {
-  type NodeEvents,
-  type NodeHost,
-  UnsupportedError,
-  UnusableError,
-} from "../nodes/node_host.ts";
+import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";
+import { UnsupportedError, UnusableError } from "../errors.ts";
 import {
   DATA_FOLDER,
   nodeArguments,

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { truncate } from "../../../checkers/util/truncate.ts";
+import { truncate } from "@glomers/checkers/util";
 import { type Packet } from "../network/journal.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { type History } from "../../../checkers/history.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { type History } from "@glomers/checkers/history";
 
 /** The note for duplicate IDs. The history cannot prove either cause. */
 export const DUPLICATE_IDS_NOTE: string =

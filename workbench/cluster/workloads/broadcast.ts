@@ -1,8 +1,7 @@
-import { workloads } from "../../../lib/maelstrom.ts";
-import { combine } from "../../../checkers/result.ts";
-import { checkSetSessions } from "../../../checkers/sets/sessions.ts";
-import { checkSetFull } from "../../../checkers/sets/set_full.ts";
-import { oneOf } from "../../flags/flags.ts";
+import { workloads } from "@glomers/maelstrom";
+import { combine } from "@glomers/checkers/history";
+import { checkSetFull, checkSetSessions } from "@glomers/checkers/workloads";
+import { oneOf } from "@glomers/flags";
 import { topologies } from "../network/topology.ts";
 import { elements, MAX_FUZZ_REQUESTS, setFlags } from "./parts/elements.ts";
 import { readOrChange } from "./parts/read_or_change.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { Choices } from "../choices.ts";
-import { RunError } from "../nodes/node_host.ts";
+import { RunError } from "../errors.ts";
 import { objectsWith } from "../user_file.ts";
 import { workloadSpecs } from "./mod.ts";
 import { type Workload } from "./workload.ts";

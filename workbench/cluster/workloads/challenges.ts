@@ -9,7 +9,7 @@
 import {
   type MaelstromVerdict,
   type Validity,
-} from "../../../checkers/result.ts";
+} from "@glomers/checkers/history";
 import { type RunOptions } from "../run_options.ts";
 
 /** fly.io's performance targets. Each figure must stay below its target. */

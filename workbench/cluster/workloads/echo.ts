@@ -1,5 +1,5 @@
-import { workloads } from "../../../lib/maelstrom.ts";
-import { checkEcho } from "../../../checkers/workloads/echo.ts";
+import { workloads } from "@glomers/maelstrom";
+import { checkEcho } from "@glomers/checkers/workloads";
 import { failure, type Workload } from "./workload.ts";
 
 const message = workloads.echo.echo;

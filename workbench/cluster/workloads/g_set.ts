@@ -1,7 +1,6 @@
-import { workloads } from "../../../lib/maelstrom.ts";
-import { combine } from "../../../checkers/result.ts";
-import { checkSetSessions } from "../../../checkers/sets/sessions.ts";
-import { checkSetFull } from "../../../checkers/sets/set_full.ts";
+import { workloads } from "@glomers/maelstrom";
+import { combine } from "@glomers/checkers/history";
+import { checkSetFull, checkSetSessions } from "@glomers/checkers/workloads";
 import { elements, MAX_FUZZ_REQUESTS, setFlags } from "./parts/elements.ts";
 import { readOrChange } from "./parts/read_or_change.ts";
 import { mix, once, workload } from "./workload.ts";

@@ -1,12 +1,8 @@
-import { workloads } from "../../../lib/maelstrom.ts";
-import { checkKafka } from "../../../checkers/kafka/check.ts";
-import { toggle, type Values } from "../../flags/flags.ts";
-import { type Op } from "../../../checkers/history.ts";
-import {
-  type Integer,
-  max,
-  successor,
-} from "../../../checkers/util/integers.ts";
+import { workloads } from "@glomers/maelstrom";
+import { checkKafka } from "@glomers/checkers/workloads";
+import { toggle, type Values } from "@glomers/flags";
+import { type Op } from "@glomers/checkers/history";
+import { type Integer, max, successor } from "@glomers/checkers/util";
 import {
   type ClientContext,
   type Completion,

@@ -1,5 +1,5 @@
-import { workloads } from "../../../lib/maelstrom.ts";
-import { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
+import { workloads } from "@glomers/maelstrom";
+import { checkLinearizableRegisters } from "@glomers/checkers/workloads";
 import { type Random } from "../clock/random.ts";
 import {
   type Context,

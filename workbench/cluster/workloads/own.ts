@@ -3,32 +3,34 @@
  *
  * @module
  */
-export { checkAvailability } from "../../../checkers/run/availability.ts";
-export { checkConvergence } from "../../../checkers/txn/register/convergence.ts";
-export { checkCounter } from "../../../checkers/counters/counter.ts";
-export { checkEcho } from "../../../checkers/workloads/echo.ts";
-export { checkKafka } from "../../../checkers/kafka/check.ts";
 export {
+  checkAvailability,
   type FaultPeriod,
   faultPeriods,
   meanwhile,
-} from "../../../checkers/run/faults.ts";
-export {
-  checkLinearizability,
-  type LinearizabilityOptions,
-} from "../../../checkers/linearizability/check.ts";
-export { linearize } from "../../../checkers/linearizability/search/linearize.ts";
+} from "@glomers/checkers/run";
 export {
   type Call,
+  checkConvergence,
+  checkCounter,
+  checkCounterSessions,
+  checkEcho,
+  checkKafka,
+  checkLinearizability,
+  checkLinearizableRegisters,
+  checkListAppend,
+  checkRwRegister,
+  checkSetFull,
+  checkSetSessions,
+  checkUniqueIds,
   type HistoryModel,
   type Interval,
-  type Model,
-} from "../../../checkers/linearizability/model.ts";
-export { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
-export {
   type Limits,
+  type LinearizabilityOptions,
   type Linearization,
-} from "../../../checkers/linearizability/search/search.ts";
+  linearize,
+  type Model,
+} from "@glomers/checkers/workloads";
 export {
   type Anomaly,
   type CheckResult,
@@ -36,18 +38,17 @@ export {
   type Evidence,
   type Form,
   type Forms,
+  type History,
+  NEMESIS,
+  type Op,
+  type OpType,
+  type Pair,
+  pairs,
   type Quantiles,
   quantiles,
   type Validity,
-} from "../../../checkers/result.ts";
-export {
-  checkCounterSessions,
-  checkSetSessions,
-} from "../../../checkers/sets/sessions.ts";
-export { checkSetFull } from "../../../checkers/sets/set_full.ts";
-export { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
-export { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
-export { checkUniqueIds } from "../../../checkers/workloads/unique_ids.ts";
+  who,
+} from "@glomers/checkers/history";
 export {
   type Flag,
   type Flags,
@@ -56,18 +57,9 @@ export {
   optional,
   text,
   toggle,
-} from "../../flags/flags.ts";
+} from "@glomers/flags";
 export { type Random } from "../clock/random.ts";
 export { type Knowledge } from "../knowledge.ts";
-export {
-  type History,
-  NEMESIS,
-  type Op,
-  type OpType,
-  type Pair,
-  pairs,
-  who,
-} from "../../../checkers/history.ts";
 export { type RpcResult } from "../network/rpc_client.ts";
 export {
   type ClientContext,

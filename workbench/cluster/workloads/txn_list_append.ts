@@ -1,5 +1,5 @@
-import { workloads } from "../../../lib/maelstrom.ts";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
+import { workloads } from "@glomers/maelstrom";
+import { checkListAppend } from "@glomers/checkers/workloads";
 import {
   aboutTxn,
   transactions,

@@ -1,5 +1,5 @@
-import { workloads } from "../../../lib/maelstrom.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
+import { workloads } from "@glomers/maelstrom";
+import { checkRwRegister } from "@glomers/checkers/workloads";
 import {
   aboutTxn,
   transactions,

@@ -1,5 +1,5 @@
-import { workloads } from "../../../lib/maelstrom.ts";
-import { checkUniqueIds } from "../../../checkers/workloads/unique_ids.ts";
+import { workloads } from "@glomers/maelstrom";
+import { checkUniqueIds } from "@glomers/checkers/workloads";
 import { failure, type Workload } from "./workload.ts";
 
 const { generate } = workloads["unique-ids"];

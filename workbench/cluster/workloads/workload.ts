@@ -4,10 +4,13 @@
  *
  * @module
  */
-import { type Shape } from "../../../lib/maelstrom.ts";
-import { type History, type Op } from "../../../checkers/history.ts";
-import { type CheckResult } from "../../../checkers/result.ts";
-import { type Flags, type Values } from "../../flags/flags.ts";
+import { type Shape } from "@glomers/maelstrom";
+import {
+  type CheckResult,
+  type History,
+  type Op,
+} from "@glomers/checkers/history";
+import { type Flags, type Values } from "@glomers/flags";
 import { type Knowledge } from "../knowledge.ts";
 import { type Random } from "../clock/random.ts";
 import { type Completion, failure } from "../completion.ts";

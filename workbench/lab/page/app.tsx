@@ -4,11 +4,10 @@
  * @module
  */
 import "../global.ts";
-import "../../bundles/older_engines.ts";
+import "@glomers/bundles/older-engines";
 import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { type Key, Keys } from "../../viewer/report/keys.tsx";
-import { Report } from "../../viewer/report/viewer.tsx";
+import { type Key, Keys, Report } from "@glomers/viewer";
 import { type Catalog } from "../run/catalog.ts";
 import {
   claimShown,

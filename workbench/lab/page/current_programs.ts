@@ -5,7 +5,7 @@
  * @module
  */
 import { useEffect, useState } from "preact/hooks";
-import { createPoller } from "../../viewer/ui/changes.ts";
+import { createPoller } from "@glomers/viewer";
 import { type Catalog } from "../run/catalog.ts";
 
 type Programs = Catalog["programs"];

@@ -4,12 +4,9 @@
  * @module
  */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { say, token } from "../../../checkers/findings/sentence.ts";
-import { PlaybackControls } from "../../viewer/playback/controls.tsx";
-import { Player } from "../../viewer/playback/player.ts";
-import { Ring } from "../../viewer/ring/ring.tsx";
-import { SentenceText } from "../../viewer/report/sentence.tsx";
-import { type Target } from "../../viewer/ring/moment.ts";
+import { say, token } from "@glomers/checkers/findings";
+import { PlaybackControls, Player, Ring, SentenceText } from "@glomers/viewer";
+import { type Target } from "@glomers/viewer/playback";
 import { LiveCluster } from "../run/live_cluster.ts";
 import { liveCaption } from "../run/live_caption.ts";
 import { hasMouse } from "./has_mouse.ts";

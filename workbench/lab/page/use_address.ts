@@ -10,7 +10,7 @@ import {
   useEffect,
   useRef,
 } from "preact/hooks";
-import { messageOf } from "../../../lib/errors.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { addressOfPlace, type Place, placeIn } from "../run/routes.ts";
 import { type Plan } from "../run/plan.ts";
 import { Drafts } from "./editor/drafts.ts";

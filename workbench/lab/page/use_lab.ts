@@ -11,9 +11,9 @@ import {
   useRef,
   useState,
 } from "preact/hooks";
-import { messageOf } from "../../../lib/errors.ts";
-import { Player } from "../../viewer/playback/player.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { Player } from "@glomers/viewer";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Catalog } from "../run/catalog.ts";
 import { type FaultAction } from "../run/fault_actions.ts";
 import { Hunter } from "../run/failure_search.ts";

@@ -5,15 +5,17 @@
  *
  * @module
  */
-import { messageOf } from "../../../lib/errors.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { type Seeds } from "../../search/seeds.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   type Failure,
+  type SeedJob,
+  type Seeds,
+  shortHash,
   Shrinker,
   UNKNOWN_IS_NOT_SHRUNK,
-} from "../../search/shrinker.ts";
-import { type SeedJob, shortHash, type Verdict } from "../../search/verdict.ts";
+  type Verdict,
+} from "@glomers/search";
 import { fuzz } from "./fuzzing.ts";
 import { type ProgramSource } from "./protocol.ts";
 import { Search, type SearchOptions } from "./search.ts";

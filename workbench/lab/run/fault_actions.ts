@@ -4,12 +4,14 @@
  *
  * @module
  */
-import { type RunDocument } from "../../analysis/run/document.ts";
-import { isClient } from "../../analysis/run/recording.ts";
-import { type Target } from "../../viewer/ring/moment.ts";
-import { Recorded } from "../../viewer/ring/recorded.ts";
-import { linkKey, States } from "../../viewer/ring/state.ts";
-import { type FaultStep } from "../../cluster/nemeses/fault_script.ts";
+import { isClient, type RunDocument } from "@glomers/analysis";
+import {
+  linkKey,
+  Recorded,
+  States,
+  type Target,
+} from "@glomers/viewer/playback";
+import { type FaultStep } from "@glomers/cluster/faults";
 
 /** A fault to inject: a `FaultStep` without the time at which it occurs. */
 export type FaultAction = FaultStep extends infer S

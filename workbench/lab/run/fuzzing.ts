@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { Fuzzer } from "../../search/fuzz/fuzzer.ts";
 import {
   defaultSearchSpace,
+  Fuzzer,
   type SearchSpace,
-} from "../../search/fuzz/search_space.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { type SeedRunner } from "../../search/seeds.ts";
+} from "@glomers/search/fuzz";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import { type SeedRunner } from "@glomers/search";
 import { STEPS_FILE } from "./plan.ts";
 import { type Search } from "./search.ts";
 

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { counted } from "../../../checkers/findings/words.ts";
 import {
+  counted,
   list,
   plain,
   type Sentence,
-} from "../../../checkers/findings/sentence.ts";
+} from "@glomers/checkers/findings";
 import { type LiveCluster } from "./live_cluster.ts";
 
 export interface LiveCaption {

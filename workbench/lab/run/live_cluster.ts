@@ -3,19 +3,19 @@
  *
  * @module
  */
-import compareNotes from "../../../lessons/broadcast/3_compare_notes.ts";
-import { type Body, workloads } from "../../../lib/maelstrom.ts";
-import { isClient } from "../../analysis/run/recording.ts";
+import { compareNotes } from "@glomers/maelstrom/programs";
+import { type Body, workloads } from "@glomers/maelstrom";
+import { isClient } from "@glomers/analysis";
 import {
+  type FaultRange,
   type MessageNow,
   type Moment,
   type NodeNow,
+  type Shape,
   type Slot,
-} from "../../viewer/ring/moment.ts";
-import { type FaultRange, type Shape } from "../../viewer/playback/shape.ts";
-import { type JournalEvent } from "../../cluster/network/journal.ts";
-import { type Random } from "../../cluster/clock/random.ts";
-import { TestCluster } from "../../cluster/testing.ts";
+} from "@glomers/viewer/playback";
+import { type JournalEvent, type Random } from "@glomers/cluster";
+import { TestCluster } from "@glomers/cluster/testing";
 
 /** The network latency. All times in this module are in virtual ms. */
 const LATENCY = 600;

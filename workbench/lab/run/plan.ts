@@ -10,15 +10,18 @@ import {
   type Claim,
   claimArguments,
   type Step,
-} from "../../../lessons/lesson.ts";
-import { parseRun, wordsFor } from "../../cluster/run/run_flags.ts";
+} from "@glomers/maelstrom/lessons";
+import {
+  parseRun,
+  type SimulatedRun,
+  wordsFor,
+} from "@glomers/cluster/options";
 import {
   type FaultStep,
   formatFaultScript,
   parseFaultScript,
-} from "../../cluster/nemeses/fault_script.ts";
-import { pipeBytes } from "../../analysis/run/streams.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
+} from "@glomers/cluster/faults";
+import { pipeBytes } from "@glomers/analysis";
 import { isSameRun } from "./search.ts";
 
 /** A run with the user's edits and manual faults. */

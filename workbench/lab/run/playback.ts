@@ -4,9 +4,8 @@
  *
  * @module
  */
-import { operationPosition } from "../../analysis/run/references.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
-import { Recorded } from "../../viewer/ring/recorded.ts";
+import { operationPosition, type RunDocument } from "@glomers/analysis";
+import { Recorded } from "@glomers/viewer/playback";
 
 /**
  * Returns the time at which playback starts. If the checker found problems

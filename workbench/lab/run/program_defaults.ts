@@ -4,15 +4,14 @@
  * @module
  */
 import { resolve } from "pathe";
-import { camel } from "../../flags/flags.ts";
-import { lessons } from "../../../lessons/lessons.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { parseRun } from "../../cluster/run/run_flags.ts";
-import { knownWorkload } from "../../cluster/workloads/by_name.ts";
+import { camel } from "@glomers/flags";
+import { lessons } from "@glomers/maelstrom/lessons";
+import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import {
   type Challenge,
+  knownWorkload,
   runArguments,
-} from "../../cluster/workloads/challenges.ts";
+} from "@glomers/cluster/workloads";
 import { planForClaim, programOf } from "./plan.ts";
 
 /**

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { type RunDocument } from "../../analysis/run/document.ts";
-import { type Measured } from "../../store/figures.ts";
-import { type FaultPlan } from "../../cluster/adversary/fault_plan.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { type Verdict } from "../../search/verdict.ts";
+import { type RunDocument } from "@glomers/analysis";
+import { type Measured } from "@glomers/store/document";
+import { type FaultPlan } from "@glomers/cluster/faults";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import { type Verdict } from "@glomers/search";
 
 /** A program, as source files or as a compiled WebAssembly module. */
 export interface ProgramSource {

@@ -5,12 +5,20 @@
  *
  * @module
  */
-import { canonicalJson } from "../../../checkers/util/json.ts";
-import { type FaultStep } from "../../cluster/nemeses/fault_script.ts";
-import { type Exercise, type Stage } from "../../../exercises/exercise.ts";
-import { exercises, findStage } from "../../../exercises/exercises.ts";
-import { type Claim, type Lesson, type Step } from "../../../lessons/lesson.ts";
-import { lessons } from "../../../lessons/lessons.ts";
+import { canonicalJson } from "@glomers/checkers/util";
+import { type FaultStep } from "@glomers/cluster/faults";
+import {
+  type Exercise,
+  exercises,
+  findStage,
+  type Stage,
+} from "@glomers/maelstrom/exercises";
+import {
+  type Claim,
+  type Lesson,
+  lessons,
+  type Step,
+} from "@glomers/maelstrom/lessons";
 import { type Catalog } from "./catalog.ts";
 import { firstMentionedTime } from "./lesson_text.ts";
 import {

@@ -3,15 +3,11 @@
  *
  * @module
  */
-import { counted } from "../../../checkers/findings/words.ts";
-import { list, plain } from "../../../checkers/findings/sentence.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
-import { lostValues } from "../../analysis/causes/value_findings.ts";
-import {
-  describeConstantFaults,
-  verdictOf,
-} from "../../viewer/report/summary.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { counted, list, plain } from "@glomers/checkers/findings";
+import { type RunDocument } from "@glomers/analysis";
+import { lostValues } from "@glomers/analysis/queries";
+import { describeConstantFaults, verdictOf } from "@glomers/viewer/text";
+import { type SimulatedRun } from "@glomers/cluster/options";
 
 /**
  * Returns a one-line summary of a run's result. This is the headline of the

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type ListedRun } from "../../analysis/run/listing.ts";
+import { type ListedRun } from "@glomers/analysis";
 
 /**
  * The possible statuses of a run, starting with those that most need the user's

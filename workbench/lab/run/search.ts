@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { type Verdict } from "../../search/verdict.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import { type Verdict } from "@glomers/search";
+import { plain } from "@glomers/checkers/findings";
 
 /** The settings of a search. */
 export interface SearchOptions {

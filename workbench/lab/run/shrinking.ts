@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { counted } from "../../../checkers/findings/words.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { type Failure } from "../../search/shrinker.ts";
+import { counted } from "@glomers/checkers/findings";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import { type Failure } from "@glomers/search";
 
 /** The progress of shrinking. */
 export interface Shrinking {

@@ -3,11 +3,10 @@
  *
  * @module
  */
-import { median, type Validity } from "../../../checkers/result.ts";
-import { type Measured } from "../../store/figures.ts";
-import { numberedNodeIds } from "../../cluster/run/run_flags.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { type Verdict } from "../../search/verdict.ts";
+import { median, type Validity } from "@glomers/checkers/history";
+import { type Measured } from "@glomers/store/document";
+import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
+import { type Verdict } from "@glomers/search";
 
 /** A setting that can be swept. */
 export interface SweepSetting {

@@ -5,14 +5,17 @@
  */
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { messageOf } from "../../../lib/errors.ts";
-import { calledAs } from "../../flags/called_as.ts";
-import { number, toggle, UsageError } from "../../flags/flags.ts";
-import { type CommandModule } from "../../flags/command_module.ts";
-import { Arguments, type Command } from "../../flags/arguments.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { bundle, isBundled } from "../../bundles/bundle.ts";
-import { authorOf } from "../../store/run_folder.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import {
+  Arguments,
+  calledAs,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
+import { number, toggle, UsageError } from "@glomers/flags";
+import { RunError } from "@glomers/cluster/errors";
+import { bundle, isBundled } from "@glomers/bundles";
+import { authorOf } from "@glomers/store";
 import { openInBrowser } from "./browser.ts";
 import { listen, type Listening } from "./listen.ts";
 import { createLabHandler, type Handler } from "./server.ts";

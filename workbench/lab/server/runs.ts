@@ -6,27 +6,32 @@
 import { statSync } from "node:fs";
 import { lstat, readdir, readFile } from "node:fs/promises";
 import { basename } from "node:path";
-import { messageOf } from "../../../lib/errors.ts";
-import { type ListedRun } from "../../analysis/run/listing.ts";
-import { describeConstantFaults } from "../../viewer/report/summary.ts";
-import { forgivenIn } from "../../store/figures.ts";
-import { type Finding } from "../../../checkers/findings/finding.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { type ListedRun } from "@glomers/analysis";
+import { describeConstantFaults } from "@glomers/viewer/text";
+import { forgivenIn } from "@glomers/store/document";
 import {
   type Described,
+  type Finding,
   findingsOf,
-} from "../../../checkers/findings/from_prose.ts";
-import { plain, type Sentence } from "../../../checkers/findings/sentence.ts";
-import { truncate } from "../../../checkers/util/truncate.ts";
-import { type Validity } from "../../../checkers/result.ts";
-import { readJepsenResults, readJepsenSetup } from "../../store/jepsen_run.ts";
+  plain,
+  type Sentence,
+} from "@glomers/checkers/findings";
+import { truncate } from "@glomers/checkers/util";
+import { type Validity } from "@glomers/checkers/history";
+import {
+  numberOf,
+  readJepsenResults,
+  readJepsenSetup,
+  validityOf,
+} from "@glomers/store/jepsen";
 import {
   findFailedChecks,
   formatFailedCheck,
   msgsPerOp,
   stableLatencies,
-} from "../../store/maelstrom_results.ts";
-import { numberOf, validityOf } from "../../store/read_edn.ts";
-import { authorOf, dateOf, isInProgress } from "../../store/run_folder.ts";
+} from "@glomers/store/maelstrom";
+import { authorOf, dateOf, isInProgress } from "@glomers/store";
 
 /**
  * The time that one call to `list` may spend reading runs, in ms. The remaining

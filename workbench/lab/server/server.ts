@@ -14,13 +14,11 @@ import { createHash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import { lstat, realpath } from "node:fs/promises";
 import { extname, relative } from "node:path";
-import { messageOf } from "../../../lib/errors.ts";
-import { type Listing } from "../../analysis/run/listing.ts";
-import { removeRun } from "../../store/store.ts";
-import { bundle } from "../../bundles/bundle.ts";
-import { readStoredRun } from "../../store/stored_run.ts";
-import { render, saveReport } from "../../store/write_report.ts";
-import { REPORT } from "../../store/run_folder.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { type Listing } from "@glomers/analysis";
+import { removeRun, REPORT } from "@glomers/store";
+import { bundle } from "@glomers/bundles";
+import { readStoredRun, render, saveReport } from "@glomers/store/report";
 import {
   currentPrograms,
   playgroundPage,

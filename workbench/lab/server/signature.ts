@@ -5,9 +5,9 @@
  * @module
  */
 import { lstat } from "node:fs/promises";
-import { type Signature } from "../../analysis/run/listing.ts";
-import { scaleOf, shapeOf } from "../../viewer/playback/shape.ts";
-import { readStoredRun } from "../../store/stored_run.ts";
+import { type Signature } from "@glomers/analysis";
+import { scaleOf, shapeOf } from "@glomers/viewer/playback";
+import { readStoredRun } from "@glomers/store/report";
 
 /** The number of samples in a sparkline. */
 const SAMPLES = 40;

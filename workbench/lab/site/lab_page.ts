@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { VIEWER_STYLE_SHEETS } from "../../viewer/report/style_sheets.ts";
+import { VIEWER_STYLE_SHEETS } from "@glomers/viewer/text";
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { lessons } from "../../../lessons/lessons.ts";
-import { exercises } from "../../../exercises/exercises.ts";
+import { lessons } from "@glomers/maelstrom/lessons";
+import { exercises } from "@glomers/maelstrom/exercises";
 import { type Catalog } from "../run/catalog.ts";
-import { calledAs } from "../../flags/called_as.ts";
-import { bundle, escapeInlineScript } from "../../bundles/bundle.ts";
+import { calledAs } from "@glomers/flags/command";
+import { bundle, escapeInlineScript } from "@glomers/bundles";
 import { glossaryIn, withGlossary } from "./glossary.ts";
 import { lessonHtml } from "./lesson_html.ts";
 import { programsIn, ReadFiles } from "./program_files.ts";

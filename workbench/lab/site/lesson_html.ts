@@ -13,7 +13,7 @@
  * @module
  */
 import { marked } from "marked";
-import { unbroken } from "../../viewer/ui/number_format.ts";
+import { unbroken } from "@glomers/viewer/text";
 
 // cspell:ignore alue
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bundle } from "../../bundles/bundle.ts";
+import { bundle } from "@glomers/bundles";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 

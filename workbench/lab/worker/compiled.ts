@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { canSuspend } from "../../cluster/wasi/wasi.ts";
+import { canSuspend } from "@glomers/cluster/simulation";
 import { type ProgramSource } from "../run/protocol.ts";
-import { ProgramError } from "../../cluster/loader/program_error.ts";
+import { ProgramError } from "@glomers/cluster/loader";
 
 /**
  * Returns the program's WebAssembly module, or `undefined` if the program is

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { installVirtualGlobals } from "../../cluster/globals/virtual_globals.ts";
+import { installVirtualGlobals } from "@glomers/cluster/simulation";
 import {
   type Functions,
   guardFunctions,
@@ -15,9 +15,9 @@ import {
   navigatorPrototype,
   subtleCrypto,
   type Values,
-} from "../../search/web_guard.ts";
+} from "@glomers/search/guard";
 
-export { caught, start } from "../../search/web_guard.ts";
+export { caught, start } from "@glomers/search/guard";
 
 const functions: Functions = [
   ...subtleCrypto(undefined),

@@ -3,27 +3,16 @@
  *
  * @module
  */
-import { plain } from "../../../checkers/findings/sentence.ts";
-import { reported } from "../../../checkers/findings/stories.ts";
+import { plain, reported } from "@glomers/checkers/findings";
 import { sha256 } from "@noble/hashes/sha2";
 import { bytesToHex } from "@noble/hashes/utils";
-import {
-  journalLine,
-  type JournalSink,
-} from "../../cluster/network/journal.ts";
-import { LiveDocument, measured } from "../../store/live_document.ts";
-import { trace } from "../../store/trace.ts";
-import { type Verdict, verdictOf } from "../../search/verdict.ts";
-import {
-  simulateLoaded,
-  type Simulation,
-} from "../../cluster/run/simulation.ts";
-import { RunError } from "../../cluster/nodes/node_host.ts";
-import { isModulePath } from "../../cluster/user_file.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { type Workload } from "../../cluster/workloads/workload.ts";
-import { workloadSpecs } from "../../cluster/workloads/mod.ts";
-import { figuresOfRun } from "../../search/run_figures.ts";
+import { journalLine, type JournalSink } from "@glomers/cluster";
+import { RunError } from "@glomers/cluster/errors";
+import { LiveDocument, measured, trace } from "@glomers/store/document";
+import { figuresOfRun, type Verdict, verdictOf } from "@glomers/search";
+import { simulateLoaded, type Simulation } from "@glomers/cluster/simulation";
+import { isModulePath, type SimulatedRun } from "@glomers/cluster/options";
+import { type Workload, workloadSpecs } from "@glomers/cluster/workloads";
 import {
   type Failure,
   type Job,

@@ -5,20 +5,16 @@
  * @module
  */
 import { dirname, join } from "pathe";
-import { loadProgram } from "../../cluster/loader/load_program.ts";
-import { type LoadedProgram } from "../../cluster/loader/loaded_program.ts";
-import {
-  type ModuleFunction,
-  type ModuleHost,
-} from "../../cluster/loader/module_graph.ts";
-import {
-  ProgramError,
-  type SourcePosition,
-} from "../../cluster/loader/program_error.ts";
 import {
   LIBRARY_NAMES,
+  type LoadedProgram,
+  loadProgram,
+  type ModuleFunction,
+  type ModuleHost,
+  ProgramError,
   simulatedLibrary,
-} from "../../cluster/loader/simulated_library.ts";
+  type SourcePosition,
+} from "@glomers/cluster/loader";
 import { type ProgramSource } from "../run/protocol.ts";
 
 // Save references to these functions before the guard (see guard.ts) blocks

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { afterPromiseJobs } from "../../cluster/clock/promise_jobs.ts";
+import { afterPromiseJobs } from "@glomers/cluster/simulation";
 import { type LogLine, MAX_LOG } from "../run/protocol.ts";
 import { formatValues } from "./format_values.ts";
 import { withProgramPaths } from "./program.ts";

@@ -4,10 +4,9 @@
  * @module
  */
 import { type Token, tokTypes } from "acorn";
-import { isClient } from "../../../checkers/history.ts";
-import { lineOf, parseModule } from "../../cluster/loader/parse_module.ts";
-import { stripTypes } from "../../cluster/loader/strip_types.ts";
-import { type JournalEvent } from "../../cluster/network/journal.ts";
+import { isClient } from "@glomers/checkers/history";
+import { lineOf, parseModule, stripTypes } from "@glomers/cluster/loader";
+import { type JournalEvent } from "@glomers/cluster";
 import { type ProgramSource } from "../run/protocol.ts";
 import { placeIn } from "./program.ts";
 

@@ -4,10 +4,9 @@
  *
  * @module
  */
-import { messageOf } from "../../../lib/errors.ts";
-import { type Program } from "../../../lib/maelstrom.ts";
-import { type LoadedProgram } from "../../cluster/loader/loaded_program.ts";
-import { ProgramError } from "../../cluster/loader/program_error.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { type Program } from "@glomers/maelstrom";
+import { type LoadedProgram, ProgramError } from "@glomers/cluster/loader";
 import { placeIn } from "./program.ts";
 
 /** The error that a program threw while it started a node in one run. */

@@ -4,11 +4,10 @@
  *
  * @module
  */
-import { isClient } from "../../../checkers/history.ts";
-import { count } from "../../viewer/ui/number_format.ts";
-import { moment } from "../../viewer/ui/scale.ts";
-import { type JournalEvent } from "../../cluster/network/journal.ts";
-import { ProgramError } from "../../cluster/loader/program_error.ts";
+import { isClient } from "@glomers/checkers/history";
+import { count, moment } from "@glomers/viewer/text";
+import { type JournalEvent } from "@glomers/cluster";
+import { ProgramError } from "@glomers/cluster/loader";
 import { callingLine } from "./send_lines.ts";
 
 /** The number of messages beyond the limit that the error describes. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { eventLoopTurn } from "../../cluster/clock/promise_jobs.ts";
+import { eventLoopTurn } from "@glomers/cluster/simulation";
 
 /** The number of event loop turns within which a browser reports an error. */
 const REPORT_TURNS = 5;

@@ -4,12 +4,12 @@
  * @module
  */
 import "../global.ts";
-import "../../bundles/older_engines.ts";
-import { messageOf } from "../../../lib/errors.ts";
+import "@glomers/bundles/older-engines";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { type Answer, type Failure, type Request } from "../run/protocol.ts";
 import { install } from "./guard.ts";
 import { perform } from "./perform.ts";
-import { ProgramError } from "../../cluster/loader/program_error.ts";
+import { ProgramError } from "@glomers/cluster/loader";
 
 // Save a reference to postMessage before the guard (see guard.ts) blocks access
 // to it.

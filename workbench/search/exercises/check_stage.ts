@@ -4,9 +4,8 @@
  *
  * @module
  */
-import { type Stage } from "../../../exercises/exercise.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { parseRun } from "../../cluster/run/run_flags.ts";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { type RunFigures } from "../run_figures.ts";
 import { type Seeds } from "../seeds.ts";
 import { type Failure } from "../shrinker.ts";

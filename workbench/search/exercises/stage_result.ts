@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Figures } from "../../../exercises/exercise.ts";
+import { type Figures } from "@glomers/maelstrom/exercises";
 import { type Failure } from "../shrinker.ts";
 
 /** The result of a check, or its progress so far. */

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { type FaultStep } from "../../cluster/nemeses/fault_script.ts";
-import { type RunOptions } from "../../cluster/run_options.ts";
+import { type FaultStep } from "@glomers/cluster/faults";
+import { type RunOptions } from "@glomers/cluster/options";
 
 /**
  * The time before the first partition, in ms. It includes the start of the

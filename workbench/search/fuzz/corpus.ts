@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { type Behaviors } from "../../cluster/adversary/coverage.ts";
-import { type Random } from "../../cluster/clock/random.ts";
+import { type Behaviors } from "@glomers/cluster/faults";
+import { type Random } from "@glomers/cluster";
 import { type SearchSpace } from "./search_space.ts";
 import { type FuzzJob } from "./swarm.ts";
 

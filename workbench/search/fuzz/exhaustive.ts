@@ -4,18 +4,18 @@
  *
  * @module
  */
-import { Random } from "../../cluster/clock/random.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { formatScheduleStep } from "../../cluster/schedule_steps.ts";
+import { Random } from "@glomers/cluster";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   type Bounds,
   type Branch,
   type Exploration,
-} from "../../cluster/run/schedule/explorer.ts";
+  formatScheduleStep,
+} from "@glomers/cluster/faults";
 import { type Seeds } from "../seeds.ts";
 import { type Failure } from "../shrinker.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
-import { type Workload } from "../../cluster/workloads/workload.ts";
+import { type Workload } from "@glomers/cluster/workloads";
 
 /** The settings of an exhaustive search. */
 export interface ExhaustiveOptions {

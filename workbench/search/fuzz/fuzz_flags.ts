@@ -4,20 +4,20 @@
  *
  * @module
  */
-import { camel, type Flag, type Flags, UsageError } from "../../flags/flags.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { Arguments } from "../../flags/arguments.ts";
+import { camel, type Flag, type Flags, UsageError } from "@glomers/flags";
 import {
   maelstromRunFlags,
   nodeFlags,
   program,
+  type SimulatedRun,
   simulatedRun,
   virtualTimeFlags,
   withWorkload,
   workbenchRunFlags,
   workload,
-} from "../../cluster/run/run_flags.ts";
-import { knownWorkload } from "../../cluster/workloads/by_name.ts";
+} from "@glomers/cluster/options";
+import { Arguments } from "@glomers/flags/command";
+import { knownWorkload } from "@glomers/cluster/workloads";
 import {
   type ChosenSetting,
   defaultSearchSpace,

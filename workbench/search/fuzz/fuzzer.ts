@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { Random } from "../../cluster/clock/random.ts";
+import { Random } from "@glomers/cluster";
 import { type SeedRunner } from "../seeds.ts";
 import { type Verdict } from "../verdict.ts";
 import { Corpus } from "./corpus.ts";

@@ -8,9 +8,8 @@
  *
  * @module
  */
-import { type FaultPlan } from "../../cluster/adversary/fault_plan.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { maelstromRunFlags } from "../../cluster/run/run_flags.ts";
+import { type FaultPlan } from "@glomers/cluster/faults";
+import { maelstromRunFlags, type SimulatedRun } from "@glomers/cluster/options";
 import { type Seeds } from "../seeds.ts";
 import { type Failure, showsSameFailure, Shrinker } from "../shrinker.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";

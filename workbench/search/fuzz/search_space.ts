@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { knownWorkload } from "../../cluster/workloads/by_name.ts";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import { knownWorkload } from "@glomers/cluster/workloads";
 import { type Variation } from "./variations.ts";
 
 /** The settings that the fuzzer chooses unless the user has fixed them. */

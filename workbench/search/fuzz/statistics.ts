@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type FaultStep } from "../../cluster/nemeses/fault_script.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { type FaultStep } from "@glomers/cluster/faults";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import { MAX_BEHAVIORS } from "./corpus.ts";
 import { type FuzzResult } from "./fuzzer.ts";
 

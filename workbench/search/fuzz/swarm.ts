@@ -3,13 +3,9 @@
  *
  * @module
  */
-import {
-  type FaultKind,
-  type FaultPlan,
-} from "../../cluster/adversary/fault_plan.ts";
-import { Random } from "../../cluster/clock/random.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
-import { numberedNodeIds } from "../../cluster/run/run_flags.ts";
+import { type FaultKind, type FaultPlan } from "@glomers/cluster/faults";
+import { Random } from "@glomers/cluster";
+import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { type SeedJob } from "../verdict.ts";
 import { type ChosenSetting, type SearchSpace } from "./search_space.ts";
 import { drawArguments } from "./variations.ts";

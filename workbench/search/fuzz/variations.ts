@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Flag, list, UsageError } from "../../flags/flags.ts";
-import { type Random } from "../../cluster/clock/random.ts";
+import { type Flag, list, UsageError } from "@glomers/flags";
+import { type Random } from "@glomers/cluster";
 
 /** An option of the node, without its dashes, and the values that it may take. */
 export type Variation =

@@ -4,12 +4,12 @@
  * @module
  */
 import { relative } from "node:path";
-import { camel } from "../../flags/flags.ts";
+import { camel } from "@glomers/flags";
 import {
   maelstromRunFlags,
   virtualTimeFlags,
   workbenchRunFlags,
-} from "../../cluster/run/run_flags.ts";
+} from "@glomers/cluster/options";
 import { type Origin } from "./origin.ts";
 import { type TallyFile } from "./tally.ts";
 

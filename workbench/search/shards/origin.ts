@@ -14,8 +14,8 @@ import {
 } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import process from "node:process";
-import { isCompiled } from "../../cluster/nodes/executable.ts";
-import { type SimulatedRun } from "../../cluster/run_options.ts";
+import { isCompiled } from "@glomers/cluster/system";
+import { type SimulatedRun } from "@glomers/cluster/options";
 
 /** A file or folder that was given as the value of a command-line flag. */
 export interface Input {

@@ -9,10 +9,8 @@
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import process from "node:process";
-import { quoted } from "../../flags/flags.ts";
-import { commandArgumentsOf } from "../../flags/arguments.ts";
-import { calledAs } from "../../flags/called_as.ts";
-import { pathArgument } from "../../cluster/run/path_argument.ts";
+import { pathArgument, quoted } from "@glomers/flags";
+import { calledAs, commandArgumentsOf } from "@glomers/flags/command";
 import { digestOf, type Input, type Origin } from "./origin.ts";
 
 /**

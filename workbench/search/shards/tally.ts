@@ -7,9 +7,9 @@
  */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { counted } from "../../../checkers/findings/words.ts";
-import { type Validity } from "../../../checkers/result.ts";
-import { aligned } from "../../terminal/table.ts";
+import { counted } from "@glomers/checkers/findings";
+import { type Validity } from "@glomers/checkers/history";
+import { aligned } from "@glomers/terminal";
 import { type Origin, originOf } from "./origin.ts";
 import { type Verdict } from "../verdict.ts";
 

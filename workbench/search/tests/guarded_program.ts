@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { parseRun } from "../../cluster/run/run_flags.ts";
+import { parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "../seed_pool.ts";
 import { type Verdict } from "../verdict.ts";
 

@@ -1,13 +1,12 @@
 /** Tests of the explanation for a seed that timed out. */
 import assert from "node:assert/strict";
-import { type JournalEvent } from "../../../workbench/cluster/network/journal.ts";
+import { type JournalEvent } from "@glomers/cluster";
 import {
   explainTimeout,
   type SeedProgress,
   SeedProgressReporter,
-} from "../../../workbench/search/seed_progress.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "../seed_progress.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { ErrorCode, type Node, RpcError } from "../../../lib/maelstrom.ts";
-import { simulate } from "../../cluster/run/run.ts";
-import { parseRun } from "../../../workbench/cluster/run/run_flags.ts";
-import { inOrder, type Seeds } from "../../../workbench/search/seeds.ts";
-import { Shrinker } from "../../../workbench/search/shrinker.ts";
+import { ErrorCode, type Node, RpcError } from "@glomers/maelstrom";
+import { simulate } from "@glomers/cluster/run";
+import { parseRun } from "@glomers/cluster/options";
+import { inOrder, type Seeds } from "../seeds.ts";
+import { Shrinker } from "../shrinker.ts";
 import {
   abortedVerdict,
   type SeedJob,
   type Verdict,
   verdictOf,
-} from "../../../workbench/search/verdict.ts";
+} from "../verdict.ts";
 import { runnerOf } from "./exercises/runner.ts";
 
 const run = parseRun(

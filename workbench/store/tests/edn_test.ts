@@ -1,22 +1,23 @@
 import assert from "node:assert/strict";
 import { parseEDNString } from "edn-data";
-import { checkAvailability } from "../../../checkers/run/availability.ts";
-import { checkCounter } from "../../../checkers/counters/counter.ts";
-import { checkEcho } from "../../../checkers/workloads/echo.ts";
-import { checkKafka } from "../../../checkers/kafka/check.ts";
-import { checkLinearizableRegisters } from "../../../checkers/linearizability/registers.ts";
-import { checkSetFull } from "../../../checkers/sets/set_full.ts";
-import { checkStats } from "../../../checkers/run/stats.ts";
-import { checkListAppend } from "../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../checkers/txn/register/rw_register.ts";
-import { checkUniqueIds } from "../../../checkers/workloads/unique_ids.ts";
-import { type CheckResult, toStoredResult } from "../../../checkers/result.ts";
-import { toEdn } from "../../../workbench/store/edn.ts";
+import { checkAvailability, checkStats } from "@glomers/checkers/run";
+import {
+  checkCounter,
+  checkEcho,
+  checkKafka,
+  checkLinearizableRegisters,
+  checkListAppend,
+  checkRwRegister,
+  checkSetFull,
+  checkUniqueIds,
+} from "@glomers/checkers/workloads";
+import { type CheckResult, toStoredResult } from "@glomers/checkers/history";
+import { toEdn } from "../edn.ts";
 import {
   history,
   op,
   transactionHistory,
-} from "../../../dev/test_support/histories/history.ts";
+} from "@glomers/test-support/histories";
 
 /** A list `(...)`, a set `#{...}` and a keyword, as edn-data shows them. */
 const list = (...items: unknown[]) => ({ list: items });

@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
-import { figuresOf } from "../../../workbench/store/figures.ts";
-import {
-  select,
-  testArguments,
-} from "../../../workbench/cluster/workloads/challenges.ts";
-import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { figuresOf } from "../figures.ts";
+import { select, testArguments } from "@glomers/cluster/workloads";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

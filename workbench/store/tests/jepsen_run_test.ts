@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
-import { readStoredRun } from "../../../workbench/store/stored_run.ts";
-import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
+import { readStoredRun } from "../stored_run.ts";
+import { RunError } from "@glomers/cluster/errors";
 import {
   maelstromRunFiles,
   MAELSTROMS,
   withStore,
   WORKBENCH_RUN,
   workbenchRunFiles,
-} from "../../../dev/test_support/system/stores.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/system";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

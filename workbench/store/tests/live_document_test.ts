@@ -3,17 +3,16 @@
  * read from a folder.
  */
 import assert from "node:assert/strict";
-import kafka from "../../../kafka.ts";
-import { type Program } from "../../../lib/maelstrom.ts";
-import txn from "../../../txn.ts";
-import { parseTestOptions } from "../../../workbench/cli/commands/test.ts";
-import { DROPPED_BY_HAND } from "../../../workbench/analysis/run/document.ts";
-import { type FaultStep } from "../../../workbench/cluster/nemeses/fault_script.ts";
-import { LiveDocument } from "../../../workbench/store/live_document.ts";
-import { REVEALED_LOGS } from "../../../workbench/store/stored_formats.ts";
-import { readStoredRun } from "../../../workbench/store/stored_run.ts";
-import { replay } from "../../../workbench/store/run.ts";
-import forgetful from "../../../dev/test_support/nodes/forgetful.ts";
+import { kafka, txn } from "@glomers/maelstrom/programs";
+import { type Program } from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { DROPPED_BY_HAND } from "@glomers/analysis";
+import { type FaultStep } from "@glomers/cluster/faults";
+import { LiveDocument } from "../live_document.ts";
+import { REVEALED_LOGS } from "../stored_formats.ts";
+import { readStoredRun } from "../stored_run.ts";
+import { replay } from "../run.ts";
+import { forgetful } from "@glomers/test-support/nodes";
 
 const faults = "--time-limit 5 --rate 20 --seed same --p-loss 0.1 " +
   "--p-duplicate 0.1 --latency 50 --nemesis partition,kill,pause " +

@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import {
-  runMaelstrom,
-  summarize,
-} from "../../../workbench/store/maelstrom_results.ts";
-import { type Summary } from "../../../workbench/cluster/workloads/challenges.ts";
-import { folderWith } from "../../../dev/test_support/system/files.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
+import { summarize } from "../maelstrom_results.ts";
+import { runMaelstrom } from "../run_maelstrom.ts";
+import { type Summary } from "@glomers/cluster/workloads";
+import { folderWith } from "@glomers/test-support/system";
+import { assertMentions } from "@glomers/test-support";
 
 /**
  * Results in Maelstrom's layout, with every construct that Clojure's printer

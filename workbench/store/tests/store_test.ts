@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { isInProgress } from "../../../workbench/store/run_folder.ts";
-import { pointTo, StoredFile } from "../../../workbench/store/store.ts";
-import { until } from "../../../dev/test_support/system/processes.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { isInProgress } from "../run_folder.ts";
+import { pointTo, StoredFile } from "../store.ts";
+import { until } from "@glomers/test-support/system";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

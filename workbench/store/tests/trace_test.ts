@@ -1,13 +1,10 @@
 /** Tests of the text trace of a run. */
 import assert from "node:assert/strict";
-import { NEMESIS } from "../../../checkers/history.ts";
-import { Journal, Packet } from "../../../workbench/cluster/network/journal.ts";
-import { trace } from "../../../workbench/store/trace.ts";
-import {
-  type Event,
-  history,
-} from "../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { NEMESIS } from "@glomers/checkers/history";
+import { Journal, Packet } from "@glomers/cluster";
+import { trace } from "../trace.ts";
+import { type Event, history } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

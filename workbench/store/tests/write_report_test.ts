@@ -4,17 +4,16 @@
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import echo from "../../../echo.ts";
-import { ARRIVED } from "../../../workbench/analysis/run/document.ts";
-import { bundle } from "../../../workbench/bundles/bundle.ts";
-import { RunError } from "../../../workbench/cluster/nodes/node_host.ts";
-import { readStoredRun } from "../../../workbench/store/stored_run.ts";
-import { writeReport } from "../../../workbench/store/write_report.ts";
-import forgetful from "../../../dev/test_support/nodes/forgetful.ts";
-import { simulateAndStore } from "../../../dev/test_support/browser/reports.ts";
-import { folderWith } from "../../../dev/test_support/system/files.ts";
-import { assertMentions } from "../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../dev/test_support/assertions/wording.ts";
+import { echo } from "@glomers/maelstrom/programs";
+import { ARRIVED } from "@glomers/analysis";
+import { bundle } from "@glomers/bundles";
+import { RunError } from "@glomers/cluster/errors";
+import { readStoredRun } from "../stored_run.ts";
+import { writeReport } from "../write_report.ts";
+import { forgetful } from "@glomers/test-support/nodes";
+import { simulateAndStore } from "@glomers/test-support/browser";
+import { folderWith } from "@glomers/test-support/system";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -106,7 +105,13 @@ async function bundleIn(
     }`;
   Deno.writeTextFileSync(join(folder, "make.ts"), code);
   const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "--allow-all", "make.ts", join(folder, "viewer")],
+    args: [
+      "run",
+      "--allow-all",
+      `--config=${ROOT.pathname}deno.json`,
+      "make.ts",
+      join(folder, "viewer"),
+    ],
     cwd: folder,
     env,
     stderr: "null",
@@ -243,22 +248,22 @@ function startupModules(program: string): string[] {
   return [...loaded];
 }
 
-/** The viewer's two modules that define the stored form of revealed state. */
-const RECORD_FORMAT = /\/viewer\/run\/(log_records|abbreviate)\.ts$/;
-
 for (
   const program of [
     "broadcast.ts",
     "workbench/cli/run_challenges.ts",
     "workbench/cli/main.ts",
+    "workbench/cli/commands/test.ts",
   ]
 ) {
-  Deno.test(`report: ${program} starts without loading the report's modules`, () => {
+  Deno.test(`report: ${program} starts without the report's modules or a parser`, () => {
     const loaded = startupModules(program);
-    assert.ok(loaded.some((url) => url.endsWith("lib/maelstrom.ts")), program);
+    assert.ok(loaded.some((url) => url.endsWith("lib/errors.ts")), program);
     assert.deepEqual(
       loaded.filter((url) =>
-        url.includes("/viewer/") && !RECORD_FORMAT.test(url)
+        /\/workbench\/(viewer|analysis)\/|^npm:(acorn|sucrase|papaparse)/.test(
+          url,
+        )
       ),
       [],
     );

@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 
 const ERASE = "\r\x1b[K";
 
-const urlOf = (name: string) =>
-  new URL(`../../cli/terminal/${name}.ts`, import.meta.url);
+const urlOf = (name: string) => new URL(`../${name}.ts`, import.meta.url);
 
 /** Runs code that uses the line, and returns what it wrote to stderr. */
 async function stderrOf(code: string): Promise<string> {

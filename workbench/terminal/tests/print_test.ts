@@ -1,7 +1,7 @@
 /** Tests that commands print untrusted text safely. */
 import assert from "node:assert/strict";
-import { escapeControls } from "../../../workbench/terminal/print.ts";
-import { CheckFolder } from "../../../dev/test_support/system/check_command.ts";
+import { escapeControls } from "../print.ts";
+import { CheckFolder } from "@glomers/test-support/system";
 
 Deno.test("terminal: control characters are escaped, but tabs and line endings are kept", () => {
   assert.equal(

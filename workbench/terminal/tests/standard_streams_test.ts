@@ -1,12 +1,12 @@
 /** Tests of command output with hostile text, floods and closed pipes. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { CheckFolder } from "../../../dev/test_support/system/check_command.ts";
 import {
+  CheckFolder,
   isAlive,
   NEEDS_PROC,
   read,
-} from "../../../dev/test_support/system/processes.ts";
+} from "@glomers/test-support/system";
 
 const pathOf = (file: string): string =>
   fileURLToPath(new URL(`../../../${file}`, import.meta.url));

@@ -3,8 +3,12 @@
  *
  * @module
  */
-import { type Fault, type RunDocument } from "../../analysis/run/document.ts";
-import { namesOf, sidesOf } from "../../analysis/run/sides.ts";
+import {
+  type Fault,
+  namesOf,
+  type RunDocument,
+  sidesOf,
+} from "@glomers/analysis";
 import { type Span } from "./messages/causality.ts";
 
 /** The labeled band that shows a fault above the lanes. */

@@ -6,12 +6,12 @@
  */
 import {
   operationPositions,
+  type RunDocument,
   subjectOf,
-} from "../../analysis/run/references.ts";
+} from "@glomers/analysis";
 import { requestsOf } from "../workloads/requests.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
 import { type Scene, type Selection } from "./scene.ts";
-import { slowestStory } from "../../analysis/causes/slowest.ts";
+import { slowestStory } from "@glomers/analysis/queries";
 import { spreadOf } from "./messages/spread.ts";
 import { around, type View, whole } from "./view.ts";
 

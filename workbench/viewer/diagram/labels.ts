@@ -1,5 +1,5 @@
 /** Places labels on a canvas so that they do not overlap. @module */
-import { countLeading } from "../../../checkers/util/count_leading.ts";
+import { countLeading } from "@glomers/checkers/util";
 
 export interface Box {
   readonly x: number;

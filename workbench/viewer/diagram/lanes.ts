@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 
 export interface Lane {
   /** The display name. */

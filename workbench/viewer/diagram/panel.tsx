@@ -6,8 +6,9 @@
 import {
   fateLabel,
   fates,
+  messageId,
   type RunDocument,
-} from "../../analysis/run/document.ts";
+} from "@glomers/analysis";
 import { effectsOf } from "./messages/causality.ts";
 import { exchangeOf } from "./messages/exchange.ts";
 import { type Scene, type Selection } from "./scene.ts";
@@ -17,7 +18,6 @@ import { Traffic } from "./messages/traffic.ts";
 import { nameOf } from "./selection_text.ts";
 import { type Actions } from "../report/actions.ts";
 import { clientName } from "../workloads/requests.ts";
-import { messageId } from "../../analysis/run/references.ts";
 
 const seconds = (ms: number) => `${(ms / 1000).toFixed(4)} s`;
 

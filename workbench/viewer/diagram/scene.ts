@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { type Band, bandsOf } from "./bands.ts";
 import { type Highlight } from "./messages/causality.ts";
 import { type Events } from "./messages/traffic.ts";

@@ -1,13 +1,8 @@
 /** Short descriptions of messages, operations and faults. @module */
-import { plain } from "../../../checkers/findings/sentence.ts";
-import { truncate } from "../../../checkers/util/truncate.ts";
+import { plain } from "@glomers/checkers/findings";
+import { truncate } from "@glomers/checkers/util";
 import { describeParts } from "../workloads/requests.ts";
-import {
-  ARRIVED,
-  fateLabel,
-  fates,
-  type Operation,
-} from "../../analysis/run/document.ts";
+import { ARRIVED, fateLabel, fates, type Operation } from "@glomers/analysis";
 import { describeBlockedSenders } from "./bands.ts";
 import { type Scene, type Selection } from "./scene.ts";
 

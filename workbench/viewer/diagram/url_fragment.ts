@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { type HighlightMode } from "./highlight.ts";
 import { type Selection } from "./scene.ts";
 import { type View, zoom } from "./view.ts";

@@ -1,6 +1,6 @@
 /** Determines which picture illustrates a run's workload. @module */
 import { hasBadges } from "../ring/badges.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 
 export type PictureKind = "counter" | "txn" | "badges" | "ring";
 

@@ -5,11 +5,11 @@
  * @module
  */
 import { useCallback, useMemo } from "preact/hooks";
-import { type Finding } from "../../../checkers/findings/finding.ts";
+import { type Finding } from "@glomers/checkers/findings";
 import { type Player } from "../playback/player.ts";
 import { Recorded } from "../ring/recorded.ts";
 import { Ring, type RingProps } from "../ring/ring.tsx";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { CounterPicture } from "./counter/counter_picture.tsx";
 import { pictureKindOf } from "./kinds.ts";
 import { LogPicture } from "./log/log_picture.tsx";

@@ -3,10 +3,7 @@
  *
  * @module
  */
-import {
-  type Messages,
-  type RunDocument,
-} from "../../analysis/run/document.ts";
+import { type Messages, type RunDocument } from "@glomers/analysis";
 import { lowerBound } from "../diagram/operations/spans.ts";
 
 /** The interval in ms within which events are treated as simultaneous. */

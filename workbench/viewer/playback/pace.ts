@@ -4,8 +4,7 @@
  *
  * @module
  */
-import { type RunDocument } from "../../analysis/run/document.ts";
-import { isClient } from "../../analysis/run/recording.ts";
+import { isClient, type RunDocument } from "@glomers/analysis";
 import { lowerBound } from "../diagram/operations/spans.ts";
 import { Recorded } from "../ring/recorded.ts";
 import { type TimeRange } from "./step_function.ts";

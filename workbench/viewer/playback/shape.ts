@@ -8,7 +8,7 @@
 import { bucketsOf, ratesOf } from "../plots/buckets.ts";
 import { idsOf } from "../workloads/ids.ts";
 import { readsOfSums } from "../workloads/counters.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { Recorded } from "../ring/recorded.ts";
 import {
   mergeRanges,

@@ -4,10 +4,9 @@
  *
  * @module
  */
-import { countLeading } from "../../../checkers/util/count_leading.ts";
-import { canonicalJson } from "../../../checkers/util/json.ts";
+import { canonicalJson, countLeading } from "@glomers/checkers/util";
 import { logsOf } from "../workloads/kafka.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { type Step, type TimeRange } from "./step_function.ts";
 
 /**

@@ -5,7 +5,7 @@
  * @module
  */
 import type uPlot from "uplot";
-import { type Fault, type RunDocument } from "../../analysis/run/document.ts";
+import { type Fault, type RunDocument } from "@glomers/analysis";
 import { type Colors, faultColors } from "../ui/colors.ts";
 import { faultKinds, type Strip, stripOf } from "./legend.tsx";
 

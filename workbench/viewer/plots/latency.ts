@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Operation } from "../../analysis/run/document.ts";
-import { quantiles } from "../../../checkers/result.ts";
+import { type Operation } from "@glomers/analysis";
+import { quantiles } from "@glomers/checkers/history";
 import { bucketAt, type Buckets, ratesOf } from "./buckets.ts";
 
 /**

@@ -14,7 +14,7 @@ import {
   shownQuantiles,
 } from "./latency.ts";
 import { namedIn } from "../tables/rows.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { OneOf } from "../ui/choice.tsx";
 import { type TabProps } from "../report/actions.ts";
 import { count, duration } from "../ui/number_format.ts";

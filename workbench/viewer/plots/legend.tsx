@@ -5,7 +5,7 @@
  */
 import { type ComponentChildren } from "preact";
 import { type Outcome } from "./latency.ts";
-import { type Fault, type RunDocument } from "../../analysis/run/document.ts";
+import { type Fault, type RunDocument } from "@glomers/analysis";
 import { filledPart, type LineStyle, outcomeColors, shapeOf } from "./marks.ts";
 
 export function Legend({ children }: { readonly children: ComponentChildren }) {

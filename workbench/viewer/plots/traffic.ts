@@ -5,10 +5,10 @@
  */
 import {
   ARRIVED,
+  isClient,
   type Messages,
   type RunDocument,
-} from "../../analysis/run/document.ts";
-import { isClient } from "../../analysis/run/recording.ts";
+} from "@glomers/analysis";
 import { type Buckets, ratesOf } from "./buckets.ts";
 
 /** The traffic of one message type between servers. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { type Selection } from "../diagram/scene.ts";
 import { type View } from "../diagram/view.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Cause } from "../../../checkers/findings/finding.ts";
+import { type Cause } from "@glomers/checkers/findings";
 import { SentenceText } from "./sentence.tsx";
 
 /**

@@ -3,12 +3,10 @@
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
-import { operationPosition } from "../../analysis/run/references.ts";
+import { type Finding, plain } from "@glomers/checkers/findings";
+import { operationPosition, type RunDocument } from "@glomers/analysis";
 import { unbroken } from "../ui/number_format.ts";
 import { type Actions } from "./actions.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
 
 /** The maximum number of operations that get a link. */
 const MAX_LINKS = 24;

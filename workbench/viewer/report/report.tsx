@@ -3,9 +3,9 @@
  *
  * @module
  */
-import "../../bundles/older_engines.ts";
+import "@glomers/bundles/older-engines";
 import { Component, type ComponentChildren, render } from "preact";
-import { unpack } from "../../analysis/run/pack.ts";
+import { unpack } from "@glomers/analysis";
 import { Report } from "./viewer.tsx";
 
 /** Shows an error message in place of a report that cannot be displayed. */

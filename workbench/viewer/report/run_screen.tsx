@@ -4,17 +4,16 @@
  *
  * @module
  */
-import { type Finding } from "../../../checkers/findings/finding.ts";
+import { type Finding, type Step } from "@glomers/checkers/findings";
 import {
   faultPosition,
   messagePosition,
   operationPosition,
+  type RunDocument,
   subjectOf,
-} from "../../analysis/run/references.ts";
+} from "@glomers/analysis";
 import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { type Step } from "../../../checkers/findings/finding.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
 import { type Selection } from "../diagram/scene.ts";
 import { momentsOf, step } from "../playback/moments.ts";
 import { type Target } from "../ring/moment.ts";
@@ -25,8 +24,8 @@ import { routeOf } from "../workloads/values/route.ts";
 import {
   findingAbout,
   lostValues,
-} from "../../analysis/causes/value_findings.ts";
-import { slowestStory } from "../../analysis/causes/slowest.ts";
+  slowestStory,
+} from "@glomers/analysis/queries";
 import {
   bestOf,
   describeConditions,

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import { plain, type Sentence } from "../../../checkers/findings/sentence.ts";
+import { stringifyJson } from "@glomers/checkers/util";
+import { plain, type Sentence } from "@glomers/checkers/findings";
 import { unbroken } from "../ui/number_format.ts";
 
 const textOf = (value: unknown): string =>

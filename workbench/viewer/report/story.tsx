@@ -5,8 +5,7 @@
  * @module
  */
 import { useCallback, useRef } from "preact/hooks";
-import { type Step } from "../../../checkers/findings/finding.ts";
-import { plain } from "../../../checkers/findings/sentence.ts";
+import { plain, type Step } from "@glomers/checkers/findings";
 import { moment } from "../ui/scale.ts";
 import { type Player } from "../playback/player.ts";
 import { usePlayhead } from "../playback/playhead_now.ts";

@@ -4,9 +4,8 @@
  *
  * @module
  */
-import { counted } from "../../../checkers/findings/words.ts";
-import { type Validity } from "../../../checkers/result.ts";
-import { list, plain } from "../../../checkers/findings/sentence.ts";
+import { counted, list, plain } from "@glomers/checkers/findings";
+import { type Validity } from "@glomers/checkers/history";
 import { duration } from "../ui/scale.ts";
 import {
   type Fault,
@@ -14,10 +13,10 @@ import {
   type FigureId,
   type RunDocument,
   type Standard,
-} from "../../analysis/run/document.ts";
+} from "@glomers/analysis";
 import { ValuesNow } from "../ring/values_now.ts";
 import { explainAbbreviation } from "../ring/token_text.ts";
-import { lostValues } from "../../analysis/causes/value_findings.ts";
+import { lostValues } from "@glomers/analysis/queries";
 
 const TRANSACTIONS = "The transactions satisfy the checked consistency models";
 

@@ -5,7 +5,7 @@
  */
 import { type ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { pictures } from "../workloads/mod.tsx";
 import { Latency } from "../plots/latency.tsx";
 import { Load } from "../plots/load.tsx";

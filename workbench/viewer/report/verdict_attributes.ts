@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Validity } from "../../../checkers/result.ts";
-import { lostValues } from "../../analysis/causes/value_findings.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type Validity } from "@glomers/checkers/history";
+import { lostValues } from "@glomers/analysis/queries";
+import { type RunDocument } from "@glomers/analysis";
 
 export type VerdictName = "valid" | "invalid" | "unknown";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { subjectOf } from "../../analysis/run/references.ts";
+import { type RunDocument, subjectOf } from "@glomers/analysis";
 import { Fragment } from "preact";
 import {
   useCallback,
@@ -14,7 +14,6 @@ import {
   useState,
 } from "preact/hooks";
 import { namedIn } from "../tables/rows.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
 import { computeHighlight, type HighlightMode } from "../diagram/highlight.ts";
 import { operationOf, timesOf, windowOf } from "../diagram/initial_view.ts";
 import {

@@ -5,13 +5,8 @@
  *
  * @module
  */
-import { countLeading } from "../../../checkers/util/count_leading.ts";
-import { stringifyJson } from "../../../checkers/util/json.ts";
-import {
-  type Operation,
-  ROUNDING,
-  type RunDocument,
-} from "../../analysis/run/document.ts";
+import { countLeading, stringifyJson } from "@glomers/checkers/util";
+import { type Operation, ROUNDING, type RunDocument } from "@glomers/analysis";
 import { type Badge } from "./moment.ts";
 import { lastWritten, tokenText } from "./token_text.ts";
 

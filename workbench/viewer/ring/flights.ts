@@ -4,16 +4,16 @@
  *
  * @module
  */
-import { median } from "../../../checkers/result.ts";
+import { median } from "@glomers/checkers/history";
 import {
   ARRIVED,
   CUT_OFF,
+  isClient,
   LOST,
   type Messages,
   UNDELIVERED,
   UNDER_WAY,
-} from "../../analysis/run/document.ts";
-import { isClient } from "../../analysis/run/recording.ts";
+} from "@glomers/analysis";
 import { Spans } from "../diagram/operations/spans.ts";
 
 /**

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Spread } from "../../analysis/values/spread.ts";
-import { ARRIVED, type RunDocument } from "../../analysis/run/document.ts";
+import { type Spread } from "@glomers/analysis/queries";
+import { ARRIVED, type RunDocument } from "@glomers/analysis";
 import { type TimeRange } from "../playback/step_function.ts";
 
 /**

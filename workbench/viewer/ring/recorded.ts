@@ -4,8 +4,7 @@
  *
  * @module
  */
-import { type RunDocument } from "../../analysis/run/document.ts";
-import { isClient } from "../../analysis/run/recording.ts";
+import { isClient, type RunDocument } from "@glomers/analysis";
 import { Spans } from "../diagram/operations/spans.ts";
 import { createBadgeLookup } from "./badges.ts";
 import { type Flight, Flights, medianLatency } from "./flights.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Fault, type RunDocument } from "../../analysis/run/document.ts";
+import { type Fault, type RunDocument } from "@glomers/analysis";
 import { lowerBound } from "../diagram/operations/spans.ts";
 
 export interface NodeState {

@@ -4,12 +4,8 @@
  *
  * @module
  */
-import { requiredSpread, type Spread } from "../../analysis/values/spread.ts";
-import {
-  ARRIVED,
-  type RunDocument,
-  UNDER_WAY,
-} from "../../analysis/run/document.ts";
+import { requiredSpread, type Spread } from "@glomers/analysis/queries";
+import { ARRIVED, type RunDocument, UNDER_WAY } from "@glomers/analysis";
 import { lowerBound } from "../diagram/operations/spans.ts";
 import { type Forgotten, forgottenBy } from "./forgotten.ts";
 import { LOST_AT, medianLatency } from "./flights.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { truncate } from "../../../checkers/util/truncate.ts";
-import { fateLabel, fates } from "../../analysis/run/document.ts";
+import { truncate } from "@glomers/checkers/util";
+import { fateLabel, fates } from "@glomers/analysis";
 import { lowerBound } from "../diagram/operations/spans.ts";
 import { type TabProps } from "../report/actions.ts";
 import { duration } from "../ui/number_format.ts";

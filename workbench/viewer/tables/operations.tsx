@@ -4,7 +4,7 @@
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
-import { truncate } from "../../../checkers/util/truncate.ts";
+import { truncate } from "@glomers/checkers/util";
 import {
   namedIn,
   type OperationColumn,

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { operationPositions } from "../../analysis/run/references.ts";
 import {
   type Operation,
+  operationPositions,
   type RunDocument,
-} from "../../analysis/run/document.ts";
+} from "@glomers/analysis";
 import { type View } from "../diagram/view.ts";
 import { latencyOf } from "../plots/latency.ts";
 

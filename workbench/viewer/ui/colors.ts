@@ -4,7 +4,7 @@
  */
 import { type RefObject } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { type Fault } from "../../analysis/run/document.ts";
+import { type Fault } from "@glomers/analysis";
 import { onThemeChange } from "./theme.ts";
 
 /** The names of the CSS variables that define the colors. */

@@ -4,12 +4,8 @@
  *
  * @module
  */
-import { acceptableSums } from "../../../checkers/counters/counter.ts";
-import {
-  type Operation,
-  type RunDocument,
-} from "../../analysis/run/document.ts";
-import { eventsOf } from "../../analysis/run/events.ts";
+import { acceptableSums } from "@glomers/checkers/util";
+import { eventsOf, type Operation, type RunDocument } from "@glomers/analysis";
 
 /** A read and the range of sums that were possible when it was performed. */
 export interface SumRead {

@@ -3,11 +3,8 @@
  *
  * @module
  */
-import { sameJson } from "../../../checkers/util/json.ts";
-import {
-  type Operation,
-  type RunDocument,
-} from "../../analysis/run/document.ts";
+import { sameJson } from "@glomers/checkers/util";
+import { type Operation, type RunDocument } from "@glomers/analysis";
 
 export interface Echo {
   /** The index of the operation in `run.operations`. */

@@ -5,8 +5,8 @@
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
-import { counted } from "../../../checkers/findings/words.ts";
-import { truncate } from "../../../checkers/util/truncate.ts";
+import { counted } from "@glomers/checkers/findings";
+import { truncate } from "@glomers/checkers/util";
 import { type Echo, echoesOf, wrongFirst } from "./echo.ts";
 import { duration, moment } from "../ui/scale.ts";
 import { type TabProps } from "../report/actions.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { canonicalJson } from "../../../checkers/util/json.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { canonicalJson } from "@glomers/checkers/util";
+import { type RunDocument } from "@glomers/analysis";
 
 export interface IssuedIds {
   /**

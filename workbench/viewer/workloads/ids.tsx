@@ -5,7 +5,7 @@
  * @module
  */
 import { useCallback, useMemo, useState } from "preact/hooks";
-import { truncate } from "../../../checkers/util/truncate.ts";
+import { truncate } from "@glomers/checkers/util";
 import { type DuplicateId, idsOf, type IssuedIds } from "./ids.ts";
 import { moment } from "../ui/scale.ts";
 import { whole } from "../diagram/view.ts";

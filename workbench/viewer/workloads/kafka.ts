@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { type Evidence } from "../../../checkers/result.ts";
-import { isObject } from "../../../lib/shapes.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type Evidence } from "@glomers/checkers/history";
+import { isObject } from "@glomers/maelstrom/basics";
+import { type RunDocument } from "@glomers/analysis";
 
 /** An offset. Very large offsets are stored as strings. */
 export type Offset = number | string;

@@ -6,15 +6,12 @@
  */
 import { clientName } from "./requests.ts";
 import { useMemo, useState } from "preact/hooks";
-import { counted } from "../../../checkers/findings/words.ts";
+import { counted } from "@glomers/checkers/findings";
 import { ticks } from "../ui/ticks.ts";
 import { brokenAxis, positionOn, type Segment } from "./parts/broken_axis.ts";
 import { type KeyLog, type LogRow, logsOf } from "./kafka.ts";
 import { moment } from "../ui/scale.ts";
-import {
-  type Operation,
-  type RunDocument,
-} from "../../analysis/run/document.ts";
+import { type Operation, type RunDocument } from "@glomers/analysis";
 import { type Actions, type TabProps } from "../report/actions.ts";
 import { Chooser, Pager } from "./parts/chooser.tsx";
 

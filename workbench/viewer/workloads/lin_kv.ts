@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { looksKeyed, valueAtKey } from "../../../checkers/util/keyed.ts";
-import { type Evidence } from "../../../checkers/result.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { looksKeyed, valueAtKey } from "@glomers/checkers/util";
+import { type Evidence } from "@glomers/checkers/history";
+import { type RunDocument } from "@glomers/analysis";
 
 type Linearization = Extract<Evidence, { kind: "linearization" }>;
 

@@ -16,7 +16,7 @@ import {
   registersOf,
 } from "./lin_kv.ts";
 import { moment } from "../ui/scale.ts";
-import { type RunDocument } from "../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { type Actions, type TabProps } from "../report/actions.ts";
 import { Chooser, Pager } from "./parts/chooser.tsx";
 

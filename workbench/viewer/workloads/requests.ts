@@ -3,18 +3,19 @@
  *
  * @module
  */
-import { who } from "../../../checkers/history.ts";
-import { operationPositions } from "../../analysis/run/references.ts";
-import { say, type Sentence } from "../../../checkers/findings/sentence.ts";
+import { who } from "@glomers/checkers/history";
+import {
+  type Operation,
+  operationPositions,
+  type RunDocument,
+} from "@glomers/analysis";
 import {
   displayValue,
   isNothing,
   nameOf,
-} from "../../../checkers/findings/words.ts";
-import {
-  type Operation,
-  type RunDocument,
-} from "../../analysis/run/document.ts";
+  say,
+  type Sentence,
+} from "@glomers/checkers/findings";
 
 /** Returns the name of an operation's client, in the form that findings use. */
 export const clientName = ({ process }: Pick<Operation, "process">): string =>

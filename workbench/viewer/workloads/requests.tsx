@@ -6,10 +6,7 @@
  */
 import { clientName, describeParts, inColumns } from "./requests.ts";
 import { moment } from "../ui/scale.ts";
-import {
-  type Operation,
-  type RunDocument,
-} from "../../analysis/run/document.ts";
+import { type Operation, type RunDocument } from "@glomers/analysis";
 import { type Actions } from "../report/actions.ts";
 import { SentenceText } from "../report/sentence.tsx";
 

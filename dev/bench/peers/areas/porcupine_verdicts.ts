@@ -5,8 +5,8 @@
  * @module
  */
 import { join } from "node:path";
-import { type Op } from "../../../../checkers/history.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
+import { type Op } from "@glomers/checkers/history";
+import { Random } from "@glomers/cluster";
 import { atMost, type Row } from "../../row.ts";
 import { buildPorcupine, EXIT, ROOT } from "../commands.ts";
 import {

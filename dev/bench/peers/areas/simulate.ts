@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { challenges } from "../../../../workbench/cluster/workloads/challenges.ts";
+import { challenges } from "@glomers/cluster/workloads";
 import { atMost, noTarget, type Row } from "../../row.ts";
 import { EXIT, extractCommit, ROOT, simulate } from "../commands.ts";
 import { type Cost, measure } from "../measure.ts";

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Op } from "../../../../checkers/history.ts";
-import { type Random } from "../../../../workbench/cluster/clock/random.ts";
+import { type Op } from "@glomers/checkers/history";
+import { type Random } from "@glomers/cluster";
 
 /** The outcome of a request that has reached the object. */
 export interface Outcome {

@@ -5,7 +5,7 @@
  */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { type EDNVal, toEDNString } from "edn-data";
-import { type Op } from "../../../../checkers/history.ts";
+import { type Op } from "@glomers/checkers/history";
 
 /** The number of characters that are collected for one write. */
 const CHUNK_LENGTH = 1 << 20;

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Op } from "../../../../checkers/history.ts";
-import { runDatabase } from "../../../../checkers/tests/oracles/txn_database.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
+import { type Op } from "@glomers/checkers/history";
+import { runDatabase } from "@glomers/checkers/oracles";
+import { Random } from "@glomers/cluster";
 import { type Load, runClients } from "./clients.ts";
 import { collection, kafkaLogs, registers } from "./objects.ts";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "../../../../workbench/cluster/clock/random.ts";
+import { type Random } from "@glomers/cluster";
 import { type Outcome, type Request, type Requests } from "./clients.ts";
 
 const ok = (value: unknown): Outcome => ({ type: "ok", value });

@@ -5,8 +5,8 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { type Op } from "../../../../checkers/history.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
+import { type Op } from "@glomers/checkers/history";
+import { Random } from "@glomers/cluster";
 import { type Request, type Requests, runClients } from "./clients.ts";
 import { type Input, type Shape } from "./histories.ts";
 

@@ -10,8 +10,8 @@ import {
   readHistory,
   type ReadOptions,
   type Validity,
-} from "../../../../checkers/mod.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
+} from "@glomers/checkers";
+import { Random } from "@glomers/cluster";
 import { tries } from "../../tries.ts";
 import { RECORD_FORMATS } from "./files.ts";
 import { type Operation, type Plan } from "./generate.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
+import { Random } from "@glomers/cluster";
 import * as databases from "./databases.ts";
 import { counter, keyValue, lock, queue, register, set } from "./objects.ts";
 import {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "../../../../workbench/cluster/clock/random.ts";
+import { type Random } from "@glomers/cluster";
 
 /** The result of a conditional update whose condition was false. */
 export const REFUSED = Symbol("refused");

@@ -4,9 +4,7 @@
  *
  * @module
  */
-import { type Step } from "../../../../checkers/findings/finding.ts";
-import { say, token } from "../../../../checkers/findings/sentence.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
+import { counted, say, type Step, token } from "@glomers/checkers/findings";
 import { mentions, neverCommunicated, neverSent } from "../absence.ts";
 import { JournalView, type Message, sentDuring } from "../journal_view.ts";
 import { killsOf, wasKilled } from "../kills.ts";

@@ -5,13 +5,13 @@
  *
  * @module
  */
-import { type Step } from "../../../../checkers/findings/finding.ts";
 import {
   list,
   say,
   type Sentence,
+  type Step,
   token,
-} from "../../../../checkers/findings/sentence.ts";
+} from "@glomers/checkers/findings";
 import { ROUNDING } from "../../run/document.ts";
 import { neverSent, serversOf } from "../absence.ts";
 import {

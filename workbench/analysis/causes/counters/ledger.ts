@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { countLeading } from "../../../../checkers/util/count_leading.ts";
+import { countLeading } from "@glomers/checkers/util";
 import { ROUNDING } from "../../run/document.ts";
 import { StoreLog, type StoreRequest } from "../store_requests.ts";
 import {

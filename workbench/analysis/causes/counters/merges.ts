@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { say, token } from "../../../../checkers/findings/sentence.ts";
+import { say, token } from "@glomers/checkers/findings";
 import { type RunDocument } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 import { JournalView, type Message, sentDuring } from "../journal_view.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { say, token } from "../../../../checkers/findings/sentence.ts";
+import { say, token } from "@glomers/checkers/findings";
 import { storeFacts, StoreLog } from "../store_requests.ts";
 import { formatStoredValue, storeStep } from "../store_steps.ts";
 import { amountOf } from "./ledger.ts";

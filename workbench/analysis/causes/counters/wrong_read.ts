@@ -5,12 +5,12 @@
  *
  * @module
  */
-import { acceptableSums } from "../../../../checkers/counters/counter.ts";
+import { acceptableSums } from "@glomers/checkers/util";
 import {
   type Cause,
   type Finding,
   type Step,
-} from "../../../../checkers/findings/finding.ts";
+} from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { operationsOf } from "../steps.ts";
 

@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { type Cause } from "../../../../checkers/findings/finding.ts";
-import { say, type Sentence } from "../../../../checkers/findings/sentence.ts";
+import { type Cause, say, type Sentence } from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { type Issue } from "../issuer.ts";
 import { JournalView, type Message } from "../journal_view.ts";

@@ -6,9 +6,9 @@
 import {
   type Cause,
   type Finding,
-} from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
-import { nameOf } from "../../../../checkers/findings/words.ts";
+  nameOf,
+  say,
+} from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { JournalView } from "../journal_view.ts";
 import { operationsOf, outcomeFact } from "../steps.ts";

@@ -7,9 +7,9 @@
 import {
   type Cause,
   type Finding,
-} from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
-import { nameOf } from "../../../../checkers/findings/words.ts";
+  nameOf,
+  say,
+} from "@glomers/checkers/findings";
 import { type RunDocument } from "../../run/document.ts";
 import { operationsOf, outcomeFact } from "../steps.ts";
 import { type Entry, logsOf, type Poll, pollsOf } from "./polls.ts";

@@ -4,9 +4,7 @@
  *
  * @module
  */
-import { type Fact } from "../../../../checkers/findings/facts.ts";
-import { type Step } from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
+import { type Fact, say, type Step } from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { JournalView, type Message, sentDuring } from "../journal_view.ts";
 import { isClient } from "../../run/recording.ts";

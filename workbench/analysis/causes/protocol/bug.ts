@@ -4,15 +4,16 @@
  *
  * @module
  */
-import { type Fact } from "../../../../checkers/findings/facts.ts";
 import {
   type Draft,
+  type Fact,
+  plain,
+  say,
   type Step,
-} from "../../../../checkers/findings/finding.ts";
-import { plain, say } from "../../../../checkers/findings/sentence.ts";
-import { who } from "../../../../checkers/history.ts";
-import { errorTitle } from "../../../../checkers/run/failures.ts";
-import { truncate } from "../../../../checkers/util/truncate.ts";
+} from "@glomers/checkers/findings";
+import { who } from "@glomers/checkers/history";
+import { errorTitle } from "@glomers/checkers/run";
+import { truncate } from "@glomers/checkers/util";
 import { isClient } from "../../run/recording.ts";
 import { type Message } from "../journal_view.ts";
 import { deliveredStep, outcomeStep, sentStep } from "../steps.ts";

@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
+import { type Finding, say } from "@glomers/checkers/findings";
 import { deliveredFact } from "../steps.ts";
 import { receiptStep } from "./bug.ts";
 import { isRequest, type Traffic } from "./traffic.ts";

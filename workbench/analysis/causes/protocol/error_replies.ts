@@ -4,9 +4,8 @@
  *
  * @module
  */
-import { say } from "../../../../checkers/findings/sentence.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
-import { ErrorCode } from "../../../../lib/errors.ts";
+import { counted, say } from "@glomers/checkers/findings";
+import { ErrorCode } from "@glomers/maelstrom/basics";
 import { type Message } from "../journal_view.ts";
 import { inOrder, sentFact } from "../steps.ts";
 import {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ErrorCode } from "../../../../lib/errors.ts";
+import { ErrorCode } from "@glomers/maelstrom/basics";
 import { type Fault, type Operation, ROUNDING } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
 import { type Message, sentDuring } from "../journal_view.ts";

@@ -4,12 +4,12 @@
  * @module
  */
 import {
+  capital,
   type Draft,
+  say,
   type Step,
-} from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
-import { capital } from "../../../../checkers/findings/words.ts";
-import { who } from "../../../../checkers/history.ts";
+} from "@glomers/checkers/findings";
+import { who } from "@glomers/checkers/history";
 import { isClient } from "../../run/recording.ts";
 import {
   droppedStep,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type LoggedProblem } from "../../../../checkers/run/logged.ts";
+import { type LoggedProblem } from "@glomers/checkers/run";
 import { type Bug } from "./bug.ts";
 import {
   findPassedOnErrors,

@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { say, token } from "../../../../checkers/findings/sentence.ts";
-import { who } from "../../../../checkers/history.ts";
+import { type Finding, say, token } from "@glomers/checkers/findings";
+import { who } from "@glomers/checkers/history";
 import { type Operation } from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";
 import { deliveredStep, outcomeStep, readFact } from "../steps.ts";

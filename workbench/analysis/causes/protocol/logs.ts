@@ -4,12 +4,8 @@
  *
  * @module
  */
-import { type Step } from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
-import {
-  describeException,
-  type LoggedProblem,
-} from "../../../../checkers/run/logged.ts";
+import { say, type Step } from "@glomers/checkers/findings";
+import { describeException, type LoggedProblem } from "@glomers/checkers/run";
 import { ROUNDING } from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";
 import { deliveredFact, inOrder } from "../steps.ts";

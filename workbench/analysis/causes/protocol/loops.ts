@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { say } from "../../../../checkers/findings/sentence.ts";
+import { say } from "@glomers/checkers/findings";
 import { type Message } from "../journal_view.ts";
 import { sentFact } from "../steps.ts";
 import { type Bug, largestFirst, sendingStep, times, typeOf } from "./bug.ts";

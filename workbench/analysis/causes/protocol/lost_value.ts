@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
+import { type Finding } from "@glomers/checkers/findings";
 import { type RunDocument } from "../../run/document.ts";
 import { subjectOf } from "../../run/references.ts";
 import { type Message } from "../journal_view.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { say, type Sentence } from "../../../../checkers/findings/sentence.ts";
+import { say, type Sentence } from "@glomers/checkers/findings";
 import { isClient } from "../../run/recording.ts";
 import { type Message, sentDuring } from "../journal_view.ts";
 import { sentFact } from "../steps.ts";

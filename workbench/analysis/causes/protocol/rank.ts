@@ -4,11 +4,8 @@
  *
  * @module
  */
-import {
-  type Draft,
-  type Finding,
-} from "../../../../checkers/findings/finding.ts";
-import { type LoggedProblem } from "../../../../checkers/run/logged.ts";
+import { type Draft, type Finding } from "@glomers/checkers/findings";
+import { type LoggedProblem } from "@glomers/checkers/run";
 import { type RunDocument } from "../../run/document.ts";
 import { operationsOf } from "../steps.ts";
 import { type Bug, summarize } from "./bug.ts";

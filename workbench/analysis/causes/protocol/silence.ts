@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { type Step } from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
+import { say, type Step } from "@glomers/checkers/findings";
 import { type Message } from "../journal_view.ts";
 import { deliveredFact, deliveredStep, inOrder } from "../steps.ts";
 import {

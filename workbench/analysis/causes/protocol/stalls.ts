@@ -5,8 +5,7 @@
  *
  * @module
  */
-import { and, list, say } from "../../../../checkers/findings/sentence.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
+import { and, counted, list, say } from "@glomers/checkers/findings";
 import { type Message, sentDuring } from "../journal_view.ts";
 import { deliveredFact, inOrder, sentFact } from "../steps.ts";
 import { type Bug, receiptStep, sendingStep, typeOf } from "./bug.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { countLeading } from "../../../../checkers/util/count_leading.ts";
+import { countLeading } from "@glomers/checkers/util";
 import { type RunDocument } from "../../run/document.ts";
 import { JournalView, type Message } from "../journal_view.ts";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ErrorCode } from "../../../../lib/errors.ts";
+import { ErrorCode } from "@glomers/maelstrom/basics";
 import { type Body } from "../journal_view.ts";
 
 /**

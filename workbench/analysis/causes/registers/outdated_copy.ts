@@ -4,8 +4,7 @@
  *
  * @module
  */
-import { type Step } from "../../../../checkers/findings/finding.ts";
-import { say, token } from "../../../../checkers/findings/sentence.ts";
+import { say, type Step, token } from "@glomers/checkers/findings";
 import {
   type Operation,
   ROUNDING,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
+import { type Finding } from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { neverCommunicated } from "../absence.ts";
 import { type Explanation } from "../counters/wrong_read.ts";

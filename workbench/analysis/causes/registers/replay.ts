@@ -5,10 +5,9 @@
  *
  * @module
  */
-import { say } from "../../../../checkers/findings/sentence.ts";
-import { ErrorCode } from "../../../../lib/errors.ts";
+import { type Cause, say } from "@glomers/checkers/findings";
+import { ErrorCode } from "@glomers/maelstrom/basics";
 import { ROUNDING, type RunDocument } from "../../run/document.ts";
-import { type Cause } from "../../../../checkers/findings/finding.ts";
 import { JournalView, type Message } from "../journal_view.ts";
 import { sentFact } from "../steps.ts";
 import {

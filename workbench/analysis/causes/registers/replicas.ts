@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { say, token } from "../../../../checkers/findings/sentence.ts";
-import { who } from "../../../../checkers/history.ts";
+import { say, token } from "@glomers/checkers/findings";
+import { who } from "@glomers/checkers/history";
 import {
   type Operation,
   ROUNDING,

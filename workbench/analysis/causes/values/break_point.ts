@@ -3,10 +3,7 @@
  *
  * @module
  */
-import {
-  type Cause,
-  type Step,
-} from "../../../../checkers/findings/finding.ts";
+import { type Cause, type Step } from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { JournalView, type Message } from "../journal_view.ts";
 import { Carriers } from "./carriers.ts";

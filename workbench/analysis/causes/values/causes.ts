@@ -5,10 +5,13 @@
  *
  * @module
  */
-import { type Fact } from "../../../../checkers/findings/facts.ts";
-import { type Cause } from "../../../../checkers/findings/finding.ts";
-import { say, token } from "../../../../checkers/findings/sentence.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
+import {
+  type Cause,
+  counted,
+  type Fact,
+  say,
+  token,
+} from "@glomers/checkers/findings";
 import { ROUNDING, type RunDocument } from "../../run/document.ts";
 import {
   mentions,

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { say, token } from "../../../../checkers/findings/sentence.ts";
+import { say, token } from "@glomers/checkers/findings";
 import { type RunDocument } from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";
 import { deliveredFact, readFact } from "../steps.ts";

@@ -3,9 +3,7 @@
  *
  * @module
  */
-import { type Cause } from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
+import { type Cause, counted, say } from "@glomers/checkers/findings";
 import { type Operation, ROUNDING } from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";
 import { deliveredFact } from "../steps.ts";

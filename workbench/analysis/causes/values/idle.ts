@@ -4,8 +4,7 @@
  *
  * @module
  */
-import { say, token } from "../../../../checkers/findings/sentence.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
+import { counted, say, token } from "@glomers/checkers/findings";
 import { ROUNDING } from "../../run/document.ts";
 import { neverSent, serversOf } from "../absence.ts";
 import { JournalView, type Message } from "../journal_view.ts";

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
 import {
+  type Finding,
   say,
   type Sentence,
   token,
-} from "../../../../checkers/findings/sentence.ts";
+} from "@glomers/checkers/findings";
 import { type RunDocument } from "../../run/document.ts";
 import { subjectOf } from "../../run/references.ts";
 import { formatNodes } from "../node_lists.ts";

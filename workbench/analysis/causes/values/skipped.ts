@@ -3,9 +3,7 @@
  *
  * @module
  */
-import { type Step } from "../../../../checkers/findings/finding.ts";
-import { say, token } from "../../../../checkers/findings/sentence.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
+import { counted, say, type Step, token } from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { JournalView, type Message } from "../journal_view.ts";
 import { deliveredStep, outcomeFact, sentFact, sentStep } from "../steps.ts";

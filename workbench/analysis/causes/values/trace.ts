@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Fact } from "../../../../checkers/findings/facts.ts";
+import { type Fact } from "@glomers/checkers/findings";
 import {
   type Fault,
   type Operation,

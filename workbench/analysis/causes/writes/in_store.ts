@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
-import { who } from "../../../../checkers/history.ts";
+import { type Finding, say } from "@glomers/checkers/findings";
+import { who } from "@glomers/checkers/history";
 import { ROUNDING, type RunDocument } from "../../run/document.ts";
 import { operationsOf, outcomeFact } from "../steps.ts";
 import {

@@ -3,10 +3,7 @@
  *
  * @module
  */
-import {
-  type Cause,
-  type Step,
-} from "../../../../checkers/findings/finding.ts";
+import { type Cause, type Step } from "@glomers/checkers/findings";
 
 /** What happened to a write, and the events to add to the timeline. */
 export interface Trace extends Cause {

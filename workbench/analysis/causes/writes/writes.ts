@@ -4,9 +4,13 @@
  *
  * @module
  */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { say, type Sentence } from "../../../../checkers/findings/sentence.ts";
-import { displayValue, nameOf } from "../../../../checkers/findings/words.ts";
+import {
+  displayValue,
+  type Finding,
+  nameOf,
+  say,
+  type Sentence,
+} from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { operationsOf } from "../steps.ts";
 

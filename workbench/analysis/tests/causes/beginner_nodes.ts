@@ -6,7 +6,7 @@ import {
   message,
   type Program,
   RpcError,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { tryToAdd } from "./buggy_nodes.ts";
 
 type Values = Map<unknown, unknown>;

@@ -2,8 +2,8 @@
  * Tests the causes reported for common mistakes in counters, IDs and stores.
  */
 import assert from "node:assert/strict";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { type Program } from "@glomers/maelstrom";
+import { loadWording } from "@glomers/test-support";
 import {
   asynchronousReplicas,
   gossipsTotal,
@@ -18,7 +18,7 @@ import {
   store,
 } from "./beginner_nodes.ts";
 import { idsFrom } from "./buggy_nodes.ts";
-import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
+import { diagnosed } from "@glomers/test-support/runs";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,11 +1,10 @@
 /** Tests that the right cause, or no cause, is reported for each buggy node. */
 import assert from "node:assert/strict";
-import { formatFindings } from "../../../../checkers/findings/text.ts";
-import tellAll from "../../../../lessons/broadcast/1_tell_all.ts";
-import readThenWrite from "../../../../lessons/counter/1_read_then_write.ts";
-import { type Program, RpcError } from "../../../../lib/maelstrom.ts";
-import durableSet from "../../../../dev/test_support/nodes/durable_set.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { formatFindings } from "@glomers/checkers/findings";
+import { readThenWrite, tellAll } from "@glomers/maelstrom/programs";
+import { type Program, RpcError } from "@glomers/maelstrom";
+import { durableSet } from "@glomers/test-support/nodes";
+import { loadWording } from "@glomers/test-support";
 import {
   asksTwice,
   broadcaster,
@@ -22,7 +21,7 @@ import {
   sharesOneKey,
   tryToAdd,
 } from "./buggy_nodes.ts";
-import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
+import { diagnosed } from "@glomers/test-support/runs";
 
 const wording = loadWording(import.meta.url);
 

@@ -9,7 +9,7 @@ import {
   type Program,
   RpcError,
   workloads,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 /** The parts in which broadcast programs differ. */
 export interface BroadcastParts {

@@ -3,9 +3,8 @@
  * teaches.
  */
 import assert from "node:assert/strict";
-import { claimArguments } from "../../../../lessons/lesson.ts";
-import { lessons } from "../../../../lessons/lessons.ts";
-import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
+import { claimArguments, lessons } from "@glomers/maelstrom/lessons";
+import { diagnosed } from "@glomers/test-support/runs";
 
 /** The first cause of each failing claim. */
 const expected: Readonly<Record<string, readonly string[]>> = {

@@ -2,17 +2,19 @@
  * Tests the detection of requests that are retried before their reply arrives.
  */
 import assert from "node:assert/strict";
-import broadcast from "../../../../broadcast.ts";
-import untilHeard from "../../../../lessons/broadcast/2_until_heard.ts";
-import compareAndSet from "../../../../lessons/counter/2_compare_and_set.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
+import {
+  broadcast,
+  compareAndSet,
+  untilHeard,
+} from "@glomers/maelstrom/programs";
+import { type Program } from "@glomers/maelstrom";
 import {
   describeEarlyRetries,
   findEarlyRetries,
 } from "../../causes/early_retries.ts";
 import { type Messages } from "../../run/document.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
-import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
+import { loadWording } from "@glomers/test-support";
+import { diagnosed } from "@glomers/test-support/runs";
 
 const wording = loadWording(import.meta.url);
 

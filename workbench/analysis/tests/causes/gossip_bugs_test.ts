@@ -2,9 +2,9 @@
  * Tests the causes reported for common mistakes in broadcast and g-set nodes.
  */
 import assert from "node:assert/strict";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
-import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
+import { type Program } from "@glomers/maelstrom";
+import { loadWording } from "@glomers/test-support";
+import { diagnosed } from "@glomers/test-support/runs";
 import { batcher, flooder } from "./gossip_nodes.ts";
 
 const wording = loadWording(import.meta.url);

@@ -8,7 +8,7 @@ import {
   json,
   message,
   type Program,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 type Topology = Readonly<Record<string, readonly string[]>>;
 

@@ -1,24 +1,15 @@
 /** Tests the timelines and causes of lost values and of the slowest value. */
 import assert from "node:assert/strict";
-import broadcast from "../../../../broadcast.ts";
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { formatFindings } from "../../../../checkers/findings/text.ts";
-import {
-  json,
-  message,
-  type Program,
-  workloads,
-} from "../../../../lib/maelstrom.ts";
-import tellAll from "../../../../lessons/broadcast/1_tell_all.ts";
-import untilHeard from "../../../../lessons/broadcast/2_until_heard.ts";
+import { broadcast, tellAll, untilHeard } from "@glomers/maelstrom/programs";
+import { type Finding, formatFindings } from "@glomers/checkers/findings";
+import { json, message, type Program, workloads } from "@glomers/maelstrom";
 import { findingAbout, lostValues } from "../../causes/value_findings.ts";
 import { slowestStory } from "../../causes/slowest.ts";
 import { type RunDocument } from "../../run/document.ts";
-import { type FaultStep } from "../../../cluster/nemeses/fault_script.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
-import { runOf } from "../../../../dev/test_support/runs/documents.ts";
+import { type FaultStep } from "@glomers/cluster/faults";
+import { loadWording } from "@glomers/test-support";
+import { diagnosed, runOf } from "@glomers/test-support/runs";
 import { awaitsForever, broadcaster } from "./buggy_nodes.ts";
-import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,11 +1,11 @@
 import { operationPositions, subjectOf } from "../../run/references.ts";
-import { findingOf } from "../../../../dev/test_support/runs/documents.ts";
+import { findingOf } from "@glomers/test-support/runs";
 import assert from "node:assert/strict";
 import { compose, type RunResults } from "../../run/compose.ts";
-import { type Op, type OpType } from "../../../../checkers/history.ts";
+import { type Op, type OpType } from "@glomers/checkers/history";
 import { Recording } from "../../run/recording.ts";
-import { bandsOf } from "../../../viewer/diagram/bands.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { bandsOf } from "@glomers/viewer/playback";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

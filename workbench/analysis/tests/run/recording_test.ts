@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { type Fate, fates } from "../../run/document.ts";
 import { pack, unpack } from "../../run/pack.ts";
 import { compose } from "../../run/compose.ts";
-import { type Op } from "../../../../checkers/history.ts";
+import { type Op } from "@glomers/checkers/history";
 import { Recording } from "../../run/recording.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { pack, unpack } from "../../run/pack.ts";
 import { messagePosition } from "../../run/references.ts";
-import { runOf } from "../../../../dev/test_support/runs/documents.ts";
+import { runOf } from "@glomers/test-support/runs";
 
 const row = { from: "n0", to: "n1", sent: 1, ended: 2, body: { type: "a" } };
 

@@ -1,22 +1,22 @@
 import assert from "node:assert/strict";
-import broadcast from "../../../../broadcast.ts";
+import { broadcast } from "@glomers/maelstrom/programs";
 import {
   array,
   integer,
   message,
   type Node,
   type Program,
-} from "../../../../lib/maelstrom.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
-import { pack, unpack } from "../../../analysis/run/pack.ts";
+} from "@glomers/maelstrom";
+import { type RunDocument } from "../../run/document.ts";
+import { pack, unpack } from "../../run/pack.ts";
 import {
   slowest,
   sortBySeverity,
   spreadOfValues,
   type SpreadValue,
-} from "../../../analysis/values/spread.ts";
-import forgetful from "../../../../dev/test_support/nodes/forgetful.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
+} from "../../values/spread.ts";
+import { forgetful } from "@glomers/test-support/nodes";
+import { simulated } from "@glomers/test-support/runs";
 
 const load = "-w broadcast --node-count 3 --rate 20 --time-limit 6 --seed 1";
 

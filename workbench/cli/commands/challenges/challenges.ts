@@ -4,19 +4,18 @@
  * @module
  */
 import { join, relative, resolve } from "node:path";
-import { counted } from "../../../../checkers/findings/words.ts";
 import {
+  counted,
   findingToJson,
   formatFindings,
-} from "../../../../checkers/findings/text.ts";
-import { formatMaelstromVerdict, worst } from "../../../../checkers/result.ts";
-import { quoted } from "../../../flags/flags.ts";
-import { divert, indent, printTrusted, say } from "../../../terminal/print.ts";
-import { calledAs } from "../../../flags/called_as.ts";
-import { pathArgument } from "../../../cluster/run/path_argument.ts";
-import { runTest } from "../../../store/run.ts";
-import { runMaelstrom } from "../../../store/maelstrom_results.ts";
-import { notesOf } from "../../../cluster/run/test_result.ts";
+} from "@glomers/checkers/findings";
+import { formatMaelstromVerdict, worst } from "@glomers/checkers/history";
+import { pathArgument, quoted } from "@glomers/flags";
+import { divert, indent, printTrusted, say } from "@glomers/terminal";
+import { calledAs, type CommandModule } from "@glomers/flags/command";
+import { runTest } from "@glomers/store/run";
+import { runMaelstrom } from "@glomers/store/maelstrom";
+import { notesOf } from "@glomers/cluster";
 import {
   beyond,
   type Challenge,
@@ -24,8 +23,7 @@ import {
   label,
   testArguments,
   timeLimit,
-} from "../../../cluster/workloads/challenges.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+} from "@glomers/cluster/workloads";
 import { ReportQueue } from "../../report_queue.ts";
 import { prepareOutput, printResult } from "../../terminal/output.ts";
 import { formatNotes } from "../../terminal/run_text.ts";

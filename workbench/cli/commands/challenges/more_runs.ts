@@ -6,16 +6,15 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { quoted } from "../../../flags/flags.ts";
-import { isCompiled } from "../../../cluster/nodes/executable.ts";
-import { calledAs } from "../../../flags/called_as.ts";
-import { pathArgument } from "../../../cluster/run/path_argument.ts";
+import { pathArgument, quoted } from "@glomers/flags";
+import { isCompiled } from "@glomers/cluster/system";
+import { calledAs } from "@glomers/flags/command";
 import {
   type Challenge,
   type Pace,
   runArguments,
   searchArguments,
-} from "../../../cluster/workloads/challenges.ts";
+} from "@glomers/cluster/workloads";
 import { isFile } from "../../given_file.ts";
 import { CAN_TRACE, chooseHost } from "../simulate/choose_host.ts";
 import { SUGGESTED_TRACED_SEEDS } from "../simulate/options.ts";

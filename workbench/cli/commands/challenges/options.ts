@@ -6,31 +6,32 @@
  */
 import { delimiter, join } from "node:path";
 import {
+  closest,
   number,
   optional,
   text,
   toggle,
   UsageError,
-} from "../../../flags/flags.ts";
+} from "@glomers/flags";
 import {
   acceptedNames,
   Arguments,
+  calledAs,
   type Command,
   commandArgumentsOf,
-} from "../../../flags/arguments.ts";
-import { closest } from "../../../flags/closest.ts";
-import { calledAs, isOneProgram } from "../../../flags/called_as.ts";
+  isOneProgram,
+} from "@glomers/flags/command";
 import {
   maelstromVerdictFlag,
   workloadFlagNamed,
-} from "../../../cluster/run/run_flags.ts";
+} from "@glomers/cluster/options";
 import {
   beyond,
   type Challenge,
   challenges,
   type Pace,
   select,
-} from "../../../cluster/workloads/challenges.ts";
+} from "@glomers/cluster/workloads";
 import {
   exerciseCommands,
   maintainerCommands,

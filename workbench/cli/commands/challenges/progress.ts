@@ -8,9 +8,9 @@ import {
   label,
   type Pace,
   timeLimit,
-} from "../../../cluster/workloads/challenges.ts";
+} from "@glomers/cluster/workloads";
 import { type OutputOptions } from "../../terminal/output.ts";
-import { writeTrusted } from "../../../terminal/standard_streams.ts";
+import { writeTrusted } from "@glomers/terminal/streams";
 import { type Line, paint } from "./table.ts";
 
 /**

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { verdictName } from "../../../../checkers/result.ts";
+import { verdictName } from "@glomers/checkers/history";
 import { styleText } from "node:util";
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { aligned } from "../../../terminal/table.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { aligned } from "@glomers/terminal";
 import {
   type Challenge,
   compare,
   type Comparison,
   label,
   type Summary,
-} from "../../../cluster/workloads/challenges.ts";
+} from "@glomers/cluster/workloads";
 
 /**
  * The result of running a challenge. `findings` is absent if Maelstrom ran the

@@ -3,34 +3,36 @@
  *
  * @module
  */
-import { reported } from "../../../../checkers/findings/stories.ts";
-import { relative } from "node:path";
 import {
   findingToJson,
   formatFindings,
-} from "../../../../checkers/findings/text.ts";
+  reported,
+} from "@glomers/checkers/findings";
+import { relative } from "node:path";
 import {
   anomalyTypes,
   explainedTypes,
   formatMaelstromVerdict,
+  type History,
   toStoredResult,
   type Validity,
   verdictName,
   worst,
-} from "../../../../checkers/result.ts";
-import { withFileLines } from "../../../../checkers/formats/merge.ts";
+} from "@glomers/checkers/history";
 import {
   type FilePart,
   readRecords,
-} from "../../../../checkers/formats/read.ts";
-import { list } from "../../../flags/flags.ts";
+  withFileLines,
+} from "@glomers/checkers/files";
+import { type CompactHistory } from "@glomers/checkers/encoding";
+import { list } from "@glomers/flags";
 import { ReportQueue } from "../../report_queue.ts";
 import {
   prepareOutput,
   printResult,
   type Summary,
 } from "../../terminal/output.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+import { type CommandModule } from "@glomers/flags/command";
 import { exitCode } from "../../exit_code.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { usageOfModels } from "./usage.ts";
@@ -42,24 +44,20 @@ import {
 import {
   showActivity,
   startActivityLine,
-} from "../../../terminal/activity_line.ts";
-import { StatusLine } from "../../../terminal/status_line.ts";
-import { RunError } from "../../../cluster/nodes/node_host.ts";
-import { type History } from "../../../../checkers/history.ts";
-import { Store } from "../../../store/store.ts";
+  StatusLine,
+} from "@glomers/terminal/streams";
+import { type TestResult } from "@glomers/cluster";
+import { RunError } from "@glomers/cluster/errors";
+import { Store } from "@glomers/store";
 import {
   type Judge,
-  type ModelOptions,
-} from "../../../../checkers/models/definition.ts";
-import {
   judgePrepared,
+  judgeStandard,
+  type ModelOptions,
   prepare,
   type Prepared,
-} from "../../../../checkers/models/pipeline.ts";
-import { judgeStandard } from "../../../../checkers/models/standard_pipeline.ts";
-import { type CompactHistory } from "../../../../checkers/compact/compact_history.ts";
-import { type Recording } from "../../../../checkers/normalize/records/interpret.ts";
-import { type TestResult } from "../../../cluster/run/test_result.ts";
+  type Recording,
+} from "@glomers/checkers/pipeline";
 import { chooseModel } from "./choose_model.ts";
 import { collectGarbageIfLong } from "./collect_garbage.ts";
 import { dryRun } from "./dry_run.ts";
@@ -79,7 +77,7 @@ import {
   type Source,
 } from "./source.ts";
 import { formatOutcomes, type Verdict, verdictOn } from "./verdict.ts";
-import { indent, print, say } from "../../../terminal/print.ts";
+import { indent, print, say } from "@glomers/terminal";
 
 export const command: CommandModule = {
   syntax: checkSyntax,
@@ -362,7 +360,7 @@ async function checkLoaded(loaded: Loaded): Promise<Checked> {
 }
 
 /** Imports the verdict on a stored run, which depends on the whole cluster. */
-const loadRunVerdict = () => import("../../../cluster/run/verdict.ts");
+const loadRunVerdict = () => import("@glomers/cluster/simulation");
 
 /**
  * Returns the model's options. Flags override the options of the recorded run.

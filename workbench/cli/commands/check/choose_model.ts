@@ -3,18 +3,21 @@
  *
  * @module
  */
-import { fold } from "../../../../checkers/formats/field_names.ts";
-import { HistoryError } from "../../../../checkers/formats/format.ts";
-import { normalizeFor } from "../../../../checkers/models/pipeline.ts";
-import { type Recording } from "../../../../checkers/normalize/records/interpret.ts";
-import { NEMESIS } from "../../../../checkers/history.ts";
-import { guessModel, SAMPLE_SIZE } from "../../../../checkers/models/guess.ts";
-import { type Judge } from "../../../../checkers/models/definition.ts";
-import { judges } from "../../../../checkers/models/by_name.ts";
-import { asFlags } from "../../../../checkers/normalize/mapping.ts";
-import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
-import { namesOf } from "../../../../checkers/normalize/rules/function_names.ts";
-import { isModulePath } from "../../../cluster/user_file.ts";
+import { fold } from "@glomers/checkers/files";
+import { HistoryError } from "@glomers/checkers/encoding";
+import {
+  asFlags,
+  eventsOf,
+  guessModel,
+  type Judge,
+  judges,
+  namesOf,
+  normalizeFor,
+  type Recording,
+  SAMPLE_SIZE,
+} from "@glomers/checkers/pipeline";
+import { NEMESIS } from "@glomers/checkers/history";
+import { isModulePath } from "@glomers/cluster/options";
 import { workloadNamed } from "./options.ts";
 import { type Source } from "./source.ts";
 import { judgeNamed } from "./workload_models.ts";
@@ -53,7 +56,7 @@ export async function findModel(
     const { workload } = run.options;
     if (isModulePath(workload)) {
       const { loadWorkload } = await import(
-        "../../../cluster/workloads/load.ts"
+        "@glomers/cluster/user-modules"
       );
       await loadWorkload(workload);
     }

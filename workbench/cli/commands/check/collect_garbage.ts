@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type History } from "../../../../checkers/history.ts";
+import { type History } from "@glomers/checkers/history";
 
 /** The number of events from which a collection is worth its time. */
 const MIN_EVENTS = 1_000_000;

@@ -5,20 +5,16 @@
  */
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type Converter } from "../../../../checkers/formats/convert.ts";
+import { type Converter, type Role } from "@glomers/checkers/files";
+import { type Fields, HistoryError } from "@glomers/checkers/encoding";
 import {
-  type Fields,
-  HistoryError,
-} from "../../../../checkers/formats/format.ts";
-import { Assumptions } from "../../../../checkers/normalize/assumptions.ts";
-import { Mapping } from "../../../../checkers/normalize/mapping.ts";
-import { Decoder } from "../../../../checkers/normalize/records/decoder.ts";
-import {
+  Assumptions,
+  Decoder,
   fieldOf,
+  Mapping,
   type Parts,
-} from "../../../../checkers/normalize/records/parts.ts";
-import { type Role } from "../../../../checkers/formats/field_names.ts";
-import { stringifyJson } from "../../../../checkers/util/json.ts";
+} from "@glomers/checkers/pipeline";
+import { stringifyJson } from "@glomers/checkers/util";
 
 /**
  * Imports a converter. Its errors gain the position in the converter's file.
@@ -26,7 +22,7 @@ import { stringifyJson } from "../../../../checkers/util/json.ts";
  * @throws {RunError} if the file cannot be used
  */
 export async function loadConverter(file: string): Promise<Converter> {
-  const { loadUserModule } = await import("../../../cluster/user_module.ts");
+  const { loadUserModule } = await import("@glomers/cluster/user-modules");
   const path = resolve(file);
   const convert = await loadUserModule(path, {
     flag: "convert",

@@ -6,13 +6,10 @@
  * @module
  */
 import { pathToFileURL } from "node:url";
-import { looksKeyed } from "../../../../checkers/linearizability/calls.ts";
-import { checkLinearizability } from "../../../../checkers/linearizability/check.ts";
-import { type Model } from "../../../../checkers/linearizability/model.ts";
-import { RunError } from "../../../cluster/nodes/node_host.ts";
-import { objectsWith } from "../../../cluster/user_file.ts";
-import { Choices } from "../../../cluster/choices.ts";
-import { type Judge } from "../../../../checkers/models/definition.ts";
+import { type Judge, looksKeyed } from "@glomers/checkers/pipeline";
+import { checkLinearizability, type Model } from "@glomers/checkers/workloads";
+import { RunError } from "@glomers/cluster/errors";
+import { Choices, objectsWith } from "@glomers/cluster/options";
 
 /** The models that `--model` has loaded from files. */
 export const customModels = new Choices<Judge, Model<unknown>>({}, {

@@ -4,16 +4,16 @@
  *
  * @module
  */
-import { show } from "../../../../checkers/formats/format.ts";
+import { withFileLines } from "@glomers/checkers/files";
+import { show } from "@glomers/checkers/encoding";
 import {
+  eventsOf,
   type Inspection,
   inspectionOf,
-} from "../../../../checkers/models/inspection.ts";
-import { normalizeFor } from "../../../../checkers/models/pipeline.ts";
-import { withFileLines } from "../../../../checkers/formats/merge.ts";
-import { stringifyJson } from "../../../../checkers/util/json.ts";
-import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
-import { print, say } from "../../../terminal/print.ts";
+  normalizeFor,
+} from "@glomers/checkers/pipeline";
+import { stringifyJson } from "@glomers/checkers/util";
+import { print, say } from "@glomers/terminal";
 import { findModel, whyNoModel } from "./choose_model.ts";
 import { type CheckOptions } from "./options.ts";
 import { historiesOf, readSource } from "./source.ts";

@@ -3,10 +3,8 @@
  *
  * @module
  */
-import { didYouMean } from "../../../flags/closest.ts";
-import { resolve } from "node:path";
-import { Arguments, type Command } from "../../../flags/arguments.ts";
 import {
+  didYouMean,
   type Flag,
   type Flags,
   oneOf,
@@ -14,24 +12,26 @@ import {
   text,
   toggle,
   UsageError,
-} from "../../../flags/flags.ts";
-import { formats } from "../../../../checkers/formats/read.ts";
-import { textLines } from "../../../../checkers/formats/text_lines.ts";
-import { Mapping } from "../../../../checkers/normalize/mapping.ts";
+} from "@glomers/flags";
+import { resolve } from "node:path";
+import { Arguments, type Command } from "@glomers/flags/command";
+import { formats, textLines } from "@glomers/checkers/files";
+import {
+  type Judge,
+  judges,
+  knownModel,
+  Mapping,
+  type ModelOptions,
+} from "@glomers/checkers/pipeline";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { loadCustomWorkload } from "../../custom_workload.ts";
 import {
   flagTextIn,
+  isModulePath,
   maelstromVerdictFlag,
   workloadIn,
-} from "../../../cluster/run/run_flags.ts";
-import { isModulePath } from "../../../cluster/user_file.ts";
-import {
-  type Judge,
-  type ModelOptions,
-} from "../../../../checkers/models/definition.ts";
-import { workloadSpecs } from "../../../cluster/workloads/mod.ts";
-import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
+} from "@glomers/cluster/options";
+import { workloadSpecs } from "@glomers/cluster/workloads";
 import { customModels } from "./custom_model.ts";
 import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";
 
@@ -175,7 +175,7 @@ export async function loadCustomChecker(
 export async function loadCustomModel(args: readonly string[]): Promise<void> {
   const model = flagTextIn(args, "model");
   if (model !== undefined && isModulePath(model)) {
-    const { loadChoice } = await import("../../../cluster/user_module.ts");
+    const { loadChoice } = await import("@glomers/cluster/user-modules");
     await loadChoice(customModels, resolve(model));
   }
 }

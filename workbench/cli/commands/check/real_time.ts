@@ -4,12 +4,9 @@
  *
  * @module
  */
-import { type History } from "../../../../checkers/history.ts";
-import {
-  type Judge,
-  type ModelOptions,
-} from "../../../../checkers/models/definition.ts";
-import { plain } from "../../../../checkers/findings/sentence.ts";
+import { type History } from "@glomers/checkers/history";
+import { type Judge, type ModelOptions } from "@glomers/checkers/pipeline";
+import { plain } from "@glomers/checkers/findings";
 
 /**
  * The size limit, in events, for the second check of a history. That check

@@ -6,48 +6,44 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { messageOf } from "../../../../lib/errors.ts";
-import { RunError } from "../../../cluster/nodes/node_host.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { type TestResult } from "@glomers/cluster";
+import { RunError } from "@glomers/cluster/errors";
 import {
   type Chunks,
+  convertRecords,
   type FilePart,
   type FormatInfo,
+  mergeRecords,
   readRecords,
   type Records,
-} from "../../../../checkers/formats/read.ts";
-import { HistoryError } from "../../../../checkers/formats/format.ts";
-import { convertRecords } from "../../../../checkers/formats/convert.ts";
-import {
-  mergeRecords,
   withFileLines,
-} from "../../../../checkers/formats/merge.ts";
-import { quoted } from "../../../flags/flags.ts";
-import { calledAs } from "../../../flags/called_as.ts";
+} from "@glomers/checkers/files";
+import { HistoryError } from "@glomers/checkers/encoding";
+import { quoted } from "@glomers/flags";
+import { calledAs } from "@glomers/flags/command";
 import { loadConverter } from "./converter.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
-import { eventsOf } from "../../../../checkers/normalize/read_history.ts";
+import { counted } from "@glomers/checkers/findings";
 import {
+  eventsOf,
   interpret,
   type Interpretation,
-  type Recording,
-} from "../../../../checkers/normalize/records/interpret.ts";
-import {
+  type Judge,
   readStandard,
-} from "../../../../checkers/normalize/standard/read_standard.ts";
-import { type StandardHistory } from "../../../../checkers/normalize/standard/standard_registers.ts";
-import { type Judge } from "../../../../checkers/models/definition.ts";
-import { parseJson } from "../../../../checkers/util/json.ts";
-import { type JepsenSetup } from "../../../store/jepsen_run.ts";
+  type Recording,
+  type StandardHistory,
+} from "@glomers/checkers/pipeline";
+import { parseJson } from "@glomers/checkers/util";
+import { type JepsenSetup } from "@glomers/store/jepsen";
 import { fileChunks } from "./file_chunks.ts";
-import { authorOf } from "../../../store/run_folder.ts";
 import {
+  authorOf,
   describeTruncation,
   type Stored,
   storedOptions,
   storedResults,
-} from "../../../store/stored_formats.ts";
-import { type RunOptions } from "../../../cluster/run_options.ts";
-import { type TestResult } from "../../../cluster/run/test_result.ts";
+} from "@glomers/store";
+import { type RunOptions } from "@glomers/cluster/options";
 
 /** A run that the workbench stored. */
 export interface WorkbenchRun {
@@ -167,7 +163,7 @@ export async function readSource(
     );
   }
   // Imported on demand, because it depends on much of the viewer.
-  const { readJepsenSetup } = await import("../../../store/jepsen_run.ts");
+  const { readJepsenSetup } = await import("@glomers/store/jepsen");
   const setup = readJepsenSetup(name);
   return { ...await readFiles([file], reading), name, setup };
 }

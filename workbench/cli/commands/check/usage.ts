@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { formatFlagRows, formatHelpRow } from "../../../flags/arguments.ts";
-import { judges } from "../../../../checkers/models/by_name.ts";
+import { formatFlagRows, formatHelpRow } from "@glomers/flags/command";
+import { judges } from "@glomers/checkers/pipeline";
 import { modelFlags, ownersOf } from "./options.ts";
 
 /** Formats the models and their flags for the help. */

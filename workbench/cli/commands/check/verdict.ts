@@ -3,26 +3,23 @@
  *
  * @module
  */
-import { CompactHistory } from "../../../../checkers/compact/compact_history.ts";
-import { findingsOf } from "../../../../checkers/findings/from_prose.ts";
+import { CompactHistory } from "@glomers/checkers/encoding";
 import {
+  findingsOf,
   type Reported,
   reported,
-} from "../../../../checkers/findings/stories.ts";
+} from "@glomers/checkers/findings";
 import {
   asMaelstrom,
   type CheckResult,
+  type History,
   type MaelstromVerdict,
   type Quantiles,
   quantiles,
   type Validity,
-} from "../../../../checkers/result.ts";
-import { latenciesOf } from "../../../../checkers/run/latencies.ts";
-import { type History } from "../../../../checkers/history.ts";
-import {
-  countOutcomes,
-  type OutcomeCounts,
-} from "../../../../checkers/models/outcome_counts.ts";
+} from "@glomers/checkers/history";
+import { latenciesOf } from "@glomers/checkers/run";
+import { countOutcomes, type OutcomeCounts } from "@glomers/checkers/pipeline";
 
 /** The verdict on a history, with its findings and statistics. */
 export interface Verdict extends Reported {

@@ -3,18 +3,21 @@
  *
  * @module
  */
-import { Random } from "../../../cluster/clock/random.ts";
-import { knownWorkload } from "../../../cluster/workloads/by_name.ts";
-import { workloadSpecs } from "../../../cluster/workloads/mod.ts";
-import { type Workload } from "../../../cluster/workloads/workload.ts";
-import { type Judge } from "../../../../checkers/models/definition.ts";
-import { judges, knownModel } from "../../../../checkers/models/by_name.ts";
+import { Random } from "@glomers/cluster";
 import {
-  casRegister as casRegisterSchema,
-  listAppend as listAppendSchema,
-  rwRegister as rwRegisterSchema,
-} from "../../../../checkers/models/schemas.ts";
-import { type Schema } from "../../../../checkers/normalize/schema.ts";
+  knownWorkload,
+  type Workload,
+  workloadSpecs,
+} from "@glomers/cluster/workloads";
+import {
+  casRegisterSchema,
+  type Judge,
+  judges,
+  knownModel,
+  listAppendSchema,
+  rwRegisterSchema,
+  type Schema,
+} from "@glomers/checkers/pipeline";
 
 /** Returns the checks of a workload, given its name or file. */
 export function judgeOfWorkload(name: string): Judge | undefined {

@@ -4,12 +4,9 @@
  *
  * @module
  */
-import { toggle } from "../../../flags/flags.ts";
-import {
-  RunError,
-  UnsupportedError,
-} from "../../../cluster/nodes/node_host.ts";
-import { indent, say } from "../../../terminal/print.ts";
+import { toggle } from "@glomers/flags";
+import { RunError, UnsupportedError } from "@glomers/cluster/errors";
+import { indent, say } from "@glomers/terminal";
 import { buildNode } from "../../project/build_node.ts";
 import { type Project } from "../../project/project.ts";
 import { type CheckSettings } from "./failed_run.ts";

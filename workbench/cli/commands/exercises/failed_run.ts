@@ -5,9 +5,9 @@
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { formatFindings } from "../../../../checkers/findings/text.ts";
-import { indent, say } from "../../../terminal/print.ts";
-import { notesOf, type TestResult } from "../../../cluster/run/test_result.ts";
+import { formatFindings } from "@glomers/checkers/findings";
+import { indent, say } from "@glomers/terminal";
+import { notesOf, type TestResult } from "@glomers/cluster";
 import { ReportQueue } from "../../report_queue.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { row } from "../../terminal/summary.ts";

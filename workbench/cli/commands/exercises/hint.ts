@@ -3,10 +3,13 @@
  *
  * @module
  */
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { say } from "../../../terminal/print.ts";
-import { Arguments, type Command } from "../../../flags/arguments.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import { say } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
 import { Project } from "../../project/project.ts";
 import { selectStage } from "./select_stage.ts";
 import {

@@ -5,14 +5,15 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { normalize, relative, resolve } from "node:path";
-import { didYouMean } from "../../../flags/closest.ts";
-import { quoted, UsageError } from "../../../flags/flags.ts";
-import { messageOf } from "../../../../lib/errors.ts";
-import { RunError } from "../../../cluster/nodes/node_host.ts";
-import { say, warn } from "../../../terminal/print.ts";
-import { Arguments, type Command } from "../../../flags/arguments.ts";
-import { pathArgument } from "../../../cluster/run/path_argument.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+import { didYouMean, pathArgument, quoted, UsageError } from "@glomers/flags";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { RunError } from "@glomers/cluster/errors";
+import { say, warn } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
 import { createProject } from "../../project/create_project.ts";
 import { calledFrom } from "../../project/invocation.ts";
 import {

@@ -6,13 +6,12 @@
  */
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { type Figures, type Stage } from "../../../../exercises/exercise.ts";
-import { formatFaultScript } from "../../../cluster/nemeses/fault_script.ts";
-import { say } from "../../../terminal/print.ts";
-import { exceededLimits } from "../../../search/exercises/stage_figures.ts";
-import { withWorstCase } from "../../../search/exercises/worst_case.ts";
-import { testCommandFor } from "../../../cluster/run/run_flags.ts";
-import { type TestResult } from "../../../cluster/run/test_result.ts";
+import { type Figures, type Stage } from "@glomers/maelstrom/exercises";
+import { formatFaultScript } from "@glomers/cluster/faults";
+import { say } from "@glomers/terminal";
+import { exceededLimits, withWorstCase } from "@glomers/search/exercises";
+import { testCommandFor } from "@glomers/cluster/options";
+import { type TestResult } from "@glomers/cluster";
 import { checkExecutable } from "../simulate/check_executable.ts";
 import {
   parseTestOptions,

@@ -3,9 +3,12 @@
  *
  * @module
  */
-import { UsageError } from "../../../flags/flags.ts";
-import { type Exercise, type Stage } from "../../../../exercises/exercise.ts";
-import { exercises } from "../../../../exercises/exercises.ts";
+import { UsageError } from "@glomers/flags";
+import {
+  type Exercise,
+  exercises,
+  type Stage,
+} from "@glomers/maelstrom/exercises";
 import { type Project } from "../../project/project.ts";
 
 /** A stage and the exercise that it belongs to. */

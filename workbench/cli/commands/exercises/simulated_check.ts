@@ -3,19 +3,19 @@
  *
  * @module
  */
-import { formatFindings } from "../../../../checkers/findings/text.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { say } from "../../../terminal/print.ts";
-import { checkStage } from "../../../search/exercises/check_stage.ts";
-import { type StageResult } from "../../../search/exercises/stage_result.ts";
-import { commandFor, wordsFor } from "../../../cluster/run/run_flags.ts";
-import { REPLAY_DIFFERS } from "../../../search/confirm_failure.ts";
-import { NOT_DETERMINISTIC } from "../../../search/describe.ts";
-import { ignoringLimits } from "../../../search/confirm_failure.ts";
-import { SeedPool } from "../../../search/seed_pool.ts";
-import { type Failure } from "../../../search/shrinker.ts";
-import { type TestResult } from "../../../cluster/run/test_result.ts";
+import { counted, formatFindings } from "@glomers/checkers/findings";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import { say } from "@glomers/terminal";
+import { checkStage, type StageResult } from "@glomers/search/exercises";
+import { commandFor, wordsFor } from "@glomers/cluster/options";
+import {
+  ignoringLimits,
+  NOT_DETERMINISTIC,
+  REPLAY_DIFFERS,
+  SeedPool,
+} from "@glomers/search/pool";
+import { type Failure } from "@glomers/search";
+import { type TestResult } from "@glomers/cluster";
 import { type RunAdvice } from "../../print_run.ts";
 import { row } from "../../terminal/summary.ts";
 import { SEED_TIMEOUT } from "../simulate/options.ts";

@@ -6,13 +6,16 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { toggle } from "../../../flags/flags.ts";
-import { type Exercise } from "../../../../exercises/exercise.ts";
-import { lessons } from "../../../../lessons/lessons.ts";
-import { say } from "../../../terminal/print.ts";
-import { Arguments, type Command } from "../../../flags/arguments.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
-import { INSTALLATION } from "../../../bundles/installation.ts";
+import { toggle } from "@glomers/flags";
+import { type Exercise } from "@glomers/maelstrom/exercises";
+import { lessons } from "@glomers/maelstrom/lessons";
+import { say } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import { Project } from "../../project/project.ts";
 import { type Selection, selectStage } from "./select_stage.ts";
 import { formatSuggestions, wrap } from "./stage_text.ts";

@@ -7,8 +7,8 @@ import {
   acceptedNames,
   Arguments,
   type Command,
-} from "../../../flags/arguments.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+  type CommandModule,
+} from "@glomers/flags/command";
 import { Project } from "../../project/project.ts";
 import { challengeSyntax } from "../challenges/options.ts";
 import { attemptFlags, attemptStage } from "./attempt.ts";

@@ -3,12 +3,14 @@
  *
  * @module
  */
-import { plain } from "../../../../checkers/findings/sentence.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
-import { say } from "../../../terminal/print.ts";
-import { type StageResult } from "../../../search/exercises/stage_result.ts";
-import { formatBar, LINE_INTERVAL } from "../../../terminal/progress.ts";
-import { StatusLine } from "../../../terminal/status_line.ts";
+import { counted, plain } from "@glomers/checkers/findings";
+import { say } from "@glomers/terminal";
+import { type StageResult } from "@glomers/search/exercises";
+import {
+  formatBar,
+  LINE_INTERVAL,
+  StatusLine,
+} from "@glomers/terminal/streams";
 
 /**
  * Draws a status line if stderr is a terminal, and otherwise prints a line

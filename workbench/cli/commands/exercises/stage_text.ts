@@ -3,16 +3,15 @@
  *
  * @module
  */
-import { counted } from "../../../../checkers/findings/words.ts";
+import { counted } from "@glomers/checkers/findings";
 import {
   type Figures,
   type Request,
   type Stage,
-} from "../../../../exercises/exercise.ts";
-import { seedCount } from "../../../search/exercises/check_stage.ts";
-import { calledAs } from "../../../flags/called_as.ts";
-import { indent } from "../../../terminal/print.ts";
-import { aligned } from "../../../terminal/table.ts";
+} from "@glomers/maelstrom/exercises";
+import { seedCount } from "@glomers/search/exercises";
+import { calledAs } from "@glomers/flags/command";
+import { aligned, indent } from "@glomers/terminal";
 import { type Project } from "../../project/project.ts";
 import { type Selection } from "./select_stage.ts";
 

@@ -4,13 +4,15 @@
  *
  * @module
  */
-import { counted } from "../../../../checkers/findings/words.ts";
-import { toggle, UsageError } from "../../../flags/flags.ts";
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { say } from "../../../terminal/print.ts";
-import { Arguments, type Command } from "../../../flags/arguments.ts";
-import { aligned } from "../../../terminal/table.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+import { counted } from "@glomers/checkers/findings";
+import { toggle, UsageError } from "@glomers/flags";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import { aligned, say } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
 import { Project, type StageProgress } from "../../project/project.ts";
 import { printResult } from "../../terminal/output.ts";
 import { attemptFlags, type AttemptOptions, buildAndCheck } from "./attempt.ts";

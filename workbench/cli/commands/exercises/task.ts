@@ -3,9 +3,12 @@
  *
  * @module
  */
-import { say } from "../../../terminal/print.ts";
-import { Arguments, type Command } from "../../../flags/arguments.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+import { say } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
 import { findProjectRoot } from "../../project/find_project.ts";
 import { Project } from "../../project/project.ts";
 import { selectStage } from "./select_stage.ts";

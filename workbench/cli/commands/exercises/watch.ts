@@ -4,11 +4,14 @@
  *
  * @module
  */
-import { UsageError } from "../../../flags/flags.ts";
-import { RunError } from "../../../cluster/nodes/node_host.ts";
-import { say, warn } from "../../../terminal/print.ts";
-import { Arguments, type Command } from "../../../flags/arguments.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+import { UsageError } from "@glomers/flags";
+import { RunError } from "@glomers/cluster/errors";
+import { say, warn } from "@glomers/terminal";
+import {
+  Arguments,
+  type Command,
+  type CommandModule,
+} from "@glomers/flags/command";
 import { Project } from "../../project/project.ts";
 import {
   fingerprintSources,

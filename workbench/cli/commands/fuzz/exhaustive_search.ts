@@ -3,11 +3,9 @@
  *
  * @module
  */
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { ExhaustiveSearch } from "../../../search/fuzz/exhaustive.ts";
-import { type SearchSpace } from "../../../search/fuzz/search_space.ts";
-import { numberedNodeIds } from "../../../cluster/run/run_flags.ts";
-import { loadWorkload } from "../../../cluster/workloads/load.ts";
+import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
+import { ExhaustiveSearch, type SearchSpace } from "@glomers/search/fuzz";
+import { loadWorkload } from "@glomers/cluster/user-modules";
 import { type FuzzOptions } from "./options.ts";
 import { reportAborted, reportFailure } from "./report_failure.ts";
 import { reportPass } from "./report_pass.ts";

@@ -4,13 +4,12 @@
  * @module
  */
 import {
+  type AffectedMessage,
   describeStep,
   type FaultStep,
-} from "../../../cluster/nemeses/fault_script.ts";
-import { type AffectedMessage } from "../../../cluster/nemeses/run_fault_script.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { displayPath } from "../../../cluster/run/run_flags.ts";
-import { type Failure } from "../../../search/shrinker.ts";
+} from "@glomers/cluster/faults";
+import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
+import { type Failure } from "@glomers/search";
 
 /** The number of steps to print without `--verbose`. */
 const SHOWN_STEPS = 20;

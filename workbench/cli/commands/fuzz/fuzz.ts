@@ -4,11 +4,10 @@
  *
  * @module
  */
-import { UsageError } from "../../../flags/flags.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { displayPath } from "../../../cluster/run/run_flags.ts";
-import { SeedPool } from "../../../search/seed_pool.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+import { UsageError } from "@glomers/flags";
+import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
+import { SeedPool } from "@glomers/search/pool";
+import { type CommandModule } from "@glomers/flags/command";
 import { loadCustomWorkload } from "../../custom_workload.ts";
 import { workloadHelp } from "../../run_command_flags.ts";
 import { prepareOutput } from "../../terminal/output.ts";

@@ -3,22 +3,22 @@
  *
  * @module
  */
-import { number, optional, toggle, UsageError } from "../../../flags/flags.ts";
+import { number, optional, toggle, UsageError } from "@glomers/flags";
 import {
+  type SearchSpace,
   searchSpaceFlags,
   searchSpaceOf,
-} from "../../../search/fuzz/fuzz_flags.ts";
-import { type SearchSpace } from "../../../search/fuzz/search_space.ts";
-import { Arguments, type Command } from "../../../flags/arguments.ts";
+} from "@glomers/search/fuzz";
+import { Arguments, type Command } from "@glomers/flags/command";
 import {
   executable,
   program,
   withWorkload,
   workload,
-} from "../../../cluster/run/run_flags.ts";
-import { type Bounds } from "../../../cluster/run/schedule/explorer.ts";
-import { type Shard } from "../../../search/shards/tally.ts";
-import { workloadSpecs } from "../../../cluster/workloads/mod.ts";
+} from "@glomers/cluster/options";
+import { type Bounds } from "@glomers/cluster/faults";
+import { type Shard } from "@glomers/search/shards";
+import { workloadSpecs } from "@glomers/cluster/workloads";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { runOfProgram } from "../simulate/prepare_program.ts";

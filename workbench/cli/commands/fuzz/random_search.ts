@@ -7,16 +7,13 @@ import {
   Fuzzer,
   type FuzzResult,
   isFailure,
-} from "../../../search/fuzz/fuzzer.ts";
-import { minimize, operationsIn } from "../../../search/fuzz/minimize.ts";
-import { type SearchSpace } from "../../../search/fuzz/search_space.ts";
-import { Statistics } from "../../../search/fuzz/statistics.ts";
-import {
-  ignoringLimits,
-  unknownAtLimit,
-} from "../../../search/confirm_failure.ts";
-import { type SeedRunner } from "../../../search/seeds.ts";
-import { type SeedJob, type Verdict } from "../../../search/verdict.ts";
+  minimize,
+  operationsIn,
+  type SearchSpace,
+  Statistics,
+} from "@glomers/search/fuzz";
+import { ignoringLimits, unknownAtLimit } from "@glomers/search/pool";
+import { type SeedJob, type SeedRunner, type Verdict } from "@glomers/search";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { formatFaults } from "./failure_text.ts";
 import { type FuzzOptions } from "./options.ts";

@@ -3,26 +3,20 @@
  *
  * @module
  */
-import {
-  findingToJson,
-  formatFindings,
-} from "../../../../checkers/findings/text.ts";
-import { quoted } from "../../../flags/flags.ts";
-import { formatFaultScript } from "../../../cluster/nemeses/fault_script.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { commandArgumentsOf } from "../../../flags/arguments.ts";
-import { calledAs } from "../../../flags/called_as.ts";
+import { findingToJson, formatFindings } from "@glomers/checkers/findings";
+import { quoted } from "@glomers/flags";
+import { formatFaultScript } from "@glomers/cluster/faults";
 import {
   commandFor,
   displayPath,
   flagTextIn,
-} from "../../../cluster/run/run_flags.ts";
-import { REPLAY_DIFFERS } from "../../../search/confirm_failure.ts";
-import { NOT_DETERMINISTIC } from "../../../search/describe.ts";
-import { type Failure } from "../../../search/shrinker.ts";
-import { type Verdict } from "../../../search/verdict.ts";
-import { Store } from "../../../store/store.ts";
-import { loadWorkload } from "../../../cluster/workloads/load.ts";
+  type SimulatedRun,
+} from "@glomers/cluster/options";
+import { calledAs, commandArgumentsOf } from "@glomers/flags/command";
+import { NOT_DETERMINISTIC, REPLAY_DIFFERS } from "@glomers/search/pool";
+import { type Failure, type Verdict } from "@glomers/search";
+import { Store } from "@glomers/store";
+import { loadWorkload } from "@glomers/cluster/user-modules";
 import { printRun } from "../../print_run.ts";
 import { printResult } from "../../terminal/output.ts";
 import { fuzzSyntax } from "./options.ts";

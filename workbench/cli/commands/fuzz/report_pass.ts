@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { formatFindings } from "../../../../checkers/findings/text.ts";
+import { formatFindings } from "@glomers/checkers/findings";
 import { exitCode } from "../../exit_code.ts";
-import { type Verdict } from "../../../search/verdict.ts";
+import { type Verdict } from "@glomers/search";
 import { printResult } from "../../terminal/output.ts";
 import { type Discovery } from "./report_failure.ts";
 import { type SearchContext } from "./search_context.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type SeedPoolOptions } from "../../../search/seed_pool.ts";
-import { type SeedRunner } from "../../../search/seeds.ts";
+import { type SeedPoolOptions } from "@glomers/search/pool";
+import { type SeedRunner } from "@glomers/search";
 import { type FuzzOptions } from "./options.ts";
 
 /** The options of a search, and the means to run it. */

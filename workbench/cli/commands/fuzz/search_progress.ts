@@ -3,9 +3,12 @@
  *
  * @module
  */
-import { say } from "../../../terminal/print.ts";
-import { formatBar, LINE_INTERVAL } from "../../../terminal/progress.ts";
-import { StatusLine } from "../../../terminal/status_line.ts";
+import { say } from "@glomers/terminal";
+import {
+  formatBar,
+  LINE_INTERVAL,
+  StatusLine,
+} from "@glomers/terminal/streams";
 import { type FuzzOptions } from "./options.ts";
 
 /** The interval between updates of the status line, in ms. */

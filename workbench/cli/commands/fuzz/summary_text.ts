@@ -3,11 +3,10 @@
  *
  * @module
  */
-import { plain } from "../../../../checkers/findings/sentence.ts";
-import { type Level } from "../../../search/fuzz/exhaustive.ts";
-import { type Range, type Totals } from "../../../search/fuzz/statistics.ts";
-import { type Bounds } from "../../../cluster/run/schedule/explorer.ts";
-import { type Verdict } from "../../../search/verdict.ts";
+import { plain } from "@glomers/checkers/findings";
+import { type Level, type Range, type Totals } from "@glomers/search/fuzz";
+import { type Bounds } from "@glomers/cluster/faults";
+import { type Verdict } from "@glomers/search";
 import { row } from "../../terminal/summary.ts";
 
 /** Formats a count with thousands separators and its noun: `1,200 runs`. */

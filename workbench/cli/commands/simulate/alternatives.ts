@@ -4,13 +4,13 @@
  * @module
  */
 import { resolve } from "node:path";
-import { type RunOptions } from "../../../cluster/run_options.ts";
-import { Arguments, argumentsFor } from "../../../flags/arguments.ts";
 import {
+  type RunOptions,
   simulateCommandFor,
   testCommandFor,
   virtualTimeFlags,
-} from "../../../cluster/run/run_flags.ts";
+} from "@glomers/cluster/options";
+import { Arguments, argumentsFor } from "@glomers/flags/command";
 import { reportFlags } from "../../terminal/output.ts";
 import { CAN_TRACE } from "./choose_host.ts";
 import { EXECUTABLE, nativeBuildOf } from "./native_build.ts";

@@ -3,10 +3,9 @@
  *
  * @module
  */
-import { quoted, UsageError } from "../../../flags/flags.ts";
-import { hasExecutePermission } from "../../../cluster/nodes/executable.ts";
-import { JAVASCRIPT_FILE } from "../../../cluster/nodes/script_kind.ts";
-import { displayPath } from "../../../cluster/run/run_flags.ts";
+import { quoted, UsageError } from "@glomers/flags";
+import { hasExecutePermission, JAVASCRIPT_FILE } from "@glomers/cluster/system";
+import { displayPath } from "@glomers/cluster/options";
 import { givenProgram } from "../../given_file.ts";
 
 /** The interpreter to suggest for each kind of script. */

@@ -7,19 +7,16 @@
 import { statSync } from "node:fs";
 import { basename, extname } from "node:path";
 import process from "node:process";
-import { UsageError } from "../../../flags/flags.ts";
-import { DOWNLOADED_DENO } from "../../../cluster/nodes/deno_on_path.ts";
+import { UsageError } from "@glomers/flags";
 import {
+  DOWNLOADED_DENO,
   hasExecutePermission,
   howToBuild,
   isCompiled,
-} from "../../../cluster/nodes/executable.ts";
-import {
   JAVASCRIPT_FILE,
   scriptKindOf,
-} from "../../../cluster/nodes/script_kind.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { displayPath } from "../../../cluster/run/run_flags.ts";
+} from "@glomers/cluster/system";
+import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
 
 /**
  * A way to run nodes under virtual time: as functions in the simulator's own

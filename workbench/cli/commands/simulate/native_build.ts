@@ -8,9 +8,8 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import process from "node:process";
-import { quoted } from "../../../flags/flags.ts";
-import { pathArgument } from "../../../cluster/run/path_argument.ts";
-import { displayPath } from "../../../cluster/run/run_flags.ts";
+import { pathArgument, quoted } from "@glomers/flags";
+import { displayPath } from "@glomers/cluster/options";
 import {
   cargoBinaryArguments,
   isInCargoProject,

@@ -3,20 +3,20 @@
  *
  * @module
  */
-import { number, optional, toggle, UsageError } from "../../../flags/flags.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { Arguments, type Command } from "../../../flags/arguments.ts";
+import { number, optional, toggle, UsageError } from "@glomers/flags";
 import {
   executable,
   maelstromRunFlags,
   nodeFlags,
   program,
+  type SimulatedRun,
   virtualTimeFlags,
   withWorkload,
   workbenchRunFlags,
   workload,
-} from "../../../cluster/run/run_flags.ts";
-import { type Shard } from "../../../search/shards/tally.ts";
+} from "@glomers/cluster/options";
+import { Arguments, type Command } from "@glomers/flags/command";
+import { type Shard } from "@glomers/search/shards";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";

@@ -6,18 +6,18 @@
  */
 import { resolve } from "node:path";
 import process from "node:process";
-import { UsageError } from "../../../flags/flags.ts";
-import { UnsupportedError } from "../../../cluster/nodes/node_host.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { say, warn } from "../../../terminal/print.ts";
-import { isModulePath } from "../../../cluster/user_file.ts";
-import { type Arguments } from "../../../flags/arguments.ts";
+import { UsageError } from "@glomers/flags";
+import { UnsupportedError } from "@glomers/cluster/errors";
 import {
   executable,
+  isModulePath,
   runOptions,
+  type SimulatedRun,
   simulatedRun,
-} from "../../../cluster/run/run_flags.ts";
-import { type SeedPoolOptions } from "../../../search/seed_pool.ts";
+} from "@glomers/cluster/options";
+import { say, warn } from "@glomers/terminal";
+import { type Arguments } from "@glomers/flags/command";
+import { type SeedPoolOptions } from "@glomers/search/pool";
 import { buildProgram } from "../../build/build_program.ts";
 import { checkExecutable } from "./check_executable.ts";
 import { CAN_TRACE, explainChoice, type Host } from "./choose_host.ts";

@@ -4,20 +4,19 @@
  * @module
  */
 import { relative } from "node:path";
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { findingToJson } from "../../../../checkers/findings/text.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { say } from "../../../terminal/print.ts";
-import { isRepeatable } from "../../../search/confirm_failure.ts";
-import { describeSeed } from "../../../search/describe.ts";
-import { type SeedRunner } from "../../../search/seeds.ts";
-import { originOf } from "../../../search/shards/origin.ts";
-import { type Shard, sizeOf, Tally } from "../../../search/shards/tally.ts";
-import { type SeedJob, type Verdict } from "../../../search/verdict.ts";
+import {
+  counted,
+  type Finding,
+  findingToJson,
+} from "@glomers/checkers/findings";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import { say } from "@glomers/terminal";
+import { describeSeed, isRepeatable } from "@glomers/search/pool";
+import { type SeedJob, type SeedRunner, type Verdict } from "@glomers/search";
+import { originOf, type Shard, sizeOf, Tally } from "@glomers/search/shards";
 import { type WorkloadAdvice } from "../../missing_workload.ts";
 import { printResult } from "../../terminal/output.ts";
-import { Progress } from "../../../terminal/progress.ts";
+import { Progress } from "@glomers/terminal/streams";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { type SimulateOptions } from "./options.ts";
 

@@ -3,28 +3,24 @@
  *
  * @module
  */
-import { findingToJson } from "../../../../checkers/findings/text.ts";
-import { displayPath } from "../../../cluster/run/run_flags.ts";
+import { findingToJson } from "@glomers/checkers/findings";
+import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
+import { type FaultScript, formatFaultScript } from "@glomers/cluster/faults";
 import {
-  type FaultScript,
-  formatFaultScript,
-} from "../../../cluster/nemeses/fault_script.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import {
+  describeSeed,
   ignoringLimits,
   isRepeatable,
   REPLAY_DIFFERS,
   unknownAtLimit,
-} from "../../../search/confirm_failure.ts";
-import { describeSeed } from "../../../search/describe.ts";
+} from "@glomers/search/pool";
 import { exitCode } from "../../exit_code.ts";
-import { type SeedRunner } from "../../../search/seeds.ts";
 import {
   type Failure,
+  type SeedRunner,
   Shrinker,
   UNKNOWN_IS_NOT_SHRUNK,
-} from "../../../search/shrinker.ts";
-import { say } from "../../../terminal/print.ts";
+} from "@glomers/search";
+import { say } from "@glomers/terminal";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";
 
 /** Shrinks a failing run, prints the result, and returns the exit code. */

@@ -4,31 +4,28 @@
  *
  * @module
  */
-import {
-  findingToJson,
-  formatFindings,
-} from "../../../../checkers/findings/text.ts";
-import { UnsupportedError } from "../../../cluster/nodes/node_host.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { say } from "../../../terminal/print.ts";
+import { findingToJson, formatFindings } from "@glomers/checkers/findings";
+import { type TestResult } from "@glomers/cluster";
+import { UnsupportedError } from "@glomers/cluster/errors";
 import {
   commandFor,
   simulateCommandFor,
-} from "../../../cluster/run/run_flags.ts";
+  type SimulatedRun,
+} from "@glomers/cluster/options";
+import { say } from "@glomers/terminal";
 import {
+  explainHashMismatch,
   explainTracedMismatch,
   isRepeatable,
   REPLAY_DIFFERS,
-} from "../../../search/confirm_failure.ts";
-import { explainHashMismatch } from "../../../search/describe.ts";
+  SeedPool,
+  type SeedPoolOptions,
+} from "@glomers/search/pool";
 import { exitCode } from "../../exit_code.ts";
-import { SeedPool, type SeedPoolOptions } from "../../../search/seed_pool.ts";
-import { type SeedRunner } from "../../../search/seeds.ts";
-import { shortHash, type Verdict } from "../../../search/verdict.ts";
-import { Store } from "../../../store/store.ts";
-import { type TestResult } from "../../../cluster/run/test_result.ts";
-import { loadWorkload } from "../../../cluster/workloads/load.ts";
-import { type CommandModule } from "../../../flags/command_module.ts";
+import { type SeedRunner, shortHash, type Verdict } from "@glomers/search";
+import { Store } from "@glomers/store";
+import { loadWorkload } from "@glomers/cluster/user-modules";
+import { type CommandModule } from "@glomers/flags/command";
 import { type ReportQueue } from "../../report_queue.ts";
 import { adviseWorkload } from "../../missing_workload.ts";
 import { loadCustomWorkload } from "../../custom_workload.ts";

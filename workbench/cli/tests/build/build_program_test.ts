@@ -1,7 +1,7 @@
 /** Tests of compiling source files and project folders, with fake compilers. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
+import { buildProgram } from "../../build/build_program.ts";
 
 /** Calls `use` with a temporary folder that contains the files. */
 async function withFiles(

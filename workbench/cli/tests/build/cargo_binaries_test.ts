@@ -1,12 +1,12 @@
 /** Tests the choice of a binary in Cargo packages and workspaces. */
 import assert from "node:assert/strict";
 import { basename, join } from "node:path";
-import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
-import { folderWith } from "../../../../dev/test_support/system/files.ts";
+import { buildProgram } from "../../build/build_program.ts";
 import {
+  folderWith,
   rustSkipReason,
   testUnless,
-} from "../../../../dev/test_support/system/wasi_toolchains.ts";
+} from "@glomers/test-support/system";
 
 const skipReason = rustSkipReason();
 

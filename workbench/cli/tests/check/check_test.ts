@@ -1,19 +1,16 @@
 /** End-to-end tests of the `check` command. */
 import assert from "node:assert/strict";
-import counter from "../../../../counter.ts";
-import kafka from "../../../../kafka.ts";
-import txn from "../../../../txn.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import linKv from "../../../../beyond/lin_kv.ts";
-import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
-import { simulateAndStore } from "../../../../dev/test_support/browser/reports.ts";
+import { counter, kafka, linKv, txn } from "@glomers/maelstrom/programs";
+import { type Program } from "@glomers/maelstrom";
 import {
+  CheckFolder,
   normalized,
   rejection,
-} from "../../../../dev/test_support/system/command_output.ts";
-import { assertSnapshot } from "../../../../dev/test_support/assertions/snapshot.ts";
-import { exitCode } from "../../../../workbench/cli/exit_code.ts";
-import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
+} from "@glomers/test-support/system";
+import { simulateAndStore } from "@glomers/test-support/browser";
+import { assertSnapshot } from "@glomers/test-support";
+import { exitCode } from "../../exit_code.ts";
+import { checkCommand } from "../../commands/check/check.ts";
 
 // cspell:ignore registr
 

@@ -5,13 +5,9 @@ import {
   type Converter,
   HistoryError,
   readHistory,
-} from "../../../../checkers/mod.ts";
-import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import {
-  codeOf,
-  outputOf,
-} from "../../../../dev/test_support/system/page_code.ts";
+} from "@glomers/checkers";
+import { CheckFolder, codeOf, outputOf } from "@glomers/test-support/system";
+import { assertMentions } from "@glomers/test-support";
 
 const PAGE = "docs/converting.md";
 

@@ -1,20 +1,16 @@
 /** `check --model FILE`, with the model that docs/extending.md shows. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { stringifyJson } from "../../../../checkers/util/json.ts";
+import { stringifyJson } from "@glomers/checkers/util";
+import { type Event, history, op } from "@glomers/test-support/histories";
 import {
-  type Event,
-  history,
-  op,
-} from "../../../../dev/test_support/histories/history.ts";
-import {
+  CheckFolder,
   codeOf,
   outputOf,
-} from "../../../../dev/test_support/system/page_code.ts";
-import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
-import { checkCommand } from "../../../../workbench/cli/commands/check/check.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import { rejection } from "../../../../dev/test_support/system/command_output.ts";
+  rejection,
+} from "@glomers/test-support/system";
+import { checkCommand } from "../../commands/check/check.ts";
+import { assertMentions } from "@glomers/test-support";
 
 const PAGE = "docs/extending.md";
 

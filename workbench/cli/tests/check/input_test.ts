@@ -1,11 +1,9 @@
 /** The flags that control how `check` reads a file, and the page about them. */
 import assert from "node:assert/strict";
-import { ROLES } from "../../../../checkers/formats/field_names.ts";
-import { OUTCOME_WORDS } from "../../../../checkers/normalize/outcome_words.ts";
-import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
-import { assertSnapshot } from "../../../../dev/test_support/assertions/snapshot.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import { normalized } from "../../../../dev/test_support/system/command_output.ts";
+import { ROLES } from "@glomers/checkers/files";
+import { OUTCOME_WORDS } from "@glomers/checkers/pipeline";
+import { CheckFolder, normalized } from "@glomers/test-support/system";
+import { assertMentions, assertSnapshot } from "@glomers/test-support";
 
 const page = Deno.readTextFileSync(
   new URL("../../../../docs/input.md", import.meta.url),

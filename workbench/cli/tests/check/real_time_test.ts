@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
-import { transactionHistory } from "../../../../dev/test_support/histories/history.ts";
-import { assertSnapshot } from "../../../../dev/test_support/assertions/snapshot.ts";
+import { CheckFolder } from "@glomers/test-support/system";
+import { transactionHistory } from "@glomers/test-support/histories";
+import { assertSnapshot } from "@glomers/test-support";
 
 Deno.test("check: a valid history that contradicts real-time order gets a note", async () => {
   using desk = new CheckFolder();

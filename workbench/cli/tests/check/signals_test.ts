@@ -1,8 +1,8 @@
 /** Tests of interrupting `check` with a signal. */
 import assert from "node:assert/strict";
-import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
-import { history, op } from "../../../../dev/test_support/histories/history.ts";
-import { stringifyJson } from "../../../../checkers/util/json.ts";
+import { CheckFolder } from "@glomers/test-support/system";
+import { history, op } from "@glomers/test-support/histories";
+import { stringifyJson } from "@glomers/checkers/util";
 
 /** A model that prints a marker and then blocks the search. */
 const ENDLESS = `export default { name: "endless", init: 0, step() {

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
-import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 

@@ -2,19 +2,18 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { exercises } from "../../../../exercises/exercises.ts";
+import { exercises } from "@glomers/maelstrom/exercises";
 import {
   allStages,
   currentStage,
   nextUnsolved,
   stageNamed,
-} from "../../../../workbench/cli/commands/exercises/select_stage.ts";
-import { stagesToRecheck } from "../../../../workbench/cli/commands/exercises/status.ts";
-import { languages } from "../../../../workbench/cli/project/languages.ts";
-import { Project } from "../../../../workbench/cli/project/project.ts";
-import { RunError } from "../../../../workbench/cluster/nodes/node_host.ts";
-import { folderWith } from "../../../../dev/test_support/system/files.ts";
-import { Learner, shell } from "../../../../dev/test_support/system/learner.ts";
+} from "../../commands/exercises/select_stage.ts";
+import { stagesToRecheck } from "../../commands/exercises/status.ts";
+import { languages } from "../../project/languages.ts";
+import { Project } from "../../project/project.ts";
+import { RunError } from "@glomers/cluster/errors";
+import { folderWith, Learner, shell } from "@glomers/test-support/system";
 
 /** Removes line breaks, so that a wrapped paragraph can be searched. */
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ");

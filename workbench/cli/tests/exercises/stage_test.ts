@@ -2,17 +2,20 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
-import { INSTALLATION } from "../../../../workbench/bundles/installation.ts";
-import { buildNode } from "../../../../workbench/cli/project/build_node.ts";
-import { archiveInstallation } from "../../../../workbench/cli/project/workflow.ts";
-import { parseFaultScript } from "../../../../workbench/cluster/nemeses/fault_script.ts";
-import { pythonNode } from "../../../../dev/test_support/nodes/python_node.ts";
-import { folderWith } from "../../../../dev/test_support/system/files.ts";
-import { onPath } from "../../../../dev/test_support/system/on_path.ts";
-import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
-import { compiled } from "../../../../dev/test_support/system/c_programs.ts";
-import { Learner, shell } from "../../../../dev/test_support/system/learner.ts";
+import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
+import { INSTALLATION } from "@glomers/bundles/installation";
+import { buildNode } from "../../project/build_node.ts";
+import { archiveInstallation } from "../../project/workflow.ts";
+import { parseFaultScript } from "@glomers/cluster/faults";
+import { pythonNode } from "@glomers/test-support/nodes";
+import {
+  compiled,
+  folderWith,
+  Learner,
+  onPath,
+  shell,
+} from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const HAS_PYTHON = onPath("python3") !== undefined;
 

@@ -1,15 +1,11 @@
 /** Rechecking a stage when a source file is saved. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { repeatOnChange } from "../../../../workbench/cli/commands/exercises/watch.ts";
-import { fingerprintSources } from "../../../../workbench/cli/project/source_watcher.ts";
-import { linesOf } from "../../../../checkers/util/lines.ts";
-import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
-import {
-  ENVIRONMENT,
-  Learner,
-  RUN_SH,
-} from "../../../../dev/test_support/system/learner.ts";
+import { repeatOnChange } from "../../commands/exercises/watch.ts";
+import { fingerprintSources } from "../../project/source_watcher.ts";
+import { linesOf } from "@glomers/checkers/util";
+import { TRIES_ALL } from "@glomers/test-support";
+import { ENVIRONMENT, Learner, RUN_SH } from "@glomers/test-support/system";
 
 /** The exit code that a shell reports for SIGINT. */
 const INTERRUPTED = 130;

@@ -2,17 +2,16 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { command } from "../../../../workbench/cli/commands/fuzz/fuzz.ts";
-import { parseFuzzOptions } from "../../../../workbench/cli/commands/fuzz/options.ts";
-import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
+import { command } from "../../commands/fuzz/fuzz.ts";
+import { parseFuzzOptions } from "../../commands/fuzz/options.ts";
+import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
 import {
   normalized,
+  onPath,
   rejections,
-} from "../../../../dev/test_support/system/command_output.ts";
-import { onPath } from "../../../../dev/test_support/system/on_path.ts";
-import { assertSnapshot } from "../../../../dev/test_support/assertions/snapshot.ts";
-import { withStore } from "../../../../dev/test_support/system/stores.ts";
-import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
+  withStore,
+} from "@glomers/test-support/system";
+import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import fs from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { cachedBundle } from "../../../../workbench/bundles/cache.ts";
-import { checkRecipe } from "../../../../workbench/cli/quick_start/build.ts";
-import * as quickFs from "../../../../workbench/cli/quick_start/builtins/fs.ts";
-import * as quickPath from "../../../../workbench/cli/quick_start/builtins/path.ts";
-import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
+import { cachedBundle } from "@glomers/bundles";
+import { checkRecipe } from "../../quick_start/build.ts";
+import * as quickFs from "../../quick_start/builtins/fs.ts";
+import * as quickPath from "../../quick_start/builtins/path.ts";
+import { CheckFolder } from "@glomers/test-support/system";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 

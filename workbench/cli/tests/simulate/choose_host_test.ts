@@ -2,17 +2,16 @@
 import assert from "node:assert/strict";
 import { execSync } from "node:child_process";
 import { join } from "node:path";
-import { checkExecutable } from "../../../../workbench/cli/commands/simulate/check_executable.ts";
+import { checkExecutable } from "../../commands/simulate/check_executable.ts";
 import {
   CAN_TRACE,
   checkFlags,
   chooseHost,
   type Host,
-} from "../../../../workbench/cli/commands/simulate/choose_host.ts";
-import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
-import { rejection } from "../../../../dev/test_support/system/command_output.ts";
-import { folderWith } from "../../../../dev/test_support/system/files.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+} from "../../commands/simulate/choose_host.ts";
+import { parseSimulateOptions } from "../../commands/simulate/options.ts";
+import { folderWith, rejection } from "@glomers/test-support/system";
+import { assertMentions } from "@glomers/test-support";
 
 const DENO = "#!/usr/bin/env -S deno run\n";
 const NODE = "#!/usr/bin/env node\n";

@@ -4,13 +4,12 @@ import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
-import { nativeBuildOf } from "../../../../workbench/cli/commands/simulate/native_build.ts";
-import { quoted } from "../../../../workbench/flags/flags.ts";
-import { pythonNode } from "../../../../dev/test_support/nodes/python_node.ts";
-import { folderWith } from "../../../../dev/test_support/system/files.ts";
-import { onPath } from "../../../../dev/test_support/system/on_path.ts";
-import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
+import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
+import { nativeBuildOf } from "../../commands/simulate/native_build.ts";
+import { quoted } from "@glomers/flags";
+import { pythonNode } from "@glomers/test-support/nodes";
+import { folderWith, onPath } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const RUN_SH = quoted([
   fileURLToPath(new URL("../../../../run.sh", import.meta.url)),

@@ -3,30 +3,23 @@
  * programs. A scripted runner takes the place of the workers.
  */
 import assert from "node:assert/strict";
-import { suggestAlternatives } from "../../../../workbench/cli/commands/simulate/alternatives.ts";
-import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
-import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
-import { NO_POWER_FAILURES } from "../../../../workbench/cli/commands/simulate/prepare_program.ts";
-import { simulateCommand } from "../../../../workbench/cli/commands/simulate/simulate.ts";
-import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { UnsupportedError } from "../../../../workbench/cluster/nodes/node_host.ts";
+import { suggestAlternatives } from "../../commands/simulate/alternatives.ts";
+import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
+import { parseSimulateOptions } from "../../commands/simulate/options.ts";
+import { NO_POWER_FAILURES } from "../../commands/simulate/prepare_program.ts";
+import { simulateCommand } from "../../commands/simulate/simulate.ts";
+import { parseTestOptions } from "../../commands/test.ts";
+import { type TestResult } from "@glomers/cluster";
+import { UnsupportedError } from "@glomers/cluster/errors";
 import {
   explainTracedMismatch,
+  NOT_DETERMINISTIC,
   REPLAY_DIFFERS,
-} from "../../../../workbench/search/confirm_failure.ts";
-import { NOT_DETERMINISTIC } from "../../../../workbench/search/describe.ts";
-import { inOrder } from "../../../../workbench/search/seeds.ts";
-import { relocateReplay } from "../../../../workbench/search/shards/relocate_replay.ts";
-import {
-  type SeedJob,
-  type Verdict,
-} from "../../../../workbench/search/verdict.ts";
-import { type TestResult } from "../../../../workbench/cluster/run/test_result.ts";
-import {
-  captured,
-  rejection,
-} from "../../../../dev/test_support/system/command_output.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+} from "@glomers/search/pool";
+import { inOrder, type SeedJob, type Verdict } from "@glomers/search";
+import { relocateReplay } from "@glomers/search/shards";
+import { captured, rejection } from "@glomers/test-support/system";
+import { assertMentions } from "@glomers/test-support";
 
 const failure = (hash: string): Verdict => ({
   valid: false,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { NEMESIS, type Op } from "../../../../checkers/history.ts";
-import { RunProgress } from "../../../../workbench/cli/terminal/run_progress.ts";
+import { NEMESIS, type Op } from "@glomers/checkers/history";
+import { RunProgress } from "../../terminal/run_progress.ts";
 
 const op = (
   process: Op["process"],

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { isClient, NEMESIS } from "../../../../checkers/history.ts";
-import { show } from "../../../../checkers/findings/words.ts";
+import { isClient, NEMESIS } from "@glomers/checkers/history";
+import { show } from "@glomers/checkers/findings";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import { type JournalSink } from "../../network/journal.ts";
 import { type Network } from "../../network/network.ts";

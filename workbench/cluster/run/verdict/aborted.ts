@@ -3,14 +3,9 @@
  *
  * @module
  */
-import { textDraft } from "../../../../checkers/findings/build.ts";
-import { type Draft } from "../../../../checkers/findings/finding.ts";
-import { say, token } from "../../../../checkers/findings/sentence.ts";
-import {
-  describeException,
-  type LoggedProblem,
-} from "../../../../checkers/run/logged.ts";
-import { NodeExited, type RunError } from "../../nodes/node_host.ts";
+import { type Draft, say, textDraft, token } from "@glomers/checkers/findings";
+import { describeException, type LoggedProblem } from "@glomers/checkers/run";
+import { NodeExited, type RunError } from "../../errors.ts";
 
 /** The maximum time between a fatal log message and the node's exit, in ms. */
 const EXIT_DELAY = 1500;

@@ -4,13 +4,19 @@
  *
  * @module
  */
-import { type History, NEMESIS } from "../../../../checkers/history.ts";
-import { type CheckResult, combine } from "../../../../checkers/result.ts";
-import { checkAvailability } from "../../../../checkers/run/availability.ts";
-import { checkFailover } from "../../../../checkers/run/failover.ts";
-import { latenciesOf } from "../../../../checkers/run/latencies.ts";
-import { checkRecovery } from "../../../../checkers/run/recovery.ts";
-import { checkStats } from "../../../../checkers/run/stats.ts";
+import {
+  type CheckResult,
+  combine,
+  type History,
+  NEMESIS,
+} from "@glomers/checkers/history";
+import {
+  checkAvailability,
+  checkFailover,
+  checkRecovery,
+  checkStats,
+  latenciesOf,
+} from "@glomers/checkers/run";
 import { type RunOptions } from "../../run_options.ts";
 import { type TestResult } from "../test_result.ts";
 

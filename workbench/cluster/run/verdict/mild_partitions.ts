@@ -8,8 +8,8 @@ import {
   type FaultPeriod,
   faultPeriods,
   unheardBy,
-} from "../../../../checkers/run/faults.ts";
-import { type History, NEMESIS } from "../../../../checkers/history.ts";
+} from "@glomers/checkers/run";
+import { type History, NEMESIS } from "@glomers/checkers/history";
 import { type RunOptions } from "../../run_options.ts";
 
 /**

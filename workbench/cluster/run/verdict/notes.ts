@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "../../../../checkers/findings/words.ts";
+import { counted } from "@glomers/checkers/findings";
 import { type RunOptions } from "../../run_options.ts";
 import { type Stop } from "../lifecycle.ts";
 

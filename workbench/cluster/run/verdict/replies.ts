@@ -3,13 +3,15 @@
  *
  * @module
  */
-import { eventStep } from "../../../../checkers/findings/steps.ts";
-import { type Draft } from "../../../../checkers/findings/finding.ts";
-import { say } from "../../../../checkers/findings/sentence.ts";
-import { capital } from "../../../../checkers/findings/words.ts";
-import { type History, type Op, who } from "../../../../checkers/history.ts";
-import { isMalformedReply } from "../../../../checkers/run/failures.ts";
-import { truncate } from "../../../../checkers/util/truncate.ts";
+import {
+  capital,
+  type Draft,
+  eventStep,
+  say,
+} from "@glomers/checkers/findings";
+import { type History, type Op, who } from "@glomers/checkers/history";
+import { isMalformedReply } from "@glomers/checkers/run";
+import { truncate } from "@glomers/checkers/util";
 import {
   type MalformedReplies,
   type UnmatchedReason,

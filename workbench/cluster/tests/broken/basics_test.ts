@@ -3,11 +3,11 @@
  * correct twin passes under the same faults.
  */
 import assert from "node:assert/strict";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+import { type Program } from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
-import { tries } from "../../../../dev/test_support/tries.ts";
-import { brokenBasicNodes } from "../../../../dev/test_support/broken/basic_nodes.ts";
+import { tries } from "@glomers/test-support";
+import { brokenBasicNodes } from "@glomers/test-support/nodes";
 
 /**
  * The number of seeds. The twin must pass with every seed, and the broken node

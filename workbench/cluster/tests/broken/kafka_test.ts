@@ -5,25 +5,23 @@
  * @module
  */
 import assert from "node:assert/strict";
-import kafka from "../../../../kafka.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+import { kafka } from "@glomers/maelstrom/programs";
+import { type Program } from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
 import {
   assertVerified,
   describeFindings,
   findingTypes,
-} from "../../../../dev/test_support/evidence/findings.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/evidence";
+import { loadWording } from "@glomers/test-support";
 import {
   brokenKafkaNodes,
   localCommits,
   longLogFlags,
-} from "../../../../dev/test_support/broken/kafka_cases.ts";
-import {
   node,
   type Pair,
-} from "../../../../dev/test_support/broken/kafka_nodes.ts";
+} from "@glomers/test-support/nodes";
 
 const wording = loadWording(import.meta.url);
 

@@ -3,14 +3,14 @@
  * linearizable node passes.
  */
 import assert from "node:assert/strict";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+import { type Program } from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
-import { proxy } from "../../../../dev/test_support/nodes/lin_kv_proxy.ts";
 import {
   brokenLinKvNodes,
+  proxy,
   singleNodeStore,
-} from "../../../../dev/test_support/broken/lin_kv_nodes.ts";
+} from "@glomers/test-support/nodes";
 
 function run(program: Program, seed: string, ...flags: string[]) {
   return simulate(

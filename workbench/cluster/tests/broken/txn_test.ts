@@ -1,23 +1,20 @@
 import assert from "node:assert/strict";
-import { type Program, type RegisterOp } from "../../../../lib/maelstrom.ts";
-import { checkListAppend } from "../../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../../checkers/txn/register/rw_register.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+import { type Program, type RegisterOp } from "@glomers/maelstrom";
+import { checkListAppend, checkRwRegister } from "@glomers/checkers/workloads";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
 import {
   assertVerified,
   describeFindings,
   findingTypes,
-} from "../../../../dev/test_support/evidence/findings.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/evidence";
+import { loadWording } from "@glomers/test-support";
 import {
   brokenNodesOf,
-  type Workload,
-} from "../../../../dev/test_support/broken/txn_cases.ts";
-import {
   oneRegister,
   scalars,
-} from "../../../../dev/test_support/broken/txn_nodes.ts";
+  type Workload,
+} from "@glomers/test-support/nodes";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import fc from "../../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import {
   type Timed,
   TimeQueue,
   VirtualScheduler,
-} from "../../../../workbench/cluster/clock/scheduler.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "../../clock/scheduler.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

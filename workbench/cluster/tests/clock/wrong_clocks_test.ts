@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
+import { type Program } from "@glomers/maelstrom";
+import { parseRun } from "../../run/run_flags.ts";
 import { simulate } from "../../run/run.ts";
-import { tries } from "../../../../dev/test_support/tries.ts";
+import { tries } from "@glomers/test-support";
 
 /** A program that sleeps in a loop until its own clock reaches a deadline. */
 const sleeper: Program = (node) =>

@@ -1,23 +1,14 @@
 import assert from "node:assert/strict";
-import fc from "../../../../dev/test_support/fast_check.ts";
-import {
-  DiskError,
-  DiskLog,
-  integer,
-  workloads,
-} from "../../../../lib/maelstrom.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
-import { SimulatedDisk } from "../../../../workbench/cluster/disk/simulated_disk.ts";
-import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
+import fc from "@glomers/test-support/fast-check";
+import { DiskError, DiskLog, integer, workloads } from "@glomers/maelstrom";
+import { Random } from "../../clock/random.ts";
+import { SimulatedDisk } from "../../disk/simulated_disk.ts";
+import { parseRun } from "../../run/run_flags.ts";
 import { simulate } from "../../run/run.ts";
-import { TestCluster } from "../../../../workbench/cluster/testing.ts";
-import durableSet from "../../../../dev/test_support/nodes/durable_set.ts";
-import { exitReasonOf } from "../../../../checkers/run/faults.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import {
-  loadWording,
-  NUMBERS,
-} from "../../../../dev/test_support/assertions/wording.ts";
+import { TestCluster } from "../../testing.ts";
+import { durableSet } from "@glomers/test-support/nodes";
+import { exitReasonOf } from "@glomers/checkers/run";
+import { assertMentions, loadWording, NUMBERS } from "@glomers/test-support";
 
 // cspell:ignore safelost
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import fc from "../../../../dev/test_support/fast_check.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
-import { SimulatedFile } from "../../../../workbench/cluster/disk/simulated_file.ts";
+import fc from "@glomers/test-support/fast-check";
+import { Random } from "../../clock/random.ts";
+import { SimulatedFile } from "../../disk/simulated_file.ts";
 
 /** An arbitrary write, resize or sync. */
 const anyAction = fc.oneof(

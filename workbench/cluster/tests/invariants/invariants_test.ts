@@ -1,9 +1,9 @@
 /** Tests that a simulation checks the internal state of its nodes. */
 import assert from "node:assert/strict";
-import { type Node } from "../../../../lib/maelstrom.ts";
-import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
-import { type Invariant } from "../../../../workbench/cluster/invariants/invariant.ts";
-import { Invariants } from "../../../../workbench/cluster/invariants/invariants.ts";
+import { type Node } from "@glomers/maelstrom";
+import { parseRun } from "../../run/run_flags.ts";
+import { type Invariant } from "../../invariants/invariant.ts";
+import { Invariants } from "../../invariants/invariants.ts";
 import { simulate } from "../../run/run.ts";
 
 interface Count {

@@ -1,10 +1,7 @@
 import assert from "node:assert/strict";
-import {
-  KafkaInvariant,
-  type RevealedKafka,
-} from "../../../../workbench/cluster/invariants/kafka.ts";
-import { type Op } from "../../../../checkers/history.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { KafkaInvariant, type RevealedKafka } from "../../invariants/kafka.ts";
+import { type Op } from "@glomers/checkers/history";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -8,9 +8,9 @@ import {
   type Op,
   type Revealed,
   type Stamp,
-} from "../../../../workbench/cluster/invariants/lists.ts";
-import { transactionHistory } from "../../../../dev/test_support/histories/history.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "../../invariants/lists.ts";
+import { transactionHistory } from "@glomers/test-support/histories";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

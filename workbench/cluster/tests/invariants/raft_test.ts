@@ -3,14 +3,11 @@
  * sets.
  */
 import assert from "node:assert/strict";
-import { type RaftEntry } from "../../../../lib/maelstrom.ts";
-import { lostWrite } from "../../../../workbench/cluster/invariants/acknowledged.ts";
-import {
-  RaftInvariant,
-  type RaftState,
-} from "../../../../workbench/cluster/invariants/raft.ts";
-import { type Op } from "../../../../checkers/history.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { type RaftEntry } from "@glomers/maelstrom";
+import { lostWrite } from "../../invariants/acknowledged.ts";
+import { RaftInvariant, type RaftState } from "../../invariants/raft.ts";
+import { type Op } from "@glomers/checkers/history";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import {
   ReplicatedLogInvariant,
   type RevealedLog,
-} from "../../../../workbench/cluster/invariants/replicated_log.ts";
+} from "../../invariants/replicated_log.ts";
 import {
   type RevealedMachine,
   StateMachineInvariant,
-} from "../../../../workbench/cluster/invariants/state_machine.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "../../invariants/state_machine.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

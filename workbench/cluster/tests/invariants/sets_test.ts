@@ -1,8 +1,8 @@
 /** Tests the invariants of grow-only sets. */
 import assert from "node:assert/strict";
-import { SetsInvariant } from "../../../../workbench/cluster/invariants/sets.ts";
-import { type History } from "../../../../checkers/history.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { SetsInvariant } from "../../invariants/sets.ts";
+import { type History } from "@glomers/checkers/history";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,8 +1,8 @@
 /** Tests the invariants of the counter's per-node sums. */
 import assert from "node:assert/strict";
-import { SumsInvariant } from "../../../../workbench/cluster/invariants/sums.ts";
-import { type History, type Op } from "../../../../checkers/history.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { SumsInvariant } from "../../invariants/sums.ts";
+import { type History, type Op } from "@glomers/checkers/history";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

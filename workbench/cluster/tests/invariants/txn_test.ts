@@ -1,7 +1,7 @@
 /** Tests the invariants of the state that `txn.ts` reveals. */
 import assert from "node:assert/strict";
-import { Invariants } from "../../../../workbench/cluster/invariants/invariants.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { Invariants } from "../../invariants/invariants.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

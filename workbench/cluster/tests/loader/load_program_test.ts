@@ -5,13 +5,13 @@ import assert from "node:assert/strict";
 import { pathToFileURL } from "node:url";
 import { tokenizer } from "acorn";
 import { transform } from "sucrase";
-import { currentPrograms } from "../../../../workbench/lab/site/lab_page.ts";
-import { stripTypes } from "../../../../workbench/cluster/loader/strip_types.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
-import { NodeScope } from "../../../../workbench/cluster/globals/node_scope.ts";
-import { type LoadedProgram } from "../../../../workbench/cluster/loader/loaded_program.ts";
-import { loadProgramFile } from "../../../../workbench/search/program_file.ts";
-import fc from "../../../../dev/test_support/fast_check.ts";
+import { currentPrograms } from "@glomers/lab/site";
+import { stripTypes } from "../../loader/strip_types.ts";
+import { Random } from "../../clock/random.ts";
+import { NodeScope } from "../../globals/node_scope.ts";
+import { type LoadedProgram } from "../../loader/loaded_program.ts";
+import { loadProgramFile } from "@glomers/search/worker";
+import fc from "@glomers/test-support/fast-check";
 
 type Files = Readonly<Record<string, string>>;
 

@@ -1,13 +1,12 @@
 import assert from "node:assert/strict";
-import fc from "../../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import {
   type FaultStep,
   formatFaultScript,
   parseFaultScript,
-} from "../../../../workbench/cluster/nemeses/fault_script.ts";
+} from "../../nemeses/fault_script.ts";
 import { scriptsFor } from "./fault_scripts.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

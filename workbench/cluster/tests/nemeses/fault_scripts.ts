@@ -1,5 +1,5 @@
 /** Generates arbitrary fault scripts for property tests. */
-import fc from "../../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import { type FaultStep } from "../../nemeses/fault_script.ts";
 
 /**

@@ -2,18 +2,15 @@
  * Tests how flags and fault scripts select process crashes or power failures.
  */
 import assert from "node:assert/strict";
-import { type Program } from "../../../../lib/maelstrom.ts";
+import { type Program } from "@glomers/maelstrom";
 import {
   FaultScriptError,
   formatFaultScript,
   parseFaultScript,
-} from "../../../../workbench/cluster/nemeses/fault_script.ts";
-import { type RunOptions } from "../../../../workbench/cluster/run_options.ts";
+} from "../../nemeses/fault_script.ts";
+import { type RunOptions } from "../../run_options.ts";
 import { simulate } from "../../run/run.ts";
-import {
-  parseRun,
-  wordsFor,
-} from "../../../../workbench/cluster/run/run_flags.ts";
+import { parseRun, wordsFor } from "../../run/run_flags.ts";
 
 const FLAGS = "-w echo --program x --node-count 1 --rate 1 --disk --seed 1 " +
   "--time-limit 100 --nemesis-interval 1";

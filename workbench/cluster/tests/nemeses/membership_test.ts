@@ -1,35 +1,29 @@
 /** Tests the nemesis that changes the cluster's membership. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import broadcast from "../../../../broadcast.ts";
-import { type Program, RpcError } from "../../../../lib/maelstrom.ts";
-import { faultPeriods, meanwhile } from "../../../../checkers/run/faults.ts";
-import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
+import { broadcast } from "@glomers/maelstrom/programs";
+import { type Program, RpcError } from "@glomers/maelstrom";
+import { faultPeriods, meanwhile } from "@glomers/checkers/run";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { parseRun } from "../../run/run_flags.ts";
+import { Random } from "../../clock/random.ts";
 import {
   formatFaultScript,
   parseFaultScript,
-} from "../../../../workbench/cluster/nemeses/fault_script.ts";
-import { membership } from "../../../../workbench/cluster/nemeses/membership.ts";
-import {
-  type Ending,
-  type FaultOperation,
-} from "../../../../workbench/cluster/nemeses/nemesis.ts";
-import { type History, NEMESIS } from "../../../../checkers/history.ts";
-import { type RpcResult } from "../../../../workbench/cluster/network/rpc_client.ts";
-import { runTest } from "../../../store/run.ts";
+} from "../../nemeses/fault_script.ts";
+import { membership } from "../../nemeses/membership.ts";
+import { type Ending, type FaultOperation } from "../../nemeses/nemesis.ts";
+import { type History, NEMESIS } from "@glomers/checkers/history";
+import { type RpcResult } from "../../network/rpc_client.ts";
+import { runTest } from "@glomers/store/run";
 import { simulate } from "../../run/run.ts";
-import { SeedPool } from "../../../../workbench/search/seed_pool.ts";
-import { Shrinker } from "../../../../workbench/search/shrinker.ts";
-import rightRegisters, {
-  members,
-} from "../../../../dev/test_support/nodes/members.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import { SeedPool } from "@glomers/search/pool";
+import { Shrinker } from "@glomers/search";
 import {
-  loadWording,
-  NUMBERS,
-} from "../../../../dev/test_support/assertions/wording.ts";
+  members,
+  membersProgram as rightRegisters,
+} from "@glomers/test-support/nodes";
+import { assertMentions, loadWording, NUMBERS } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

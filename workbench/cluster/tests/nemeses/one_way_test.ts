@@ -5,20 +5,16 @@ import {
   message,
   type Node,
   type Program,
-} from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
-import { type Grudge } from "../../../../workbench/cluster/network/network.ts";
-import { oneWay } from "../../../../workbench/cluster/nemeses/one_way.ts";
+} from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { Random } from "../../clock/random.ts";
+import { type Grudge } from "../../network/network.ts";
+import { oneWay } from "../../nemeses/one_way.ts";
 import { simulate } from "../../run/run.ts";
 import { type Simulation } from "../../run/simulation.ts";
-import { tries } from "../../../../dev/test_support/tries.ts";
-import { faultPeriods, meanwhile } from "../../../../checkers/run/faults.ts";
-import { kindsOf } from "../../../../workbench/cluster/run/test_result.ts";
-import {
-  loadWording,
-  NUMBERS,
-} from "../../../../dev/test_support/assertions/wording.ts";
+import { loadWording, NUMBERS, tries } from "@glomers/test-support";
+import { faultPeriods, meanwhile } from "@glomers/checkers/run";
+import { kindsOf } from "../../run/test_result.ts";
 
 const wording = loadWording(import.meta.url);
 

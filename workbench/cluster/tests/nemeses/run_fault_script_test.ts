@@ -3,39 +3,21 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import fc from "../../../../dev/test_support/fast_check.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import {
-  faultPeriods,
-  meanwhile,
-  victimsOf,
-} from "../../../../checkers/run/faults.ts";
-import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
-import { AdjustedClock } from "../../../../workbench/cluster/clock/skewed_clock.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
-import { VirtualScheduler } from "../../../../workbench/cluster/clock/scheduler.ts";
-import {
-  checkNodes,
-  type FaultStep,
-} from "../../../../workbench/cluster/nemeses/fault_script.ts";
-import {
-  Journal,
-  journalLine,
-} from "../../../../workbench/cluster/network/journal.ts";
-import {
-  Network,
-  type NetworkOptions,
-} from "../../../../workbench/cluster/network/network.ts";
-import { NEMESIS } from "../../../../checkers/history.ts";
+import fc from "@glomers/test-support/fast-check";
+import { type Program } from "@glomers/maelstrom";
+import { faultPeriods, meanwhile, victimsOf } from "@glomers/checkers/run";
+import { parseRun } from "../../run/run_flags.ts";
+import { AdjustedClock } from "../../clock/skewed_clock.ts";
+import { Random } from "../../clock/random.ts";
+import { VirtualScheduler } from "../../clock/scheduler.ts";
+import { checkNodes, type FaultStep } from "../../nemeses/fault_script.ts";
+import { Journal, journalLine } from "../../network/journal.ts";
+import { Network, type NetworkOptions } from "../../network/network.ts";
+import { NEMESIS } from "@glomers/checkers/history";
 import { simulate } from "../../run/run.ts";
-import {
-  type Event,
-  history,
-} from "../../../../dev/test_support/histories/history.ts";
+import { type Event, history } from "@glomers/test-support/histories";
 import { scriptsFor } from "./fault_scripts.ts";
-import { trials } from "../../../../dev/test_support/tries.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { assertMentions, loadWording, trials } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,19 +1,11 @@
 import assert from "node:assert/strict";
-import {
-  type Body,
-  json,
-  message,
-  type Program,
-} from "../../../../lib/maelstrom.ts";
-import { stringify } from "../../../../lib/json.ts";
-import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
-import { VirtualScheduler } from "../../../../workbench/cluster/clock/scheduler.ts";
-import {
-  Journal,
-  type Packet,
-} from "../../../../workbench/cluster/network/journal.ts";
-import { Network } from "../../../../workbench/cluster/network/network.ts";
+import { type Body, json, message, type Program } from "@glomers/maelstrom";
+import { stringify } from "@glomers/maelstrom/basics";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { Random } from "../../clock/random.ts";
+import { VirtualScheduler } from "../../clock/scheduler.ts";
+import { Journal, type Packet } from "../../network/journal.ts";
+import { Network } from "../../network/network.ts";
 import { simulate } from "../../run/run.ts";
 import { type SimulationSettings } from "../../run/simulation.ts";
 

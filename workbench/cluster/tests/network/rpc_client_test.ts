@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { plain } from "../../../../checkers/findings/sentence.ts";
-import { message, type Node } from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
+import { plain } from "@glomers/checkers/findings";
+import { message, type Node } from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { type Body } from "../../../../lib/maelstrom.ts";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
-import { createServices } from "../../../../workbench/cluster/network/services.ts";
+import { type Body } from "@glomers/maelstrom";
+import { Random } from "../../clock/random.ts";
+import { createServices } from "../../network/services.ts";
 
 function service(name: string, seed = "test") {
   const found = createServices(new Random(seed)).get(name);

@@ -1,13 +1,9 @@
 /** Tests the advice for scripts and source files that cannot be started. */
 import assert from "node:assert/strict";
-import {
-  findShebangProblem,
-  howToBuild,
-} from "../../../../workbench/cluster/nodes/executable.ts";
-import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { runTest } from "../../../../workbench/store/run.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { findShebangProblem, howToBuild } from "../../nodes/executable.ts";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { runTest } from "@glomers/store/run";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

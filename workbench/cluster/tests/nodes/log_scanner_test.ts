@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { type LoggedProblem } from "../../../../checkers/run/logged.ts";
-import { LogScanner } from "../../../../workbench/cluster/nodes/log_scanner.ts";
+import { type LoggedProblem } from "@glomers/checkers/run";
+import { LogScanner } from "../../nodes/log_scanner.ts";
 
 function scan(...lines: readonly string[]): LoggedProblem[] {
   const scanner = new LogScanner();

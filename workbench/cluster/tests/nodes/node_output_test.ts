@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { parseEnvelope } from "../../../../workbench/cluster/nodes/node_output.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { parseEnvelope } from "../../nodes/node_output.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,16 +1,12 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { type Body } from "../../../../lib/maelstrom.ts";
-import { Packet } from "../../../../workbench/cluster/network/journal.ts";
-import { ProcessNode } from "../../../../workbench/cluster/nodes/process_node.ts";
-import { StoredFile } from "../../../../workbench/store/store.ts";
-import { Watchdog } from "../../../../workbench/cluster/nodes/watchdog.ts";
-import { until } from "../../../../dev/test_support/system/processes.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import {
-  loadWording,
-  NUMBERS,
-} from "../../../../dev/test_support/assertions/wording.ts";
+import { type Body } from "@glomers/maelstrom";
+import { Packet } from "../../network/journal.ts";
+import { ProcessNode } from "../../nodes/process_node.ts";
+import { StoredFile } from "@glomers/store";
+import { Watchdog } from "../../nodes/watchdog.ts";
+import { until } from "@glomers/test-support/system";
+import { assertMentions, loadWording, NUMBERS } from "@glomers/test-support";
 
 // cspell:ignore grüße
 

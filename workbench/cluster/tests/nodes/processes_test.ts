@@ -1,16 +1,11 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { parseTestOptions } from "../../../../workbench/cli/commands/test.ts";
-import { type TestResult } from "../../../../workbench/cluster/run/test_result.ts";
-import { runTest } from "../../../../workbench/store/run.ts";
-import {
-  isAlive,
-  NEEDS_PROC,
-  read,
-  until,
-} from "../../../../dev/test_support/system/processes.ts";
-import { Interrupted } from "../../../../workbench/cluster/run/lifecycle.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { type TestResult } from "../../run/test_result.ts";
+import { runTest } from "@glomers/store/run";
+import { isAlive, NEEDS_PROC, read, until } from "@glomers/test-support/system";
+import { Interrupted } from "../../run/lifecycle.ts";
+import { assertMentions } from "@glomers/test-support";
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 

@@ -1,14 +1,11 @@
 /** Tests the limits on the log output and the memory of a run's nodes. */
 import assert from "node:assert/strict";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import echo from "../../../../echo.ts";
+import { type Program } from "@glomers/maelstrom";
+import { echo } from "@glomers/maelstrom/programs";
 import { simulate } from "../../run/run.ts";
-import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
-import {
-  type Behavior,
-  wasmNode,
-} from "../../../../dev/test_support/nodes/wasm_node.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import { parseRun } from "../../run/run_flags.ts";
+import { type Behavior, wasmNode } from "@glomers/test-support/nodes";
+import { assertMentions } from "@glomers/test-support";
 
 const MIB = 1 << 20;
 

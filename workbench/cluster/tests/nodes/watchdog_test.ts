@@ -1,18 +1,15 @@
 import assert from "node:assert/strict";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
-import { triedOf } from "../../../../dev/test_support/tries.ts";
-import {
-  signalGroup,
-  Watchdog,
-} from "../../../../workbench/cluster/nodes/watchdog.ts";
+import { triedOf } from "@glomers/test-support";
+import { signalGroup, Watchdog } from "../../nodes/watchdog.ts";
 import {
   childrenOf,
   isAlive,
   lineIn,
   NEEDS_PROC,
   until,
-} from "../../../../dev/test_support/system/processes.ts";
+} from "@glomers/test-support/system";
 
 const root = fileURLToPath(new URL("../../../..", import.meta.url));
 const node = (name: string) => `${root}dev/test_support/nodes/${name}`;

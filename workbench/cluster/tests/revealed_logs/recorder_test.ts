@@ -4,9 +4,9 @@ import {
   type LogChange,
   type LogRecord,
   parseLogRecord,
-} from "../../../../workbench/cluster/revealed_logs/log_records.ts";
-import { describeCommand } from "../../../../workbench/cluster/revealed_logs/entries.ts";
-import { LogRecorder } from "../../../../workbench/cluster/revealed_logs/recorder.ts";
+} from "../../revealed_logs/log_records.ts";
+import { describeCommand } from "../../revealed_logs/entries.ts";
+import { LogRecorder } from "../../revealed_logs/recorder.ts";
 
 /** Returns a recorded node. `step` returns the records of one event. */
 function recordedNode(maxSize?: number) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { message, type Node, type Program } from "../../../../lib/maelstrom.ts";
-import txn from "../../../../txn.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+import { message, type Node, type Program } from "@glomers/maelstrom";
+import { txn } from "@glomers/maelstrom/programs";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
 
 function run(program: Program, flags: string) {

@@ -2,17 +2,19 @@
  * Tests that a run with too few operations is never invalid for correct nodes.
  */
 import assert from "node:assert/strict";
-import broadcast from "../../../../broadcast.ts";
-import counter from "../../../../counter.ts";
-import echo from "../../../../echo.ts";
-import kafka from "../../../../kafka.ts";
-import { type Node, type Program } from "../../../../lib/maelstrom.ts";
-import txn from "../../../../txn.ts";
-import uniqueIds from "../../../../unique_ids.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+import {
+  broadcast,
+  counter,
+  echo,
+  kafka,
+  txn,
+  uniqueIds,
+} from "@glomers/maelstrom/programs";
+import { type Node, type Program } from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
-import { proxy } from "../../../../dev/test_support/nodes/lin_kv_proxy.ts";
-import { tries } from "../../../../dev/test_support/tries.ts";
+import { proxy } from "@glomers/test-support/nodes";
+import { tries } from "@glomers/test-support";
 
 const run = (program: Program, seed: string, ...flags: string[]) =>
   simulate(

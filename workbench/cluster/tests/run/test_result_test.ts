@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { notesOf } from "../../run/test_result.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
-import kafka from "../../../../kafka.ts";
+import { simulated } from "@glomers/test-support/runs";
+import { kafka } from "@glomers/maelstrom/programs";
 
 Deno.test("results: the checkers' notes are omitted for an unfinished run", async () => {
   const { result } = await simulated(

@@ -1,6 +1,6 @@
 /** Tests how the tracer handles the errors of its own calls to glibc. */
 import assert from "node:assert/strict";
-import { CAN_TRACE } from "../../../../workbench/cli/commands/simulate/choose_host.ts";
+import { CAN_TRACE } from "@glomers/cli/commands";
 
 Deno.test(
   "tracer: an overwritten errno does not end a run, but a lasting error does",
@@ -9,7 +9,7 @@ Deno.test(
   },
   async () => {
     const { libc, retryInterrupted } = await import(
-      "../../../../workbench/cluster/tracer/linux/libc.ts"
+      "../../tracer/linux/libc.ts"
     );
     const fail = () => libc.close(-1);
     let calls = 0;

@@ -1,18 +1,16 @@
 /** Tests how the command reports the tracer's limits, and how it ends. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { folderWith } from "../../../../dev/test_support/system/files.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
 import {
+  compiled,
+  folderWith,
   isAlive,
   lineIn,
   read,
-  until,
-} from "../../../../dev/test_support/system/processes.ts";
-import {
-  compiled,
   testWithC,
-} from "../../../../dev/test_support/system/c_programs.ts";
+  until,
+} from "@glomers/test-support/system";
+import { assertMentions } from "@glomers/test-support";
 
 const RUN_SH = fileURLToPath(new URL("../../../../run.sh", import.meta.url));
 

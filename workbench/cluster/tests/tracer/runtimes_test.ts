@@ -1,20 +1,16 @@
 /** Tests the tracer with unchanged nodes in five runtimes. */
 import assert from "node:assert/strict";
-import { type SimulatedRun } from "../../../../workbench/cluster/run_options.ts";
-import { type Seeds } from "../../../../workbench/search/seeds.ts";
-import {
-  type Failure,
-  Shrinker,
-} from "../../../../workbench/search/shrinker.ts";
-import { InProcessSeeds } from "../../../../dev/test_support/runs/seeds.ts";
+import { type SimulatedRun } from "../../run_options.ts";
+import { type Failure, type Seeds, Shrinker } from "@glomers/search";
+import { InProcessSeeds } from "@glomers/test-support/runs";
 import {
   type RuntimeName,
   RUNTIMES,
   skipReason,
+  testUnless,
   tracedRun,
-} from "../../../../dev/test_support/system/traced.ts";
-import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
-import { testUnless } from "../../../../dev/test_support/system/wasi_toolchains.ts";
+} from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 /** The runtimes that start quickly enough to be shrunk by default. */
 const QUICK_TO_START: readonly RuntimeName[] = ["Rust", "Go"];
@@ -72,7 +68,7 @@ function onlySeed(seed: string): Seeds {
 /** Starts a busy loop that competes with the tracer and its nodes for a core. */
 async function loadCore(): Promise<AsyncDisposable> {
   const { pinToCurrentCore } = await import(
-    "../../../../workbench/cluster/tracer/linux/affinity.ts"
+    "../../tracer/linux/affinity.ts"
   );
   const resources = new AsyncDisposableStack();
   resources.use(pinToCurrentCore());

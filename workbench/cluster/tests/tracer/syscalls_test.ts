@@ -1,15 +1,11 @@
 /** Tests that traced system calls behave as on Linux, but in virtual time. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
-import { UnsupportedError } from "../../../../workbench/cluster/nodes/node_host.ts";
+import { parseSimulateOptions } from "@glomers/cli/commands";
+import { UnsupportedError } from "../../errors.ts";
 import { simulate } from "../../run/run.ts";
-import { folderWith } from "../../../../dev/test_support/system/files.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import {
-  compiled,
-  testWithC,
-} from "../../../../dev/test_support/system/c_programs.ts";
+import { compiled, folderWith, testWithC } from "@glomers/test-support/system";
+import { assertMentions } from "@glomers/test-support";
 
 const KILLS = "--time-limit 10 --nemesis kill --nemesis-interval 1";
 
@@ -25,7 +21,7 @@ async function run(scenario: string, flags = "", bin = compiled("syscalls")) {
     scenario,
   ]);
   const { Tracer } = await import(
-    "../../../../workbench/cluster/tracer/tracer.ts"
+    "../../tracer/tracer.ts"
   );
   using tracer = new Tracer(options);
   const log: string[] = [];

@@ -1,8 +1,8 @@
 /** Tests that the patch removes Go's signal loop and changes nothing else. */
 import assert from "node:assert/strict";
-import fc from "../../../../dev/test_support/fast_check.ts";
-import { withoutGoSignals } from "../../../../workbench/cluster/wasi/go_signals.ts";
-import { trials } from "../../../../dev/test_support/tries.ts";
+import fc from "@glomers/test-support/fast-check";
+import { withoutGoSignals } from "../../wasi/go_signals.ts";
+import { trials } from "@glomers/test-support";
 
 const number = (n: number): number[] =>
   n < 128 ? [n] : [n & 127 | 128, ...number(n >> 7)];

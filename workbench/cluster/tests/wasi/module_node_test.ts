@@ -4,27 +4,18 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { parseSimulateOptions } from "../../../../workbench/cli/commands/simulate/options.ts";
-import { simulateCommand } from "../../../../workbench/cli/commands/simulate/simulate.ts";
 import {
-  type Behavior,
-  wasmNode,
-} from "../../../../dev/test_support/nodes/wasm_node.ts";
-import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
-import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
+  buildProgram,
+  parseSimulateOptions,
+  simulateCommand,
+} from "@glomers/cli/commands";
+import { type Behavior, wasmNode } from "@glomers/test-support/nodes";
+import { parseRun } from "../../run/run_flags.ts";
 import { simulate as simulateRun } from "../../run/run.ts";
-import { rejection } from "../../../../dev/test_support/system/command_output.ts";
-import { onPath } from "../../../../dev/test_support/system/on_path.ts";
-import {
-  InProcessSeeds,
-  printed,
-} from "../../../../dev/test_support/runs/seeds.ts";
-import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
-import {
-  explainHashMismatch,
-  NOT_DETERMINISTIC,
-} from "../../../../workbench/search/describe.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import { onPath, rejection } from "@glomers/test-support/system";
+import { InProcessSeeds, printed } from "@glomers/test-support/runs";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { explainHashMismatch, NOT_DETERMINISTIC } from "@glomers/search/pool";
 
 /** Passes a test a function that runs a small module and hashes its journal. */
 async function withModule(

@@ -1,16 +1,16 @@
 /** Tests the features and limits of WASI with real Go and Rust programs. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { buildProgram } from "../../../../workbench/cli/build/build_program.ts";
-import { DUPLICATE_IDS_NOTE } from "../../../../workbench/cluster/wasi/wasi_notes.ts";
+import { buildProgram } from "@glomers/cli/commands";
+import { DUPLICATE_IDS_NOTE } from "../../wasi/wasi_notes.ts";
 import { simulate } from "../../run/run.ts";
-import { parseRun } from "../../../../workbench/cluster/run/run_flags.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import { parseRun } from "../../run/run_flags.ts";
+import { assertMentions } from "@glomers/test-support";
 import {
   goSkipReason,
   rustSkipReason,
   testUnless,
-} from "../../../../dev/test_support/system/wasi_toolchains.ts";
+} from "@glomers/test-support/system";
 
 type Language = "go" | "rs";
 

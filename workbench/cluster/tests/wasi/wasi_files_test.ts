@@ -3,13 +3,10 @@
  * does.
  */
 import assert from "node:assert/strict";
-import { Random } from "../../../../workbench/cluster/clock/random.ts";
-import { SimulatedFolders } from "../../../../workbench/cluster/disk/simulated_folders.ts";
-import {
-  errno,
-  ModuleMemory,
-} from "../../../../workbench/cluster/wasi/wasi_abi.ts";
-import { WasiFiles } from "../../../../workbench/cluster/wasi/wasi_files.ts";
+import { Random } from "../../clock/random.ts";
+import { SimulatedFolders } from "../../disk/simulated_folders.ts";
+import { errno, ModuleMemory } from "../../wasi/wasi_abi.ts";
+import { WasiFiles } from "../../wasi/wasi_files.ts";
 
 const ROOT = 3;
 const [CREATE, FOLDER, EXCLUSIVE, TRUNCATE] = [1, 2, 4, 8];

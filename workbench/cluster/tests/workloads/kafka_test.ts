@@ -4,8 +4,8 @@ import {
   type Node,
   type Program,
   RpcError,
-} from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+} from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { Random } from "../../clock/random.ts";
 import { simulate } from "../../run/run.ts";
 import { kafka } from "../../workloads/kafka.ts";

@@ -1,10 +1,9 @@
 /** Tests of the operations that `lin-kv` generates. */
 import assert from "node:assert/strict";
-import linKv from "../../../../beyond/lin_kv.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+import { linKv } from "@glomers/maelstrom/programs";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

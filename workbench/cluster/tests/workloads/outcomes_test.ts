@@ -8,10 +8,10 @@ import {
   RpcError,
   type Workload,
   workloads,
-} from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+} from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
+import { assertMentions } from "@glomers/test-support";
 
 /**
  * Returns a node program that replies with an error to every request except

@@ -12,18 +12,16 @@ import {
   pairs,
   type Random,
 } from "../../workloads/own.ts";
-import { UsageError } from "../../../flags/flags.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { loadCustomWorkload } from "../../../cli/custom_workload.ts";
-import { RunError } from "../../nodes/node_host.ts";
-import { simulateCommand } from "../../../cli/commands/simulate/simulate.ts";
-import { codeOf } from "../../../../dev/test_support/system/page_code.ts";
+import { UsageError } from "@glomers/flags";
 import {
-  InProcessSeeds,
-  printed,
-} from "../../../../dev/test_support/runs/seeds.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+  loadCustomWorkload,
+  parseTestOptions,
+  simulateCommand,
+} from "@glomers/cli/commands";
+import { RunError } from "../../errors.ts";
+import { codeOf } from "@glomers/test-support/system";
+import { InProcessSeeds, printed } from "@glomers/test-support/runs";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 // cspell:ignore cuont
 

@@ -14,11 +14,10 @@ import {
   tuple,
   type Workload,
   workloads,
-} from "../../../../lib/maelstrom.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
+} from "@glomers/maelstrom";
+import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
-import { assertMentions } from "../../../../dev/test_support/assertions/mentions.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,11 +1,11 @@
-import { workloads } from "../../../../lib/maelstrom.ts";
+import { workloads } from "@glomers/maelstrom";
 import {
   checkCounter,
+  checkCounterSessions,
   mayHavePendingAdds,
-} from "../../../../checkers/counters/counter.ts";
-import { combine } from "../../../../checkers/result.ts";
-import { checkCounterSessions } from "../../../../checkers/sets/sessions.ts";
-import { toggle, type Values } from "../../../flags/flags.ts";
+} from "@glomers/checkers/workloads";
+import { combine } from "@glomers/checkers/history";
+import { toggle, type Values } from "@glomers/flags";
 import {
   once,
   type Rpc,

@@ -1,4 +1,4 @@
-import { toggle, type Values } from "../../../flags/flags.ts";
+import { toggle, type Values } from "@glomers/flags";
 import { recognizableElements } from "../../knowledge.ts";
 import { type WorkloadOptions } from "../workload.ts";
 import { sessionFlags } from "./sessions.ts";

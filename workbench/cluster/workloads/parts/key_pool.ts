@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { number, type Values } from "../../../flags/flags.ts";
+import { number, type Values } from "@glomers/flags";
 import { type Random } from "../../clock/random.ts";
 import { type WorkloadOptions } from "../workload.ts";
 

@@ -1,4 +1,4 @@
-import { type Flag, toggle } from "../../../flags/flags.ts";
+import { type Flag, toggle } from "@glomers/flags";
 
 /**
  * The `--check-sessions` flag, for workloads that can be checked for session

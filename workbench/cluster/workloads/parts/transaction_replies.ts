@@ -4,23 +4,27 @@
  *
  * @module
  */
-import { describedDraft } from "../../../../checkers/findings/build.ts";
-import { eventStep } from "../../../../checkers/findings/steps.ts";
-import { eventFact } from "../../../../checkers/findings/facts.ts";
-import { type Description } from "../../../../checkers/findings/finding.ts";
-import { say, token } from "../../../../checkers/findings/sentence.ts";
-import { reported } from "../../../../checkers/findings/stories.ts";
-import { withoutType } from "../../../../checkers/findings/types_differ.ts";
-import { capital, show } from "../../../../checkers/findings/words.ts";
 import {
+  capital,
+  describedDraft,
+  type Description,
+  eventFact,
+  eventStep,
+  reported,
+  say,
+  show,
+  token,
+  withoutType,
+} from "@glomers/checkers/findings";
+import {
+  type CheckResult,
   type History,
   type Op,
   pairs,
   who,
-} from "../../../../checkers/history.ts";
-import { type CheckResult } from "../../../../checkers/result.ts";
-import { anomalyFields } from "../../../../checkers/txn/result.ts";
-import { sameJson, stringifyJson } from "../../../../checkers/util/json.ts";
+} from "@glomers/checkers/history";
+import { anomalyFields } from "@glomers/checkers/workloads";
+import { sameJson, stringifyJson } from "@glomers/checkers/util";
 
 /**
  * The prefix that identifies a `MalformedReply` in an event's `error` field.

@@ -1,13 +1,13 @@
-import { type workloads } from "../../../../lib/maelstrom.ts";
-import { asMaelstrom, combine } from "../../../../checkers/result.ts";
+import { type workloads } from "@glomers/maelstrom";
+import { asMaelstrom, combine } from "@glomers/checkers/history";
 import {
   checkConvergence,
+  checkNothingStored,
+  checkRwRegister,
+  consistencyModels,
   needsSecondRound,
-} from "../../../../checkers/txn/register/convergence.ts";
-import { consistencyModels } from "../../../../checkers/models/consistency_models.ts";
-import { checkNothingStored } from "../../../../checkers/txn/nothing_stored.ts";
-import { checkRwRegister } from "../../../../checkers/txn/register/rw_register.ts";
-import { number, toggle, type Values } from "../../../flags/flags.ts";
+} from "@glomers/checkers/workloads";
+import { number, toggle, type Values } from "@glomers/flags";
 import { keyFlags, keyPool, keyVariations } from "./key_pool.ts";
 import { MalformedReply } from "../../network/rpc_client.ts";
 import { checkReplies, findMismatch } from "./transaction_replies.ts";

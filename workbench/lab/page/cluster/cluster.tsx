@@ -6,20 +6,28 @@
  * @module
  */
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
-import { PlaybackControls } from "../../../viewer/playback/controls.tsx";
-import { type Player } from "../../../viewer/playback/player.ts";
-import { Picture } from "../../../viewer/pictures/picture.tsx";
-import { unbroken } from "../../../viewer/ui/number_format.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
-import { type Target } from "../../../viewer/ring/moment.ts";
-import { momentsOf, step } from "../../../viewer/playback/moments.ts";
-import { shapeOf } from "../../../viewer/playback/shape.ts";
-import { type FaultStep } from "../../../cluster/nemeses/fault_script.ts";
+import {
+  headlineClass,
+  Picture,
+  PlaybackControls,
+  type Player,
+  SentenceText,
+} from "@glomers/viewer";
+import {
+  momentsOf,
+  shapeOf,
+  step,
+  type Target,
+} from "@glomers/viewer/playback";
 import {
   factsOf,
   tokensOf,
+  unbroken,
+  verdictAttributes,
   whyForgiven,
-} from "../../../viewer/report/summary.ts";
+} from "@glomers/viewer/text";
+import { type RunDocument } from "@glomers/analysis";
+import { type FaultStep } from "@glomers/cluster/faults";
 import {
   availableActions,
   describeFaultStep,
@@ -38,11 +46,6 @@ import {
   spanOf,
 } from "../../run/run_summary.ts";
 import { Menu } from "./menu.tsx";
-import { verdictAttributes } from "../../../viewer/report/verdict_attributes.ts";
-import {
-  headlineClass,
-  SentenceText,
-} from "../../../viewer/report/sentence.tsx";
 
 interface Props {
   readonly plan: Plan;

@@ -6,10 +6,10 @@
  */
 import { basename, resolve } from "pathe";
 import { useEffect, useState } from "preact/hooks";
-import { quoted } from "../../../flags/flags.ts";
-import { wordsFor } from "../../../cluster/run/run_flags.ts";
-import { formatFaultScript } from "../../../cluster/nemeses/fault_script.ts";
-import { shortHash } from "../../../search/verdict.ts";
+import { quoted } from "@glomers/flags";
+import { wordsFor } from "@glomers/cluster/options";
+import { formatFaultScript } from "@glomers/cluster/faults";
+import { shortHash } from "@glomers/search";
 import { relocateImports } from "../../run/relocate_imports.ts";
 import { type Plan, programOf, runOf, STEPS_FILE } from "../../run/plan.ts";
 import { JobFailed, type ProgramSource } from "../../run/protocol.ts";

@@ -7,20 +7,19 @@ import { type ComponentChildren } from "preact";
 import {
   challenges,
   challengesOf,
+  knownWorkload,
   label,
-} from "../../../cluster/workloads/challenges.ts";
-import { camel, type Flag } from "../../../flags/flags.ts";
+  workloadSpecs,
+} from "@glomers/cluster/workloads";
+import { camel, type Flag } from "@glomers/flags";
 import {
   withChallenge,
   withFaults,
   withWorkload,
 } from "../../run/program_defaults.ts";
 import { withNodes } from "../../run/sweep.ts";
-import { latencies } from "../../../cluster/latencies/by_name.ts";
-import { faults } from "../../../cluster/nemeses/by_name.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { knownWorkload } from "../../../cluster/workloads/by_name.ts";
-import { workloadSpecs } from "../../../cluster/workloads/mod.ts";
+import { latencies, type SimulatedRun } from "@glomers/cluster/options";
+import { faults } from "@glomers/cluster/faults";
 import { Field } from "../field.tsx";
 
 type Change = (change: Partial<SimulatedRun>) => void;

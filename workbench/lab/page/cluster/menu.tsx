@@ -4,7 +4,7 @@
  * @module
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { clamp } from "../../../viewer/ring/layout.ts";
+import { clamp } from "@glomers/viewer/playback";
 import { type FaultAction, type Offer } from "../../run/fault_actions.ts";
 
 export function Menu({ offers, x, y, choose }: {

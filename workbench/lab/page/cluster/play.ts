@@ -3,10 +3,9 @@
  *
  * @module
  */
-import { type Player } from "../../../viewer/playback/player.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
-import { Pace } from "../../../viewer/playback/pace.ts";
-import { shapeOf } from "../../../viewer/playback/shape.ts";
+import { Pace, shapeOf } from "@glomers/viewer/playback";
+import { type Player } from "@glomers/viewer";
+import { type RunDocument } from "@glomers/analysis";
 
 /** Returns whether the user prefers reduced motion, which disables autoplay. */
 const prefersReducedMotion = (): boolean =>

@@ -12,14 +12,11 @@ import {
   useRef,
   useState,
 } from "preact/hooks";
-import { messageOf } from "../../../../lib/errors.ts";
-import { PlaybackControls } from "../../../viewer/playback/controls.tsx";
-import { type Player } from "../../../viewer/playback/player.ts";
-import { Picture } from "../../../viewer/pictures/picture.tsx";
-import { type RunDocument } from "../../../analysis/run/document.ts";
-import { momentsOf, step } from "../../../viewer/playback/moments.ts";
-import { shapeOf } from "../../../viewer/playback/shape.ts";
-import { factsOf, verdictOf } from "../../../viewer/report/summary.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { Picture, PlaybackControls, type Player } from "@glomers/viewer";
+import { momentsOf, shapeOf, step } from "@glomers/viewer/playback";
+import { type RunDocument } from "@glomers/analysis";
+import { factsOf, verdictOf } from "@glomers/viewer/text";
 import { isSamePlan, type Plan, programOf, runOf } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import {

@@ -5,13 +5,9 @@
  *
  * @module
  */
-import { ticks } from "../../../viewer/ui/ticks.ts";
-import {
-  challengesOf,
-  targetsOf,
-} from "../../../cluster/workloads/challenges.ts";
-import { published } from "../../../cluster/workloads/published.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { ticks } from "@glomers/viewer/text";
+import { challengesOf, published, targetsOf } from "@glomers/cluster/workloads";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Point } from "../../run/sweep.ts";
 
 const [WIDTH, HEIGHT] = [720, 380];

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { wordsFor } from "../../../cluster/run/run_flags.ts";
+import { wordsFor } from "@glomers/cluster/options";
 import { type Plan, planOf, programOf } from "../../run/plan.ts";
 import { type SavedValues } from "../storage/saved_values.ts";
 

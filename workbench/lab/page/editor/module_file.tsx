@@ -4,10 +4,10 @@
  * @module
  */
 import { useEffect, useRef } from "preact/hooks";
-import { messageOf } from "../../../../lib/errors.ts";
-import { withoutGoSignals } from "../../../cluster/wasi/go_signals.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { workloadSpecs } from "../../../cluster/workloads/mod.ts";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { withoutGoSignals } from "@glomers/cluster/simulation";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import { workloadSpecs } from "@glomers/cluster/workloads";
 import { withWorkload } from "../../run/program_defaults.ts";
 
 /** Returns whether a path names a WebAssembly file. */

@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { parseRun } from "../../../cluster/run/run_flags.ts";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 
 /** Returns the settings of a stage's benchmark, with a placeholder program. */
 export const benchmarkRun = ({ benchmark }: Stage): SimulatedRun =>

@@ -4,9 +4,8 @@
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
-import { type Player } from "../../../viewer/playback/player.ts";
-import { count } from "../../../viewer/ui/number_format.ts";
-import { moment } from "../../../viewer/ui/scale.ts";
+import { type Player } from "@glomers/viewer";
+import { count, moment } from "@glomers/viewer/text";
 import { type CheckState } from "../../run/check/stage_check.ts";
 import { type LogLine, MAX_LOG } from "../../run/protocol.ts";
 import { titleOf } from "./result/run_titles.ts";

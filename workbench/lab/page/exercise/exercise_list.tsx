@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { allStages, exercises } from "../../../../exercises/exercises.ts";
+import { allStages, exercises } from "@glomers/maelstrom/exercises";
 import { addressOfStage } from "../../run/routes.ts";
 import { useSavedValues } from "../storage/use_saved_values.ts";
 import { SavedWork } from "./saved_work.ts";

@@ -11,8 +11,11 @@ import {
   useRef,
   useState,
 } from "preact/hooks";
-import { type Exercise, type Stage } from "../../../../exercises/exercise.ts";
-import { nextStage } from "../../../../exercises/exercises.ts";
+import {
+  type Exercise,
+  nextStage,
+  type Stage,
+} from "@glomers/maelstrom/exercises";
 import { type Catalog } from "../../run/catalog.ts";
 import { withPortableImports } from "../../run/portable_imports.ts";
 import { addressOfStage } from "../../run/routes.ts";

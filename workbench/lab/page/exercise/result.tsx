@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { counted } from "../../../../checkers/findings/words.ts";
-import { SentenceText } from "../../../viewer/report/sentence.tsx";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import { counted } from "@glomers/checkers/findings";
+import { SentenceText } from "@glomers/viewer";
 import { headlineOf } from "../../run/check/headline.ts";
 import { type CheckState } from "../../run/check/stage_check.ts";
 import { Performance } from "./result/performance.tsx";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Exercise, type Stage } from "../../../../exercises/exercise.ts";
+import { type Exercise, type Stage } from "@glomers/maelstrom/exercises";
 import { type SavedValues } from "../storage/saved_values.ts";
 
 /** A typed view of the saved values that belong to the exercises. */

@@ -4,8 +4,8 @@
  * @module
  */
 import { useEffect, useMemo } from "preact/hooks";
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { Player } from "../../../viewer/playback/player.ts";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import { Player } from "@glomers/viewer";
 import { type CheckState, StageCheck } from "../../run/check/stage_check.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import { RunnerQueue } from "../hunt/runner_queue.ts";

@@ -5,13 +5,10 @@
  * @module
  */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { CauseText } from "../../../viewer/report/cause.tsx";
-import { Player } from "../../../viewer/playback/player.ts";
-import { Picture } from "../../../viewer/pictures/picture.tsx";
-import { SentenceText } from "../../../viewer/report/sentence.tsx";
-import { type RunDocument } from "../../../analysis/run/document.ts";
-import { headlineWithoutFindings } from "../../../viewer/report/summary.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { CauseText, Picture, Player, SentenceText } from "@glomers/viewer";
+import { type RunDocument } from "@glomers/analysis";
+import { headlineWithoutFindings } from "@glomers/viewer/text";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import { opensAt } from "../../run/playback.ts";
 import { JobFailed, type ProgramSource } from "../../run/protocol.ts";
 import { play } from "../cluster/play.ts";

@@ -6,7 +6,7 @@
 import { basename } from "pathe";
 import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import { describeFaultStep } from "../../run/fault_actions.ts";
 import { type Hunter } from "../../run/failure_search.ts";
 import { firstPlan } from "../../run/routes.ts";

@@ -6,9 +6,8 @@
  * @module
  */
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { blank, useSize } from "../../../viewer/ui/canvas.ts";
-import { type Colors, useColors } from "../../../viewer/ui/colors.ts";
-import { type Validity } from "../../../../checkers/result.ts";
+import { blank, type Colors, useColors, useSize } from "@glomers/viewer";
+import { type Validity } from "@glomers/checkers/history";
 import { type Hunter } from "../../run/failure_search.ts";
 import { firstHeadline, type Search, verdictLabel } from "../../run/search.ts";
 

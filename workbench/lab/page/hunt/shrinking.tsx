@@ -7,7 +7,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import { type Hunter } from "../../run/failure_search.ts";
 import { type Plan, planFor } from "../../run/plan.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   describeReduction,
   describeShrinkStep,

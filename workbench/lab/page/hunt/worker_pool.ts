@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { inOrder } from "../../../search/seeds.ts";
 import {
   abortedVerdict,
+  inOrder,
   type SeedJob,
   type Verdict,
-} from "../../../search/verdict.ts";
+} from "@glomers/search";
 import { type SeedRunnerPool } from "../../run/failure_search.ts";
 import {
   JobFailed,

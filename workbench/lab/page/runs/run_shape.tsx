@@ -5,10 +5,7 @@
  * @module
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import {
-  type ListedRun,
-  type Signature,
-} from "../../../analysis/run/listing.ts";
+import { type ListedRun, type Signature } from "@glomers/analysis";
 
 /**
  * The most recently queued request for a sparkline. Requests are sent one at a

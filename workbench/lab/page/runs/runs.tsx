@@ -5,11 +5,10 @@
  */
 import { render } from "preact";
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
-import { counted } from "../../../../checkers/findings/words.ts";
-import { type ListedRun, type Listing } from "../../../analysis/run/listing.ts";
-import { createPoller } from "../../../viewer/ui/changes.ts";
-import { SentenceText } from "../../../viewer/report/sentence.tsx";
-import { headlineWithoutFindings } from "../../../viewer/report/summary.ts";
+import { counted } from "@glomers/checkers/findings";
+import { type ListedRun, type Listing } from "@glomers/analysis";
+import { createPoller, SentenceText } from "@glomers/viewer";
+import { headlineWithoutFindings } from "@glomers/viewer/text";
 import { filterRuns, kindOf, type RunFilter } from "../../run/runs_filter.ts";
 import { describeFaultKinds } from "../../run/run_summary.ts";
 import { Frame } from "../frame.tsx";

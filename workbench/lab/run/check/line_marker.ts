@@ -3,10 +3,9 @@
  *
  * @module
  */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { JournalView } from "../../../analysis/causes/journal_view.ts";
-import { operationsOf } from "../../../analysis/causes/steps.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { JournalView, operationsOf } from "@glomers/analysis/queries";
+import { type RunDocument } from "@glomers/analysis";
 import { type Failure, type Outcome } from "../protocol.ts";
 
 /** A line of the learner's program that a failure points to. */

@@ -4,13 +4,15 @@
  *
  * @module
  */
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { messageOf } from "../../../../lib/errors.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { checkStage, stageRun } from "../../../search/exercises/check_stage.ts";
-import { type StageResult } from "../../../search/exercises/stage_result.ts";
-import { inOrder, type Seeds } from "../../../search/seeds.ts";
-import { type SeedJob } from "../../../search/verdict.ts";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import {
+  checkStage,
+  type StageResult,
+  stageRun,
+} from "@glomers/search/exercises";
+import { inOrder, type SeedJob, type Seeds } from "@glomers/search";
 import {
   type Failure,
   type Job,

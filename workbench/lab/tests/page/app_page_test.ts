@@ -8,7 +8,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Page } from "playwright-core";
-import { show } from "../../../../dev/test_support/browser/pages.ts";
 import {
   command,
   injected,
@@ -18,10 +17,11 @@ import {
   repeat,
   seek,
   seeVerdict,
+  show,
   testRun,
   write,
-} from "../../../../dev/test_support/browser/lab.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/browser";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

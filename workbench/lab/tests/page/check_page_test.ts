@@ -1,13 +1,15 @@
 /** Browser tests of the result of pressing Check in an exercise. */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
-import { editor, write } from "../../../../dev/test_support/browser/lab.ts";
-import { show, testPage } from "../../../../dev/test_support/browser/pages.ts";
 import {
+  editor,
   GOSSIP_LINE,
   retryingBroadcast,
-} from "../../../../dev/test_support/browser/retrying_broadcast.ts";
-import { Site } from "../../../../dev/test_support/browser/site.ts";
+  show,
+  Site,
+  testPage,
+  write,
+} from "@glomers/test-support/browser";
 
 const resultOf = (page: Page) => page.locator(".check-result");
 

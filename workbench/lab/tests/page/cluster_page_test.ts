@@ -1,8 +1,8 @@
 /** Browser tests of the cluster panel. */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
-import { findLowContrastText } from "../../../../dev/test_support/browser/contrast.ts";
 import {
+  findLowContrastText,
   injected,
   openSettings,
   seek,
@@ -10,8 +10,8 @@ import {
   testRun,
   timeNow,
   until,
-} from "../../../../dev/test_support/browser/lab.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/browser";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

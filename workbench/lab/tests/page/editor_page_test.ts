@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { type Page } from "playwright-core";
-import { type PageSettings } from "../../../../dev/test_support/browser/chromium.ts";
-import { type TestSettings } from "../../../../dev/test_support/browser/pages.ts";
 import {
   editor,
+  type PageSettings,
   testRun,
+  type TestSettings,
   write,
-} from "../../../../dev/test_support/browser/lab.ts";
+} from "@glomers/test-support/browser";
 
 // cspell:ignore nserv
 

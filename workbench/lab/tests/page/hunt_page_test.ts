@@ -9,9 +9,9 @@ import {
   seeVerdict,
   testRun,
   write,
-} from "../../../../dev/test_support/browser/lab.ts";
+} from "@glomers/test-support/browser";
 import { createHash } from "node:crypto";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

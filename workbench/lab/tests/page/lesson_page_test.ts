@@ -1,14 +1,14 @@
 /** Follows a learner through a lesson in the browser. */
 import assert from "node:assert/strict";
-import { lessons } from "../../../../lessons/lessons.ts";
-import { findLowContrastText } from "../../../../dev/test_support/browser/contrast.ts";
+import { lessons } from "@glomers/maelstrom/lessons";
 import {
+  findLowContrastText,
   seeLost,
   seeVerdict,
   testRun,
   timeNow,
   until,
-} from "../../../../dev/test_support/browser/lab.ts";
+} from "@glomers/test-support/browser";
 
 const broadcast = lessons.find(({ id }) => id === "broadcast");
 

@@ -1,7 +1,10 @@
 /** Tests the log picture in the browser. */
 import assert from "node:assert/strict";
-import { findLowContrastText } from "../../../../dev/test_support/browser/contrast.ts";
-import { seek, testRun } from "../../../../dev/test_support/browser/lab.ts";
+import {
+  findLowContrastText,
+  seek,
+  testRun,
+} from "@glomers/test-support/browser";
 
 testRun(
   "log picture: the logs follow the playhead and fit on a phone",

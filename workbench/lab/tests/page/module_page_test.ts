@@ -4,19 +4,18 @@ import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { type Page } from "playwright-core";
 import { type Answer, type Job } from "../../run/protocol.ts";
-import { journalLine } from "../../../cluster/network/journal.ts";
-import { parseRun } from "../../../cluster/run/run_flags.ts";
-import { simulate } from "../../../cluster/run/run.ts";
-import { wasmNode } from "../../../../dev/test_support/nodes/wasm_node.ts";
+import { journalLine } from "@glomers/cluster";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { wasmNode } from "@glomers/test-support/nodes";
 import {
   injected,
   nextAlert,
   performAll,
   seeVerdict,
   testRun,
-} from "../../../../dev/test_support/browser/lab.ts";
-import { TRIES_ALL } from "../../../../dev/test_support/tries.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/browser";
+import { loadWording, TRIES_ALL } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import { type Job, type LogLine } from "../../run/protocol.ts";
-import { parseRun } from "../../../cluster/run/run_flags.ts";
-import { perform, testRun } from "../../../../dev/test_support/browser/lab.ts";
+import { parseRun } from "@glomers/cluster/options";
+import { perform, testRun } from "@glomers/test-support/browser";
 
 const flags = "-w echo --node-count 2 --time-limit 1 --seed origins";
 const main = "mine/x.ts";

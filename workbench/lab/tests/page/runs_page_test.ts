@@ -1,14 +1,17 @@
 /** Browser test of the list of stored runs. */
 import assert from "node:assert/strict";
 import { createLabHandler, type Handler } from "../../server/server.ts";
-import { findLowContrastText } from "../../../../dev/test_support/browser/contrast.ts";
-import { show, testPage } from "../../../../dev/test_support/browser/pages.ts";
+import {
+  findLowContrastText,
+  show,
+  testPage,
+} from "@glomers/test-support/browser";
 import {
   maelstromRunFiles,
   withStore,
   WORKBENCH_RUN,
   workbenchRunFiles,
-} from "../../../../dev/test_support/system/stores.ts";
+} from "@glomers/test-support/system";
 
 testPage(
   "runs: the list shows each run's verdict and program, and can filter and delete runs",

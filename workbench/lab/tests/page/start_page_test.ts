@@ -1,11 +1,14 @@
 /** Browser test of the start screen. */
 import assert from "node:assert/strict";
-import { findLowContrastText } from "../../../../dev/test_support/browser/contrast.ts";
-import { show, testPage } from "../../../../dev/test_support/browser/pages.ts";
-import { Site } from "../../../../dev/test_support/browser/site.ts";
+import {
+  findLowContrastText,
+  seeFinding,
+  show,
+  Site,
+  testPage,
+} from "@glomers/test-support/browser";
 import { type LiveCaption } from "../../run/live_caption.ts";
-import { lessons } from "../../../../lessons/lessons.ts";
-import { seeFinding } from "../../../../dev/test_support/browser/lab.ts";
+import { lessons } from "@glomers/maelstrom/lessons";
 
 testPage(
   "start: the live cluster can be broken and repaired, and the screen links to the lessons",

@@ -7,10 +7,9 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { addressOf, planOf } from "../../run/plan.ts";
 import { createLabHandler } from "../../server/server.ts";
-import { show, testPage } from "../../../../dev/test_support/browser/pages.ts";
-import { seeVerdict } from "../../../../dev/test_support/browser/lab.ts";
+import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
 
-const mine = fileURLToPath(new URL("../../../mine/", import.meta.url));
+const mine = fileURLToPath(new URL("../../../../mine/", import.meta.url));
 
 const program = (answer: string) =>
   'import { type Node } from "../lib/maelstrom.ts";\n' +

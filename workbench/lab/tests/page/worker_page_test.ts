@@ -6,8 +6,8 @@ import {
   type Outcome,
   type ProgramSource,
 } from "../../run/protocol.ts";
-import { parseRun } from "../../../cluster/run/run_flags.ts";
-import { perform, testRun } from "../../../../dev/test_support/browser/lab.ts";
+import { parseRun } from "@glomers/cluster/options";
+import { perform, testRun } from "@glomers/test-support/browser";
 
 /** The test steps, which share one page. Each job gets its own worker. */
 const steps: (readonly [name: string, act: (page: Page) => Promise<void>])[] =

@@ -5,17 +5,17 @@ import { planFor, planOf, runOf, withStep } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import { kindsOf } from "../../run/search.ts";
 import { describeShrinkStep, formatSize } from "../../run/shrinking.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { inOrder } from "../../../search/seeds.ts";
-import { UNKNOWN_IS_NOT_SHRUNK } from "../../../search/shrinker.ts";
+import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   abortedVerdict,
+  inOrder,
   type SeedJob,
+  UNKNOWN_IS_NOT_SHRUNK,
   type Verdict,
-} from "../../../search/verdict.ts";
-import tellAll from "../../../../lessons/broadcast/1_tell_all.ts";
-import { sequentialRunner } from "../../../../dev/test_support/runs/fuzzing.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/search";
+import { tellAll } from "@glomers/maelstrom/programs";
+import { sequentialRunner } from "@glomers/test-support/runs";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { menuOf } from "../../run/fault_actions.ts";
-import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { lostValueRun } from "@glomers/test-support/runs";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

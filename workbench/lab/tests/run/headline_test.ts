@@ -1,7 +1,7 @@
 /** Tests of the headline above a check's result. */
 import assert from "node:assert/strict";
 import { headlineOf } from "../../run/check/headline.ts";
-import { type StageResult } from "../../../search/exercises/stage_result.ts";
+import { type StageResult } from "@glomers/search/exercises";
 
 Deno.test("headline: pending runs do not read as failures", () => {
   const result: StageResult = {

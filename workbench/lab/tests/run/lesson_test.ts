@@ -1,6 +1,6 @@
 /** Tests the rendering of lesson pages for the lab. */
 import assert from "node:assert/strict";
-import { lessons } from "../../../../lessons/lessons.ts";
+import { lessons } from "@glomers/maelstrom/lessons";
 import { firstMentionedTime, splitAtRunList } from "../../run/lesson_text.ts";
 import {
   formatCodeBlocks,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { LiveCluster } from "../../run/live_cluster.ts";
 import { liveCaption } from "../../run/live_caption.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,7 +1,7 @@
 /** Tests of plans and their encoding in URLs. */
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
-import fc from "../../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import {
   addressOf,
   type Plan,
@@ -11,9 +11,9 @@ import {
   withFlags,
   withStep,
 } from "../../run/plan.ts";
-import { commandFor } from "../../../cluster/run/run_flags.ts";
-import { UsageError } from "../../../flags/flags.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { commandFor } from "@glomers/cluster/options";
+import { UsageError } from "@glomers/flags";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -3,14 +3,10 @@ import assert from "node:assert/strict";
 import { justAfter, opensAt } from "../../run/playback.ts";
 import { findStep, momentOfLesson, planOfClaim } from "../../run/routes.ts";
 import { catalog } from "../../site/lab_page.ts";
-import { type Fault } from "../../../analysis/run/document.ts";
-import {
-  operationOf,
-  runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
-import noAnswer from "../../../../lessons/echo/1_no_answer.ts";
-import { Recorded } from "../../../viewer/ring/recorded.ts";
+import { type Fault } from "@glomers/analysis";
+import { operationOf, runOf, simulated } from "@glomers/test-support/runs";
+import { noAnswer } from "@glomers/maelstrom/programs";
+import { Recorded } from "@glomers/viewer/playback";
 
 Deno.test("playback: a run opens just before an operation starts", () => {
   const at = opensAt(runOf({

@@ -11,7 +11,7 @@ import {
   withFaults,
   withProgram,
 } from "../../run/program_defaults.ts";
-import { challenges } from "../../../cluster/workloads/challenges.ts";
+import { challenges } from "@glomers/cluster/workloads";
 
 const { programs } = catalog();
 const { run } = planOf(

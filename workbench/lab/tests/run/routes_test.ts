@@ -10,9 +10,9 @@ import {
   planForEditing,
 } from "../../run/routes.ts";
 import { programOf } from "../../run/plan.ts";
-import { exercises } from "../../../../exercises/exercises.ts";
-import { lessons } from "../../../../lessons/lessons.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { exercises } from "@glomers/maelstrom/exercises";
+import { lessons } from "@glomers/maelstrom/lessons";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

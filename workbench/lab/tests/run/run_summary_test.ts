@@ -1,5 +1,5 @@
 /** Tests of the one-line summaries of a run. */
-import { verdictOf } from "../../../viewer/report/summary.ts";
+import { verdictOf } from "@glomers/viewer/text";
 import assert from "node:assert/strict";
 import {
   describeFaultSettings,
@@ -7,12 +7,8 @@ import {
   missingFaultsNote,
 } from "../../run/run_summary.ts";
 import { planOf } from "../../run/plan.ts";
-import {
-  findingOf,
-  runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
-import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { findingOf, lostValueRun, runOf } from "@glomers/test-support/runs";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -7,9 +7,9 @@ import {
   sweepSettingsFor,
   valuesIn,
 } from "../../run/sweep.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
-import { abortedVerdict, type Verdict } from "../../../search/verdict.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { type SimulatedRun } from "@glomers/cluster/options";
+import { abortedVerdict, type Verdict } from "@glomers/search";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

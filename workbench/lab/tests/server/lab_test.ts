@@ -1,13 +1,10 @@
 /** Tests of the `lab` command. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { linesOf } from "../../../../checkers/util/lines.ts";
+import { linesOf } from "@glomers/checkers/util";
 import { makePages } from "../../server/lab.ts";
-import {
-  withStore,
-  workbenchRunFiles,
-} from "../../../../dev/test_support/system/stores.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { withStore, workbenchRunFiles } from "@glomers/test-support/system";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

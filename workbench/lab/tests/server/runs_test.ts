@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Runs } from "../../server/runs.ts";
-import { lockRun } from "../../../store/run_folder.ts";
-import { type ListedRun } from "../../../analysis/run/listing.ts";
+import { lockRun } from "@glomers/store";
+import { type ListedRun } from "@glomers/analysis";
 import { filterRuns, kindOf } from "../../run/runs_filter.ts";
 import {
   maelstromRunFiles,
@@ -9,9 +9,9 @@ import {
   withStore,
   WORKBENCH_RUN,
   workbenchRunFiles,
-} from "../../../../dev/test_support/system/stores.ts";
-import { findingOf } from "../../../../dev/test_support/runs/documents.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/system";
+import { findingOf } from "@glomers/test-support/runs";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { createLabHandler, type Handler } from "../../server/server.ts";
-import { lockRun } from "../../../store/run_folder.ts";
+import { lockRun } from "@glomers/store";
 import {
   maelstromRunFiles,
   MAELSTROMS,
   withStore,
   WORKBENCH_RUN,
   workbenchRunFiles,
-} from "../../../../dev/test_support/system/stores.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/system";
+import { loadWording } from "@glomers/test-support";
 
 // cspell:ignore fetc fpasswd
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { programsIn, ReadFiles } from "../../site/program_files.ts";
-import { withStore } from "../../../../dev/test_support/system/stores.ts";
+import { withStore } from "@glomers/test-support/system";
 
 Deno.test("program files: skips packages, hidden folders and data folders", () =>
   withStore({

@@ -2,19 +2,20 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { lessons } from "../../../../lessons/lessons.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
+import { lessons } from "@glomers/maelstrom/lessons";
+import { type Program } from "@glomers/maelstrom";
 import { currentPrograms } from "../../site/lab_page.ts";
 import { loadSource, placeIn } from "../../worker/program.ts";
 import { StartupErrors } from "../../worker/startup_errors.ts";
-import { type LoadedProgram } from "../../../cluster/loader/loaded_program.ts";
-import { ProgramError } from "../../../cluster/loader/program_error.ts";
-import { stripTypes } from "../../../cluster/loader/strip_types.ts";
-import { parseTestOptions } from "../../../cli/commands/test.ts";
-import { journalLine } from "../../../cluster/network/journal.ts";
-import { simulate } from "../../../cluster/run/run.ts";
-import { triedOf } from "../../../../dev/test_support/tries.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import {
+  type LoadedProgram,
+  ProgramError,
+  stripTypes,
+} from "@glomers/cluster/loader";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { journalLine } from "@glomers/cluster";
+import { simulate } from "@glomers/cluster/run";
+import { loadWording, triedOf } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,7 +1,7 @@
 /** Tests the procedure that checks a stage. */
 import assert from "node:assert/strict";
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Program } from "@glomers/maelstrom";
 import {
   SHRINK_BUDGET,
   TRACED_SHRINK_BUDGET,

@@ -5,18 +5,17 @@ import {
   exercises,
   findStage,
   nextStage,
-} from "../../../../exercises/exercises.ts";
-import { lessons } from "../../../../lessons/lessons.ts";
-import { workloads } from "../../../../lib/maelstrom.ts";
-import { type SimulatedRun } from "../../../cluster/run_options.ts";
+} from "@glomers/maelstrom/exercises";
+import { lessons } from "@glomers/maelstrom/lessons";
+import { workloads } from "@glomers/maelstrom";
+import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { stageRun } from "../../exercises/check_stage.ts";
-import { parseRun } from "../../../cluster/run/run_flags.ts";
 import {
   challenges,
   runArguments,
   select,
   targetsOf,
-} from "../../../cluster/workloads/challenges.ts";
+} from "@glomers/cluster/workloads";
 import { stageNamed } from "./runner.ts";
 
 const PROGRAM = "node.ts";

@@ -1,10 +1,9 @@
 /** Checks the lin-kv exercise against the programs of the Raft lesson. */
 import assert from "node:assert/strict";
-import { linKv } from "../../../../exercises/lin_kv.ts";
-import { type Stage } from "../../../../exercises/exercise.ts";
+import { linKv, type Stage } from "@glomers/maelstrom/exercises";
 import { stageRun } from "../../exercises/check_stage.ts";
-import { InProcessSeeds } from "../../../../dev/test_support/runs/seeds.ts";
-import { tries } from "../../../../dev/test_support/tries.ts";
+import { InProcessSeeds } from "@glomers/test-support/runs";
+import { tries } from "@glomers/test-support";
 
 const [singleNode, replicated] = linKv.stages;
 

@@ -3,10 +3,9 @@
  *
  * @module
  */
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { findStage } from "../../../../exercises/exercises.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
-import { simulate } from "../../../cluster/run/run.ts";
+import { findStage, type Stage } from "@glomers/maelstrom/exercises";
+import { type Program } from "@glomers/maelstrom";
+import { simulate } from "@glomers/cluster/run";
 import { figuresOfRun } from "../../run_figures.ts";
 import { inOrder, type Seeds } from "../../seeds.ts";
 import { type SeedJob, type Verdict, verdictOf } from "../../verdict.ts";

@@ -3,9 +3,12 @@
  * Correct programs run all seeds only with `TRIES=all`.
  */
 import assert from "node:assert/strict";
-import { type Figures, type Stage } from "../../../../exercises/exercise.ts";
-import { allStages } from "../../../../exercises/exercises.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
+import {
+  allStages,
+  type Figures,
+  type Stage,
+} from "@glomers/maelstrom/exercises";
+import { type Program } from "@glomers/maelstrom";
 import {
   checkStage,
   MAX_TRACED_SEEDS,
@@ -13,7 +16,7 @@ import {
 } from "../../exercises/check_stage.ts";
 import { type StageResult } from "../../exercises/stage_result.ts";
 import { type Verdict } from "../../verdict.ts";
-import { tries, TRIES_ALL } from "../../../../dev/test_support/tries.ts";
+import { tries, TRIES_ALL } from "@glomers/test-support";
 import { correctAnswers, wrongAnswers } from "./answers/answers.ts";
 import { programAt, runnerOf, stageNamed } from "./runner.ts";
 

@@ -1,13 +1,12 @@
 /** Simulates the runs with which stages are checked in real time. */
 import assert from "node:assert/strict";
-import { type Stage } from "../../../../exercises/exercise.ts";
-import { allStages } from "../../../../exercises/exercises.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
+import { allStages, type Stage } from "@glomers/maelstrom/exercises";
+import { type Program } from "@glomers/maelstrom";
 import { stageRun } from "../../exercises/check_stage.ts";
 import { withWorstCase } from "../../exercises/worst_case.ts";
-import { simulate } from "../../../cluster/run/run.ts";
-import { type Simulation } from "../../../cluster/run/simulation.ts";
-import { kindsOf } from "../../../cluster/run/test_result.ts";
+import { simulate } from "@glomers/cluster/run";
+import { type Simulation } from "@glomers/cluster/simulation";
+import { kindsOf } from "@glomers/cluster";
 import { correctAnswers, wrongAnswers } from "./answers/answers.ts";
 import { programAt, stageNamed } from "./runner.ts";
 

@@ -1,15 +1,13 @@
 /** Checks that the fuzzer stays within the claims and the fixed settings. */
 import assert from "node:assert/strict";
-import linKv from "../../../../beyond/lin_kv.ts";
-import counter from "../../../../counter.ts";
-import { message, type Node, type Program } from "../../../../lib/maelstrom.ts";
-import { MAX_HOLD } from "../../../cluster/network/network.ts";
+import { counter, linKv } from "@glomers/maelstrom/programs";
+import { message, type Node, type Program } from "@glomers/maelstrom";
+import { MAX_HOLD, type Simulation } from "@glomers/cluster/simulation";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import { hasFixedSettings } from "../../fuzz/search_space.ts";
 import { drawJob, type FuzzJob } from "../../fuzz/swarm.ts";
-import { simulate } from "../../../cluster/run/run.ts";
-import { type Simulation } from "../../../cluster/run/simulation.ts";
-import { parseRun, wordsFor } from "../../../cluster/run/run_flags.ts";
+import { simulate } from "@glomers/cluster/run";
+import { parseRun, wordsFor } from "@glomers/cluster/options";
 
 const spaceOf = (flags: string) =>
   parseSearchSpace(["--program", "node.ts", ...flags.split(" ")]);

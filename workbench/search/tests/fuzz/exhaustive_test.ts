@@ -1,24 +1,26 @@
 /** Tests the exhaustive search, and compares its reduction with a full search. */
 import assert from "node:assert/strict";
-import counter from "../../../../counter.ts";
-import tellAll from "../../../../lessons/broadcast/1_tell_all.ts";
-import untilHeard from "../../../../lessons/broadcast/2_until_heard.ts";
-import readThenWrite from "../../../../lessons/counter/1_read_then_write.ts";
-import { message, type Node, type Program } from "../../../../lib/maelstrom.ts";
 import {
+  counter,
+  readThenWrite,
+  tellAll,
+  untilHeard,
+} from "@glomers/maelstrom/programs";
+import { message, type Node, type Program } from "@glomers/maelstrom";
+import {
+  type Bounds,
   formatScheduleStep,
   parseScheduleStep,
   type ScheduleStep,
-} from "../../../cluster/schedule_steps.ts";
+} from "@glomers/cluster/faults";
 import { ExhaustiveSearch } from "../../fuzz/exhaustive.ts";
-import { simulate } from "../../../cluster/run/run.ts";
-import { type Simulation } from "../../../cluster/run/simulation.ts";
-import { parseRun, wordsFor } from "../../../cluster/run/run_flags.ts";
-import { type Bounds } from "../../../cluster/run/schedule/explorer.ts";
+import { simulate } from "@glomers/cluster/run";
+import { type Simulation } from "@glomers/cluster/simulation";
+import { parseRun, wordsFor } from "@glomers/cluster/options";
 import { inOrder } from "../../seeds.ts";
 import { type SeedJob, verdictOf } from "../../verdict.ts";
-import { loadWorkload } from "../../../cluster/workloads/load.ts";
-import fc from "../../../../dev/test_support/fast_check.ts";
+import { loadWorkload } from "@glomers/cluster/user-modules";
+import fc from "@glomers/test-support/fast-check";
 
 interface Explored {
   readonly search: ExhaustiveSearch;

@@ -1,17 +1,8 @@
 import assert from "node:assert/strict";
-import linKv from "../../../../beyond/lin_kv.ts";
-import kafka from "../../../../kafka.ts";
-import {
-  integer,
-  message,
-  type Node,
-  type Program,
-} from "../../../../lib/maelstrom.ts";
-import { afterPromiseJobs } from "../../../cluster/clock/promise_jobs.ts";
-import {
-  formatFaultScript,
-  parseFaultScript,
-} from "../../../cluster/nemeses/fault_script.ts";
+import { kafka, linKv } from "@glomers/maelstrom/programs";
+import { integer, message, type Node, type Program } from "@glomers/maelstrom";
+import { afterPromiseJobs } from "@glomers/cluster/simulation";
+import { formatFaultScript, parseFaultScript } from "@glomers/cluster/faults";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import {
   Fuzzer,
@@ -21,10 +12,10 @@ import {
 } from "../../fuzz/fuzzer.ts";
 import { minimize } from "../../fuzz/minimize.ts";
 import { drawJob } from "../../fuzz/swarm.ts";
-import { simulate } from "../../../cluster/run/run.ts";
+import { simulate } from "@glomers/cluster/run";
 import { abortedVerdict, type SeedJob, type Verdict } from "../../verdict.ts";
-import { sequentialRunner } from "../../../../dev/test_support/runs/fuzzing.ts";
-import { tries } from "../../../../dev/test_support/tries.ts";
+import { sequentialRunner } from "@glomers/test-support/runs";
+import { tries } from "@glomers/test-support";
 
 const spaceOf = (flags: string) =>
   parseSearchSpace([

@@ -1,11 +1,11 @@
 /** Runs in which fuzzing the solutions revealed a mistake of the simulator. */
 import assert from "node:assert/strict";
-import gSet from "../../../../beyond/g_set.ts";
-import { type Node } from "../../../../lib/maelstrom.ts";
-import { type FaultStep } from "../../../cluster/nemeses/fault_script.ts";
-import { simulate } from "../../../cluster/run/run.ts";
-import { parseRun } from "../../../cluster/run/run_flags.ts";
-import { diagnosed } from "../../../../dev/test_support/runs/diagnosed.ts";
+import { gSet } from "@glomers/maelstrom/programs";
+import { type Node } from "@glomers/maelstrom";
+import { type FaultStep } from "@glomers/cluster/faults";
+import { simulate } from "@glomers/cluster/run";
+import { parseRun } from "@glomers/cluster/options";
+import { diagnosed } from "@glomers/test-support/runs";
 
 const flags = "-w g-set --node-count 3 --concurrency 2 --time-limit 3.3 " +
   "--rate 4.25 --latency 190 --down-queue unbounded --seed t0/857 " +

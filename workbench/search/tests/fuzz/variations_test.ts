@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { UsageError } from "../../../flags/flags.ts";
-import { Random } from "../../../cluster/clock/random.ts";
+import { UsageError } from "@glomers/flags";
+import { Random } from "@glomers/cluster";
 import {
   drawArguments,
   formatVariation,
   parseVariation,
 } from "../../fuzz/variations.ts";
-import fc from "../../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 
 function draws(text: string): string[] {
   const random = new Random("vary");

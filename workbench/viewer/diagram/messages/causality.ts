@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { ARRIVED } from "../../../analysis/run/document.ts";
+import { ARRIVED } from "@glomers/analysis";
 import { type Events, Traffic } from "./traffic.ts";
 
 /** A point in the diagram: a lane and a time. */

@@ -1,14 +1,14 @@
 /**
  * Draws messages as lines, or as a density plot if there are too many. @module
  */
-import { truncate } from "../../../../checkers/util/truncate.ts";
+import { truncate } from "@glomers/checkers/util";
 import {
   ARRIVED,
   CUT_OFF,
   DROPPED_BY_HAND,
   LOST,
   UNDER_WAY,
-} from "../../../analysis/run/document.ts";
+} from "@glomers/analysis";
 import { type Line, lineOf } from "./lines.ts";
 import { MAX_LINES } from "../scene.ts";
 import { MAX_LABEL_LENGTH } from "../selection_text.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ROUNDING } from "../../../analysis/run/document.ts";
+import { ROUNDING } from "@glomers/analysis";
 import { lowerBound } from "../operations/spans.ts";
 import { type Scene } from "../scene.ts";
 

@@ -1,5 +1,5 @@
 /** Applies the user's message filter. @module */
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 
 /**
  * Matches the messages whose type, sender, receiver or body contain every word

@@ -5,13 +5,13 @@
  *
  * @module
  */
-import { countLeading } from "../../../../checkers/util/count_leading.ts";
+import { countLeading } from "@glomers/checkers/util";
 import {
   ARRIVED,
+  isClient,
   ROUNDING,
   type RunDocument,
-} from "../../../analysis/run/document.ts";
-import { isClient } from "../../../analysis/run/recording.ts";
+} from "@glomers/analysis";
 
 /**
  * A message is late if its latency exceeds both `MEDIAN_FACTOR` times the

@@ -3,12 +3,7 @@
  *
  * @module
  */
-import {
-  ARRIVED,
-  DROPPED_BY_HAND,
-  LOST,
-  UNDER_WAY,
-} from "../../../analysis/run/document.ts";
+import { ARRIVED, DROPPED_BY_HAND, LOST, UNDER_WAY } from "@glomers/analysis";
 import { type Projection } from "../frame.ts";
 import { type MessageIndex } from "./message_index.ts";
 

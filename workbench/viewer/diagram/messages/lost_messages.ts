@@ -1,9 +1,5 @@
 /** Counts the messages that were lost because of a fault. @module */
-import {
-  CUT_OFF,
-  type RunDocument,
-  UNDELIVERED,
-} from "../../../analysis/run/document.ts";
+import { CUT_OFF, type RunDocument, UNDELIVERED } from "@glomers/analysis";
 import { lowerBound } from "../operations/spans.ts";
 
 /**

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Messages } from "../../../analysis/run/document.ts";
+import { type Messages } from "@glomers/analysis";
 import { type Lanes } from "../lanes.ts";
 import { Spans } from "../operations/spans.ts";
 import { type View } from "../view.ts";

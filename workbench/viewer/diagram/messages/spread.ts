@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { ARRIVED, type Messages } from "../../../analysis/run/document.ts";
+import { ARRIVED, type Messages } from "@glomers/analysis";
 import { type Highlight, Reachability } from "./causality.ts";
 import { type Events } from "./traffic.ts";
 

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { countLeading } from "../../../../checkers/util/count_leading.ts";
-import { ARRIVED, type Messages } from "../../../analysis/run/document.ts";
+import { countLeading } from "@glomers/checkers/util";
+import { ARRIVED, type Messages } from "@glomers/analysis";
 
 /** A run's messages, mapped to lanes. */
 export interface Events {

@@ -1,5 +1,5 @@
 /** Draws operations as bars on their clients' lanes. @module */
-import { type Operation } from "../../../analysis/run/document.ts";
+import { type Operation } from "@glomers/analysis";
 import { xOf } from "../frame.ts";
 import { titleOf } from "../selection_text.ts";
 import { type DrawContext, isVisible } from "../draw_context.ts";

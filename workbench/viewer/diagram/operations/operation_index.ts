@@ -1,5 +1,5 @@
 /** An index that finds the operations in a time range. @module */
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { type Lanes } from "../lanes.ts";
 import { lowerBound } from "./spans.ts";
 import { type View } from "../view.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { countLeading } from "../../../../checkers/util/count_leading.ts";
+import { countLeading } from "@glomers/checkers/util";
 import { type View } from "../view.ts";
 
 /**

@@ -1,17 +1,13 @@
 /** Describes what each node of a counter is doing at a point in time. @module */
-import { amountOf } from "../../../analysis/causes/counters/ledger.ts";
-import { isCount } from "../../../analysis/causes/counters/wrong_read.ts";
 import {
+  amountOf,
+  isCount,
   StoreLog,
   type StoreRequest,
-} from "../../../analysis/causes/store_requests.ts";
+} from "@glomers/analysis/queries";
 import { Spans } from "../../diagram/operations/spans.ts";
 import { States } from "../../ring/state.ts";
-import {
-  type Operation,
-  ROUNDING,
-  type RunDocument,
-} from "../../../analysis/run/document.ts";
+import { type Operation, ROUNDING, type RunDocument } from "@glomers/analysis";
 import { RevealedReplicas } from "../parts/revealed.ts";
 import { byTime, latestAt, type Timed } from "../parts/timeline.ts";
 import { keyText, valueText } from "../parts/value_text.ts";

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
+import { type Finding } from "@glomers/checkers/findings";
 import { type Player } from "../../playback/player.ts";
 import { useFrameTime } from "../../playback/playhead_now.ts";
 import { type Layout, type Point, pointOf } from "../../ring/layout.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { Value } from "../parts/value.tsx";
 import { type Activity } from "./activity.ts";
 import { densityOf, noteSide } from "./arrangement.ts";

@@ -1,7 +1,7 @@
 /** Computes the contents of the counter picture at a point in time. @module */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { type StoreRequest } from "../../../analysis/causes/store_requests.ts";
-import { ROUNDING, type RunDocument } from "../../../analysis/run/document.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { type StoreRequest } from "@glomers/analysis/queries";
+import { ROUNDING, type RunDocument } from "@glomers/analysis";
 import { countUntil } from "../parts/timeline.ts";
 import { valueText } from "../parts/value_text.ts";
 import { Activities, formatSum } from "./activity.ts";

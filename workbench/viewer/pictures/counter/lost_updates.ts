@@ -1,14 +1,12 @@
 /** Finds the updates of a counter that a store later overwrote. @module */
-import { ledgerOf } from "../../../analysis/causes/counters/ledger.ts";
 import {
   type Add,
   isCount,
-} from "../../../analysis/causes/counters/wrong_read.ts";
-import {
+  ledgerOf,
   StoreLog,
   type StoreRequest,
-} from "../../../analysis/causes/store_requests.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+} from "@glomers/analysis/queries";
+import { type RunDocument } from "@glomers/analysis";
 
 export interface LostUpdate {
   /** The update whose effect was lost. */

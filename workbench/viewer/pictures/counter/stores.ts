@@ -1,11 +1,11 @@
 /** The contents of the key-value stores in a counter's run. @module */
-import { sameJson } from "../../../../checkers/util/json.ts";
-import { JournalView } from "../../../analysis/causes/journal_view.ts";
+import { sameJson } from "@glomers/checkers/util";
 import {
+  JournalView,
   StoreLog,
   type StoreRequest,
-} from "../../../analysis/causes/store_requests.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+} from "@glomers/analysis/queries";
+import { type RunDocument } from "@glomers/analysis";
 import { countUntil, latestAt, type Timed } from "../parts/timeline.ts";
 import { keyText, valueText } from "../parts/value_text.ts";
 

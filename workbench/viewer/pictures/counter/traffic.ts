@@ -1,8 +1,5 @@
 /** The links and messages among the nodes and stores of a counter. @module */
-import {
-  JournalView,
-  type Message,
-} from "../../../analysis/causes/journal_view.ts";
+import { JournalView, type Message } from "@glomers/analysis/queries";
 import { Flights, medianLatency } from "../../ring/flights.ts";
 import {
   type LinkNow,
@@ -13,8 +10,7 @@ import {
 import { Recorded } from "../../ring/recorded.ts";
 import { linkKey, States } from "../../ring/state.ts";
 import { payloadOf, tokenText } from "../../ring/token_text.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
-import { isClient } from "../../../analysis/run/recording.ts";
+import { isClient, type RunDocument } from "@glomers/analysis";
 import { keyText } from "../parts/value_text.ts";
 
 type Link = LinkNow["between"];

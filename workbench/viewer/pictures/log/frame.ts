@@ -10,7 +10,7 @@ import {
   linkKey,
   type NodeState,
 } from "../../ring/state.ts";
-import { sidesOf } from "../../../analysis/run/sides.ts";
+import { sidesOf } from "@glomers/analysis";
 import {
   type Callout,
   type EntryState,

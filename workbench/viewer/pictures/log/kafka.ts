@@ -1,8 +1,8 @@
 /** Compares the nodes' copies of one Kafka key. @module */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { truncate } from "../../../../checkers/util/truncate.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
-import { type LogChange } from "../../../cluster/revealed_logs/log_records.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { truncate } from "@glomers/checkers/util";
+import { type RunDocument } from "@glomers/analysis";
+import { type LogChange } from "@glomers/cluster";
 import { type KeyLog, logsOf } from "../../workloads/kafka.ts";
 import {
   describeClash,

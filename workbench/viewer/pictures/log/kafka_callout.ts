@@ -1,6 +1,5 @@
 /** Finds the message of a Kafka key that the picture points out. @module */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { plain } from "../../../../checkers/findings/sentence.ts";
+import { type Finding, plain } from "@glomers/checkers/findings";
 import { entryOf, type KeyCopies, type Sighting } from "./kafka_copies.ts";
 import { type Callout } from "./logs_now.ts";
 

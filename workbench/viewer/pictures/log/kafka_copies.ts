@@ -4,15 +4,14 @@
  *
  * @module
  */
-import { stringifyJson } from "../../../../checkers/util/json.ts";
-import { truncateWithLength } from "../../../../checkers/util/truncate.ts";
-import { abbreviate } from "../../../cluster/revealed_logs/abbreviate.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { stringifyJson, truncateWithLength } from "@glomers/checkers/util";
 import {
+  abbreviate,
   type LogChange,
   type LogEntry,
   MAX_ENTRY_TEXT,
-} from "../../../cluster/revealed_logs/log_records.ts";
+} from "@glomers/cluster";
+import { type RunDocument } from "@glomers/analysis";
 import { type KeyLog, type Offset } from "../../workloads/kafka.ts";
 import { LogTimeline } from "./timeline.ts";
 

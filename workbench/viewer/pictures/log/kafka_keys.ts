@@ -1,5 +1,5 @@
 /** Chooses the Kafka key whose log the picture shows. @module */
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { type KeyLog } from "../../workloads/kafka.ts";
 
 /** A key that is shown until the given time, in ms. */

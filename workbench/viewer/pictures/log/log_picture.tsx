@@ -4,14 +4,14 @@
  * @module
  */
 import { useCallback, useRef } from "preact/hooks";
-import { counted } from "../../../../checkers/findings/words.ts";
+import { counted } from "@glomers/checkers/findings";
 import { type Player } from "../../playback/player.ts";
 import { usePlayhead } from "../../playback/playhead_now.ts";
 import { clamp } from "../../ring/layout.ts";
 import { type Moment } from "../../ring/moment.ts";
 import { Ring, type RingProps } from "../../ring/ring.tsx";
 import { States } from "../../ring/state.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { useSize } from "../../ui/canvas.ts";
 import { type Capacity, type Frame, frameOf } from "./frame.ts";
 import { LogTable } from "./log_table.tsx";

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { type LogEntry } from "../../../cluster/revealed_logs/log_records.ts";
+import { type LogEntry } from "@glomers/cluster";
 
 /**
  * The state of an entry. An entry of a replicated log is `settled` once it is

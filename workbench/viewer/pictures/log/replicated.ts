@@ -4,11 +4,8 @@
  *
  * @module
  */
-import { type RunDocument } from "../../../analysis/run/document.ts";
-import {
-  type LogChange,
-  type LogEntry,
-} from "../../../cluster/revealed_logs/log_records.ts";
+import { type RunDocument } from "@glomers/analysis";
+import { type LogChange, type LogEntry } from "@glomers/cluster";
 import { States } from "../../ring/state.ts";
 import {
   type Callout,

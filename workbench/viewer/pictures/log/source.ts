@@ -1,7 +1,7 @@
 /** Chooses the data from which a run's log picture is drawn. @module */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
-import { describeLogStop } from "../../../cluster/revealed_logs/log_records.ts";
+import { type Finding } from "@glomers/checkers/findings";
+import { type RunDocument } from "@glomers/analysis";
+import { describeLogStop } from "@glomers/cluster";
 import { kafkaSource } from "./kafka.ts";
 import { type LogSource } from "./logs_now.ts";
 import { ReplicatedLogs } from "./replicated.ts";

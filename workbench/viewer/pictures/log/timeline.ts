@@ -3,11 +3,8 @@
  *
  * @module
  */
-import { countLeading } from "../../../../checkers/util/count_leading.ts";
-import {
-  type LogChange,
-  type LogEntry,
-} from "../../../cluster/revealed_logs/log_records.ts";
+import { countLeading } from "@glomers/checkers/util";
+import { type LogChange, type LogEntry } from "@glomers/cluster";
 
 /** An entry and the change that wrote it. */
 export interface Written {

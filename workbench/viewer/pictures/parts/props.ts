@@ -1,8 +1,8 @@
 /** The properties that a workload's picture receives. @module */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
+import { type Finding } from "@glomers/checkers/findings";
 import { type Player } from "../../playback/player.ts";
 import { type RingProps } from "../../ring/ring.tsx";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 
 export interface WorkloadPictureProps {
   readonly run: RunDocument;

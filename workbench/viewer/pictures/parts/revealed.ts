@@ -1,5 +1,5 @@
 /** Looks up the keys and values that nodes revealed. @module */
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { latestAt, type Timed } from "./timeline.ts";
 
 interface Version extends Timed {

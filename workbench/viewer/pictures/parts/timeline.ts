@@ -1,6 +1,6 @@
 /** Looks up events in a list that is sorted by time. @module */
-import { countLeading } from "../../../../checkers/util/count_leading.ts";
-import { ROUNDING } from "../../../analysis/run/document.ts";
+import { countLeading } from "@glomers/checkers/util";
+import { ROUNDING } from "@glomers/analysis";
 
 export interface Timed {
   /** The time since the start of the run, in ms. */

@@ -1,14 +1,13 @@
 /** Selects and describes the anomaly that the transaction picture shows. @module */
-import { type Finding } from "../../../../checkers/findings/finding.ts";
-import { plain } from "../../../../checkers/findings/sentence.ts";
-import { type CycleStep, type Evidence } from "../../../../checkers/result.ts";
-import { sameJson } from "../../../../checkers/util/json.ts";
+import { type Finding, plain } from "@glomers/checkers/findings";
+import { type CycleStep, type Evidence } from "@glomers/checkers/history";
+import { sameJson } from "@glomers/checkers/util";
 import {
   type Operation,
+  operationPosition,
   ROUNDING,
   type RunDocument,
-} from "../../../analysis/run/document.ts";
-import { operationPosition } from "../../../analysis/run/references.ts";
+} from "@glomers/analysis";
 import {
   type Edge,
   storiesOf,

@@ -5,7 +5,7 @@
  * @module
  */
 import { Fragment } from "preact";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import {
   type Edge,
   type MicroOperation,

@@ -4,11 +4,8 @@
  *
  * @module
  */
-import { stringifyJson } from "../../../../checkers/util/json.ts";
-import {
-  type Operation,
-  type RunDocument,
-} from "../../../analysis/run/document.ts";
+import { stringifyJson } from "@glomers/checkers/util";
+import { type Operation, type RunDocument } from "@glomers/analysis";
 import { byTime, countUntil, latestAt, type Timed } from "../parts/timeline.ts";
 
 /** The value of a key at the end of a transaction. */

@@ -1,6 +1,6 @@
 /** Computes the replicas that the transaction picture shows. @module */
 import { linkKey, States } from "../../ring/state.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { RevealedReplicas } from "../parts/revealed.ts";
 import { keyText, valueText } from "../parts/value_text.ts";
 import { type Anomaly } from "./anomaly.ts";

@@ -6,12 +6,12 @@
  */
 import { type ComponentChildren } from "preact";
 import { useCallback, useMemo, useRef } from "preact/hooks";
-import { counted } from "../../../../checkers/findings/words.ts";
-import { JournalView } from "../../../analysis/causes/journal_view.ts";
+import { counted } from "@glomers/checkers/findings";
+import { JournalView } from "@glomers/analysis/queries";
 import { playheadTime, usePlayhead } from "../../playback/playhead_now.ts";
 import { type Moment } from "../../ring/moment.ts";
 import { Ring } from "../../ring/ring.tsx";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { useSize } from "../../ui/canvas.ts";
 import { type WorkloadPictureProps } from "../parts/props.ts";
 import { Value, type ValueStyle } from "../parts/value.tsx";

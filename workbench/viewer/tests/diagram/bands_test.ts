@@ -1,16 +1,13 @@
 import assert from "node:assert/strict";
-import {
-  describeOneWayPartition,
-  sidesOf,
-} from "../../../analysis/run/sides.ts";
+import { describeOneWayPartition, sidesOf } from "@glomers/analysis";
 import {
   bandsOf,
   incarnationsOf,
   rowsOf,
   sideOf,
 } from "../../diagram/bands.ts";
-import { faultOf, runOf } from "../../../../dev/test_support/runs/documents.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { faultOf, runOf } from "@glomers/test-support/runs";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

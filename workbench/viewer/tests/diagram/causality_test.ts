@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fates, type Messages } from "../../../analysis/run/document.ts";
+import { fates, type Messages } from "@glomers/analysis";
 import {
   causeOf,
   effectsOf,

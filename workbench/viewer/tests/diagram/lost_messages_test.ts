@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { lostMessages } from "../../diagram/messages/lost_messages.ts";
-import { faultOf, runOf } from "../../../../dev/test_support/runs/documents.ts";
+import { faultOf, runOf } from "@glomers/test-support/runs";
 
 Deno.test("lost messages: a fault counts only the messages that it blocked while it was active", () => {
   const run = runOf({

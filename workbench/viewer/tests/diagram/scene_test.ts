@@ -16,8 +16,8 @@ import {
   messagesOf,
   operationOf,
   runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/runs";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

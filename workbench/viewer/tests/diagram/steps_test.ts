@@ -3,11 +3,7 @@ import { exchangeOf } from "../../diagram/messages/exchange.ts";
 import { sceneOf } from "../../diagram/scene.ts";
 import { alongChain, alongLane } from "../../diagram/messages/steps.ts";
 import { Traffic } from "../../diagram/messages/traffic.ts";
-import {
-  faultOf,
-  operationOf,
-  runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
+import { faultOf, operationOf, runOf } from "@glomers/test-support/runs";
 
 const scene = sceneOf(runOf({
   rows: [

@@ -5,7 +5,7 @@ import {
   findingOf,
   operationOf,
   runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
+} from "@glomers/test-support/runs";
 
 const run = runOf({
   duration: 10_000,

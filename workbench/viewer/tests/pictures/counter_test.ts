@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
-import solution from "../../../../counter.ts";
-import readThenWrite from "../../../../lessons/counter/1_read_then_write.ts";
-import compareAndSet from "../../../../lessons/counter/2_compare_and_set.ts";
-import oneKeyEach from "../../../../lessons/counter/4_one_key_each.ts";
-import { type Node } from "../../../../lib/maelstrom.ts";
+import {
+  compareAndSet,
+  counter as solution,
+  oneKeyEach,
+  readThenWrite,
+} from "@glomers/maelstrom/programs";
+import { type Node } from "@glomers/maelstrom";
 import { arrange, densityOf } from "../../pictures/counter/arrangement.ts";
 import { CounterRun } from "../../pictures/counter/counter_now.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
+import { simulated } from "@glomers/test-support/runs";
 
 const THREE_NODES =
   "-w g-counter --node-count 3 --rate 10 --time-limit 5 --latency 10";

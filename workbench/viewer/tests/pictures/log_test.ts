@@ -1,26 +1,22 @@
 /** Tests the data of the log picture. */
 import assert from "node:assert/strict";
-import linKv from "../../../../beyond/lin_kv.ts";
-import kafka from "../../../../kafka.ts";
-import ownLogs from "../../../../lessons/kafka/1_each_its_own.ts";
-import oneLeader from "../../../../lessons/kafka/2_one_node_for_all.ts";
-import sharedLog from "../../../../lessons/kafka/4_one_log_of_all.ts";
-import { type Program } from "../../../../lib/maelstrom.ts";
+import {
+  eachItsOwn as ownLogs,
+  kafka,
+  linKv,
+  oneLogOfAll as sharedLog,
+  oneNodeForAll as oneLeader,
+} from "@glomers/maelstrom/programs";
+import { type Program } from "@glomers/maelstrom";
 import { type Frame, frameOf } from "../../pictures/log/frame.ts";
 import { findClashes } from "../../pictures/log/kafka_callout.ts";
 import { type LogsNow } from "../../pictures/log/logs_now.ts";
 import { logSourceOf } from "../../pictures/log/source.ts";
 import { States } from "../../ring/state.ts";
-import { composeUndiagnosed } from "../../../analysis/run/compose.ts";
-import {
-  type Fault,
-  type RunDocument,
-} from "../../../analysis/run/document.ts";
-import {
-  type LogChange,
-  type LogRecord,
-} from "../../../cluster/revealed_logs/log_records.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
+import { composeUndiagnosed } from "@glomers/analysis/diagnose";
+import { type Fault, type RunDocument } from "@glomers/analysis";
+import { type LogChange, type LogRecord } from "@glomers/cluster";
+import { simulated } from "@glomers/test-support/runs";
 
 /** Returns a run of five nodes that consists only of logs and faults. */
 function runOf(

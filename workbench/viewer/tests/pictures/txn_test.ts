@@ -1,16 +1,9 @@
 import assert from "node:assert/strict";
-import solution from "../../../../txn.ts";
+import { txn as solution } from "@glomers/maelstrom/programs";
 import { anomalyOf, progressAt } from "../../pictures/txn/anomaly.ts";
 import { Replicas } from "../../pictures/txn/replicas.ts";
-import {
-  type Operation,
-  type RunDocument,
-} from "../../../analysis/run/document.ts";
-import {
-  operationOf,
-  runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
+import { type Operation, type RunDocument } from "@glomers/analysis";
+import { operationOf, runOf, simulated } from "@glomers/test-support/runs";
 
 /** Returns a committed transaction that takes 1 ms. */
 const txn = (node: string, start: number, ...result: unknown[][]): Operation =>

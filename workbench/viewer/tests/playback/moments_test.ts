@@ -1,10 +1,6 @@
 import assert from "node:assert/strict";
 import { momentsOf, step } from "../../playback/moments.ts";
-import {
-  faultOf,
-  operationOf,
-  runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
+import { faultOf, operationOf, runOf } from "@glomers/test-support/runs";
 
 const message = { from: "n0", to: "n1" };
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Pace } from "../../playback/pace.ts";
-import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
+import { lostValueRun } from "@glomers/test-support/runs";
 
 Deno.test("pace: a message takes about a second, idle time plays at half speed, and collapsed time is skipped", () => {
   const pace = new Pace(lostValueRun(), { start: 600, end: 4900 });

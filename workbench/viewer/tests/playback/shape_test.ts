@@ -1,10 +1,6 @@
 import assert from "node:assert/strict";
 import { scaleOf, type Shape, shapeOf } from "../../playback/shape.ts";
-import {
-  operationOf,
-  runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
-import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
+import { lostValueRun, operationOf, runOf } from "@glomers/test-support/runs";
 
 const at = ({ steps }: Shape, time: number) =>
   steps.findLast(([start]) => start <= time)?.[1];

@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
 import { missedWrites, unreadMessages } from "../../playback/unseen.ts";
-import {
-  operationOf,
-  runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
+import { operationOf, runOf } from "@glomers/test-support/runs";
 
 /** Builds a run of sequential transactions that each take 10 ms. */
 const sequentialRun = (...results: unknown[]) =>

@@ -4,7 +4,7 @@ import {
   quantilesOverTime,
   ratesOfGroup,
 } from "../../plots/latency.ts";
-import { type Operation } from "../../../analysis/run/document.ts";
+import { type Operation } from "@glomers/analysis";
 
 const operation = (
   f: string,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { loadsOf, streamsOf } from "../../plots/traffic.ts";
-import { compose } from "../../../analysis/run/compose.ts";
-import { Recording } from "../../../analysis/run/recording.ts";
+import { compose } from "@glomers/analysis/diagnose";
+import { Recording } from "@glomers/analysis";
 
 /**
  * Records one message per ms from `[from, to, type, number of deliveries]`

@@ -1,21 +1,16 @@
 /** Tests that damaged, hostile or huge input never produces a blank report. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import echo from "../../../../echo.ts";
-import {
-  json,
-  message,
-  type Node,
-  RpcError,
-} from "../../../../lib/maelstrom.ts";
-import forgetful from "../../../../dev/test_support/nodes/forgetful.ts";
+import { echo } from "@glomers/maelstrom/programs";
+import { json, message, type Node, RpcError } from "@glomers/maelstrom";
+import { forgetful } from "@glomers/test-support/nodes";
 import {
   seeReport,
   show,
+  simulateAndStore,
   testPage,
-} from "../../../../dev/test_support/browser/pages.ts";
-import { simulateAndStore } from "../../../../dev/test_support/browser/reports.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+} from "@glomers/test-support/browser";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

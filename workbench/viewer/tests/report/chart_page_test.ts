@@ -1,12 +1,12 @@
 /** Tests the workloads' own charts in headless Chromium. */
 import assert from "node:assert/strict";
-import counter from "../../../../counter.ts";
+import { counter } from "@glomers/maelstrom/programs";
 import {
   seeReport,
   show,
+  simulateAndStore,
   testPage,
-} from "../../../../dev/test_support/browser/pages.ts";
-import { simulateAndStore } from "../../../../dev/test_support/browser/reports.ts";
+} from "@glomers/test-support/browser";
 
 const NARROW = { width: 1000, height: 900 };
 

@@ -3,9 +3,9 @@
  * run.
  */
 import assert from "node:assert/strict";
-import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
-import { history, op } from "../../../../dev/test_support/histories/history.ts";
-import { show, testPage } from "../../../../dev/test_support/browser/pages.ts";
+import { CheckFolder } from "@glomers/test-support/system";
+import { history, op } from "@glomers/test-support/histories";
+import { show, testPage } from "@glomers/test-support/browser";
 
 const both = (x: unknown, y: unknown) => [["r", 0, x], ["r", 1, y]];
 

@@ -1,32 +1,29 @@
 /** End-to-end tests of reports in headless Chromium. */
 import assert from "node:assert/strict";
 import { type Locator, type Page } from "playwright-core";
-import broadcast from "../../../../broadcast.ts";
-import counter from "../../../../counter.ts";
-import echo from "../../../../echo.ts";
-import kafka from "../../../../kafka.ts";
 import {
-  json,
-  message,
-  type Node,
-  type Program,
-} from "../../../../lib/maelstrom.ts";
-import txn from "../../../../txn.ts";
-import uniqueIds from "../../../../unique_ids.ts";
+  broadcast,
+  counter,
+  echo,
+  kafka,
+  txn,
+  uniqueIds,
+} from "@glomers/maelstrom/programs";
+import { json, message, type Node, type Program } from "@glomers/maelstrom";
 import {
+  forgetful,
   oneRegister,
+  proxy,
   torn,
-} from "../../../../dev/test_support/broken/txn_nodes.ts";
-import forgetful from "../../../../dev/test_support/nodes/forgetful.ts";
-import { proxy } from "../../../../dev/test_support/nodes/lin_kv_proxy.ts";
-import { findLowContrastText } from "../../../../dev/test_support/browser/contrast.ts";
+} from "@glomers/test-support/nodes";
 import {
+  findLowContrastText,
   seeReport,
   show,
+  simulateAndStore,
   testPage,
-} from "../../../../dev/test_support/browser/pages.ts";
-import { simulateAndStore } from "../../../../dev/test_support/browser/reports.ts";
-import { triedOf } from "../../../../dev/test_support/tries.ts";
+} from "@glomers/test-support/browser";
+import { triedOf } from "@glomers/test-support";
 
 const test = (name: string, perform: () => Promise<void>) =>
   testPage(`report: ${name}`, perform);

@@ -9,17 +9,14 @@ import {
   verdictOf,
 } from "../../report/summary.ts";
 import { explainAbbreviation } from "../../ring/token_text.ts";
-import {
-  type Figure,
-  type RunDocument,
-} from "../../../analysis/run/document.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { type Figure, type RunDocument } from "@glomers/analysis";
+import { loadWording } from "@glomers/test-support";
 import {
   faultOf,
+  lostValueRun,
   operationOf,
   runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
-import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
+} from "@glomers/test-support/runs";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,9 +1,9 @@
 /** Tests the values view for a history that names no nodes. */
 import assert from "node:assert/strict";
-import { CheckFolder } from "../../../../dev/test_support/system/check_command.ts";
-import { history, op } from "../../../../dev/test_support/histories/history.ts";
-import { show, testPage } from "../../../../dev/test_support/browser/pages.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { CheckFolder } from "@glomers/test-support/system";
+import { history, op } from "@glomers/test-support/histories";
+import { show, testPage } from "@glomers/test-support/browser";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,10 +1,7 @@
 import assert from "node:assert/strict";
 import { createBadgeLookup } from "../../ring/badges.ts";
-import { type Operation } from "../../../analysis/run/document.ts";
-import {
-  operationOf,
-  runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
+import { type Operation } from "@glomers/analysis";
+import { operationOf, runOf } from "@glomers/test-support/runs";
 
 /** Returns n0's badge after one operation. */
 function badgeAfter(workload: string, operation: Partial<Operation>) {

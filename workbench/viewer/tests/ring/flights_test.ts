@@ -1,10 +1,7 @@
 import assert from "node:assert/strict";
 import { Flights, medianLatency } from "../../ring/flights.ts";
-import { type Messages } from "../../../analysis/run/document.ts";
-import {
-  type MessageRow,
-  messagesOf,
-} from "../../../../dev/test_support/runs/documents.ts";
+import { type Messages } from "@glomers/analysis";
+import { type MessageRow, messagesOf } from "@glomers/test-support/runs";
 
 const between = { from: "n0", to: "n1" };
 

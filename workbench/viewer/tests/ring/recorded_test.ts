@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { Recorded } from "../../ring/recorded.ts";
 import {
   faultOf,
+  lostValueRun,
   operationOf,
   runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
-import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
+} from "@glomers/test-support/runs";
 
 /**
  * Describes each visible message by its sender, receiver, token and whether it

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { linkKey, States } from "../../ring/state.ts";
-import { type Fault } from "../../../analysis/run/document.ts";
-import { faultOf, runOf } from "../../../../dev/test_support/runs/documents.ts";
+import { type Fault } from "@glomers/analysis";
+import { faultOf, runOf } from "@glomers/test-support/runs";
 
 const stateOf = (faults: Partial<Fault>[], time: number) =>
   States.of(runOf({ faults: faults.map(faultOf) })).at(time);

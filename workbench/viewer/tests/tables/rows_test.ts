@@ -1,8 +1,8 @@
-import { findingOf } from "../../../../dev/test_support/runs/documents.ts";
+import { findingOf } from "@glomers/test-support/runs";
 import assert from "node:assert/strict";
 import { rowsOf } from "../../tables/rows.ts";
-import { compose } from "../../../analysis/run/compose.ts";
-import { type OpType } from "../../../../checkers/history.ts";
+import { compose } from "@glomers/analysis/diagnose";
+import { type OpType } from "@glomers/checkers/history";
 
 const ms = 1e6;
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "../../../../dev/test_support/fast_check.ts";
+import fc from "@glomers/test-support/fast-check";
 import { brokenAxis, positionOn } from "../../workloads/parts/broken_axis.ts";
 
 Deno.test("the wait before the final reads is skipped", () => {

@@ -1,13 +1,10 @@
 import assert from "node:assert/strict";
-import counter from "../../../../counter.ts";
-import { integer, message, type Node } from "../../../../lib/maelstrom.ts";
+import { counter } from "@glomers/maelstrom/programs";
+import { integer, message, type Node } from "@glomers/maelstrom";
 import { describeRead, readsOfSums } from "../../workloads/counters.ts";
-import {
-  type Operation,
-  type RunDocument,
-} from "../../../analysis/run/document.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { type Operation, type RunDocument } from "@glomers/analysis";
+import { simulated } from "@glomers/test-support/runs";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import echo from "../../../../echo.ts";
-import { type Node } from "../../../../lib/maelstrom.ts";
+import { echo } from "@glomers/maelstrom/programs";
+import { type Node } from "@glomers/maelstrom";
 import { echoesOf, wrongFirst } from "../../workloads/echo.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
+import { simulated } from "@glomers/test-support/runs";
 
 const load = "-w echo --node-count 2 --rate 20 --time-limit 6 --seed 1";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { type Node } from "../../../../lib/maelstrom.ts";
-import uniqueIds from "../../../../unique_ids.ts";
+import { type Node } from "@glomers/maelstrom";
+import { uniqueIds } from "@glomers/maelstrom/programs";
 import { idsOf } from "../../workloads/ids.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
+import { simulated } from "@glomers/test-support/runs";
 
 const load = "-w unique-ids --node-count 3 --rate 500 --time-limit 4 --seed 1";
 

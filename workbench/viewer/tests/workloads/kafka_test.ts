@@ -1,19 +1,12 @@
 import assert from "node:assert/strict";
-import kafka from "../../../../kafka.ts";
+import { kafka } from "@glomers/maelstrom/programs";
 import { logsOf } from "../../workloads/kafka.ts";
-import { compose } from "../../../analysis/run/compose.ts";
-import { checkKafka } from "../../../../checkers/kafka/check.ts";
-import {
-  forgetsMessages,
-  node,
-} from "../../../../dev/test_support/broken/kafka_nodes.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../../dev/test_support/histories/history.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { compose } from "@glomers/analysis/diagnose";
+import { checkKafka } from "@glomers/checkers/workloads";
+import { forgetsMessages, node } from "@glomers/test-support/nodes";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { simulated } from "@glomers/test-support/runs";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

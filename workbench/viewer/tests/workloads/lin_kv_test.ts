@@ -4,14 +4,10 @@ import {
   registerPicture,
   registersOf,
 } from "../../workloads/lin_kv.ts";
-import { compose } from "../../../analysis/run/compose.ts";
-import {
-  type Event,
-  history,
-  op,
-} from "../../../../dev/test_support/histories/history.ts";
-import { proxy } from "../../../../dev/test_support/nodes/lin_kv_proxy.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
+import { compose } from "@glomers/analysis/diagnose";
+import { type Event, history, op } from "@glomers/test-support/histories";
+import { proxy } from "@glomers/test-support/nodes";
+import { simulated } from "@glomers/test-support/runs";
 
 const flags = "-w lin-kv --node-count 3 --concurrency 4n --rate 100 " +
   "--time-limit 5 --latency 10 --latency-dist exponential --seed a " +

@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
 import { inColumns } from "../../workloads/requests.ts";
 import { titleOf } from "../../diagram/selection_text.ts";
-import {
-  operationOf,
-  runOf,
-} from "../../../../dev/test_support/runs/documents.ts";
-import { loadWording } from "../../../../dev/test_support/assertions/wording.ts";
+import { operationOf, runOf } from "@glomers/test-support/runs";
+import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 

@@ -5,8 +5,7 @@ import {
   piecesOf,
   routeOf,
 } from "../../workloads/values/route.ts";
-import { faultOf } from "../../../../dev/test_support/runs/documents.ts";
-import { lostValueRun } from "../../../../dev/test_support/runs/lost_value_run.ts";
+import { faultOf, lostValueRun } from "@glomers/test-support/runs";
 
 Deno.test("route: a route shows the nodes that lack the value, the partition and the lost message", () => {
   const route = routeOf(lostValueRun(), 7);

@@ -5,15 +5,11 @@ import {
   shortened,
   storiesOf,
 } from "../../workloads/transactions/transactions.ts";
-import { compose } from "../../../analysis/run/compose.ts";
-import { checkListAppend } from "../../../../checkers/txn/list/list_append.ts";
-import { checkRwRegister } from "../../../../checkers/txn/register/rw_register.ts";
-import {
-  oneRegister,
-  torn,
-} from "../../../../dev/test_support/broken/txn_nodes.ts";
-import { transactionHistory } from "../../../../dev/test_support/histories/history.ts";
-import { simulated } from "../../../../dev/test_support/runs/simulated.ts";
+import { compose } from "@glomers/analysis/diagnose";
+import { checkListAppend, checkRwRegister } from "@glomers/checkers/workloads";
+import { oneRegister, torn } from "@glomers/test-support/nodes";
+import { transactionHistory } from "@glomers/test-support/histories";
+import { simulated } from "@glomers/test-support/runs";
 
 /**
  * Checks a history and returns each anomaly with its edges and its marked

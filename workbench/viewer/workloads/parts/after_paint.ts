@@ -1,6 +1,6 @@
 /** Defers slow computations until the page has been painted. @module */
 import { useEffect, useState } from "preact/hooks";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 
 /** A computation whose result is cached for each run. */
 export interface Deferred<T> {

@@ -1,7 +1,7 @@
 /** Lets the user choose the time range of a chart. @module */
 import { type ComponentChildren } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { OneOf } from "../../ui/choice.tsx";
 import { type View, whole } from "../../diagram/view.ts";
 

@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { type Evidence } from "../../../../checkers/result.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type Evidence } from "@glomers/checkers/history";
+import { type RunDocument } from "@glomers/analysis";
 
 /** A micro-operation, such as `append 3 7`. */
 export interface MicroOperation {

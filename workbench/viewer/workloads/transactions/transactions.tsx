@@ -6,7 +6,7 @@
  * @module
  */
 import { useMemo, useRef, useState } from "preact/hooks";
-import { counted } from "../../../../checkers/findings/words.ts";
+import { counted } from "@glomers/checkers/findings";
 import { columnsOf, ringOf } from "./cycle_layout.ts";
 import { moment } from "../../ui/scale.ts";
 import {
@@ -17,7 +17,7 @@ import {
   type Story,
   type Transaction,
 } from "./transactions.ts";
-import { type RunDocument } from "../../../analysis/run/document.ts";
+import { type RunDocument } from "@glomers/analysis";
 import { type Actions, type TabProps } from "../../report/actions.ts";
 import { useSize } from "../../ui/canvas.ts";
 import { Chooser } from "../parts/chooser.tsx";

@@ -4,8 +4,7 @@
  *
  * @module
  */
-import { ARRIVED, type RunDocument } from "../../../analysis/run/document.ts";
-import { isClient } from "../../../analysis/run/recording.ts";
+import { ARRIVED, isClient, type RunDocument } from "@glomers/analysis";
 import { type TimeRange } from "../../playback/step_function.ts";
 import { LOST_AT } from "../../ring/flights.ts";
 import { Recorded } from "../../ring/recorded.ts";

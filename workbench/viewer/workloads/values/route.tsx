@@ -6,7 +6,7 @@
  */
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { duration, moment } from "../../ui/scale.ts";
-import { formatNodes } from "../../../analysis/causes/node_lists.ts";
+import { formatNodes } from "@glomers/analysis/queries";
 import { tokenText } from "../../ring/token_text.ts";
 import { foldedScale, legible, type Route } from "./route.ts";
 import { useSize } from "../../ui/canvas.ts";

@@ -7,10 +7,7 @@
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { type AgeScale } from "../../ui/scale.ts";
-import {
-  sortBySeverity,
-  type SpreadValue,
-} from "../../../analysis/values/spread.ts";
+import { sortBySeverity, type SpreadValue } from "@glomers/analysis/queries";
 import { blank, useSize } from "../../ui/canvas.ts";
 import { useColors } from "../../ui/colors.ts";
 

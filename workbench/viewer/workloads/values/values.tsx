@@ -4,7 +4,7 @@
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
-import { quantiles } from "../../../../checkers/result.ts";
+import { quantiles } from "@glomers/checkers/history";
 import { ageScale, duration, moment } from "../../ui/scale.ts";
 import { ticks } from "../../ui/ticks.ts";
 import {
@@ -12,11 +12,8 @@ import {
   sortBySeverity,
   spreadOfValues,
   type SpreadValue,
-} from "../../../analysis/values/spread.ts";
-import {
-  type FigureId,
-  type RunDocument,
-} from "../../../analysis/run/document.ts";
+} from "@glomers/analysis/queries";
+import { type FigureId, type RunDocument } from "@glomers/analysis";
 import { type TabProps } from "../../report/actions.ts";
 import { DataTable } from "../parts/data_table.tsx";
 import { OperationLink, Pages } from "../parts/operation_link.tsx";

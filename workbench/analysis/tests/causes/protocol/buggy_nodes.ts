@@ -10,7 +10,7 @@ import {
   message,
   type Node,
   type Program,
-} from "../../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 const gossip = message("gossip", { value: json });
 const relay = message("relay", { value: json }, {});

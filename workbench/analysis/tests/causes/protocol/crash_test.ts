@@ -1,11 +1,10 @@
 /** Tests which deliveries are shown for a node that crashed. */
 import assert from "node:assert/strict";
-import { completeFindings } from "../../../../../checkers/findings/finding.ts";
-import { token } from "../../../../../checkers/findings/sentence.ts";
-import { type Program } from "../../../../../lib/maelstrom.ts";
+import { completeFindings, token } from "@glomers/checkers/findings";
+import { type Program } from "@glomers/maelstrom";
 import { withLastDeliveries } from "../../../causes/protocol/crash.ts";
 import { Traffic } from "../../../causes/protocol/traffic.ts";
-import { diagnosed } from "../../../../../dev/test_support/runs/diagnosed.ts";
+import { diagnosed } from "@glomers/test-support/runs";
 
 const ANSWERED = 3;
 

@@ -2,17 +2,11 @@
  * Tests that protocol bugs are reported first, but only when they are relevant.
  */
 import assert from "node:assert/strict";
-import { formatFindings } from "../../../../../checkers/findings/text.ts";
-import { type Program } from "../../../../../lib/maelstrom.ts";
-import {
-  type CompletedRun,
-  runCase,
-} from "../../../../../dev/test_support/runs/run_case.ts";
-import {
-  formatProblem,
-  verifyFindings,
-} from "../../../../../dev/test_support/evidence/verify.ts";
-import { loadWording } from "../../../../../dev/test_support/assertions/wording.ts";
+import { formatFindings } from "@glomers/checkers/findings";
+import { type Program } from "@glomers/maelstrom";
+import { type CompletedRun, runCase } from "@glomers/test-support/runs";
+import { formatProblem, verifyFindings } from "@glomers/test-support/evidence";
+import { loadWording } from "@glomers/test-support";
 import * as nodes from "./buggy_nodes.ts";
 
 const wording = loadWording(import.meta.url);

@@ -3,11 +3,11 @@
  * output of a seed search.
  */
 import assert from "node:assert/strict";
-import { replay } from "../../../../store/run.ts";
-import { parseRun } from "../../../../cluster/run/run_flags.ts";
-import { describeSeed } from "../../../../search/describe.ts";
-import { verdictOf } from "../../../../search/verdict.ts";
-import { readStoredRun } from "../../../../store/stored_run.ts";
+import { replay } from "@glomers/store/run";
+import { parseRun } from "@glomers/cluster/options";
+import { describeSeed } from "@glomers/search/pool";
+import { verdictOf } from "@glomers/search";
+import { readStoredRun } from "@glomers/store/report";
 import { noHandler } from "./buggy_nodes.ts";
 
 const FLAGS = "--program - -w broadcast --node-count 2 --time-limit 2 --seed a";

@@ -1,8 +1,8 @@
 /** Tests the diagnoses of typical bugs in Kafka and transaction programs. */
 import assert from "node:assert/strict";
-import { type Program } from "../../../../../lib/maelstrom.ts";
-import { loadWording } from "../../../../../dev/test_support/assertions/wording.ts";
-import { diagnosed } from "../../../../../dev/test_support/runs/diagnosed.ts";
+import { type Program } from "@glomers/maelstrom";
+import { loadWording } from "@glomers/test-support";
+import { diagnosed } from "@glomers/test-support/runs";
 import {
   casIgnoringFailure,
   casOrFail,

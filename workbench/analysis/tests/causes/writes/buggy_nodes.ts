@@ -7,7 +7,7 @@ import {
   type Node,
   type Program,
   RpcError,
-} from "../../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 type LogRecord = [offset: number, message: unknown];
 type Result = ["append", unknown, unknown] | ["r", unknown, unknown[]];

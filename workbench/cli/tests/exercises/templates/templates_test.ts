@@ -2,18 +2,13 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { basename, extname, join } from "node:path";
-import { type Stage } from "../../../../../exercises/exercise.ts";
-import { exercises, findStage } from "../../../../../exercises/exercises.ts";
+import { exercises, findStage, type Stage } from "@glomers/maelstrom/exercises";
 import { languages } from "../../../project/languages.ts";
-import { stageRun } from "../../../../search/exercises/check_stage.ts";
-import { type Verdict } from "../../../../search/verdict.ts";
-import { InProcessSeeds } from "../../../../../dev/test_support/runs/seeds.ts";
-import {
-  RUNTIMES,
-  skipReason,
-} from "../../../../../dev/test_support/system/traced.ts";
-import { TRIES_ALL } from "../../../../../dev/test_support/tries.ts";
-import { testUnless } from "../../../../../dev/test_support/system/wasi_toolchains.ts";
+import { stageRun } from "@glomers/search/exercises";
+import { type Verdict } from "@glomers/search";
+import { InProcessSeeds } from "@glomers/test-support/runs";
+import { RUNTIMES, skipReason, testUnless } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 import { fixture, TemporaryProject } from "./project.ts";
 
 type Body = Readonly<Record<string, unknown>>;

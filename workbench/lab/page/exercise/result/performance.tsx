@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Figures, type Stage } from "../../../../../exercises/exercise.ts";
-import { counted } from "../../../../../checkers/findings/words.ts";
-import { count } from "../../../../viewer/ui/number_format.ts";
+import { type Figures, type Stage } from "@glomers/maelstrom/exercises";
+import { counted } from "@glomers/checkers/findings";
+import { count } from "@glomers/viewer/text";
 import { benchmarkRun, latencyDefinition } from "../benchmark.ts";
 
 interface Figure {

@@ -6,18 +6,20 @@
  */
 import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { counted } from "../../../../../checkers/findings/words.ts";
-import { type Stage } from "../../../../../exercises/exercise.ts";
-import { Picture } from "../../../../viewer/pictures/picture.tsx";
-import { PlaybackControls } from "../../../../viewer/playback/controls.tsx";
-import { momentsOf, step } from "../../../../viewer/playback/moments.ts";
-import { type Player } from "../../../../viewer/playback/player.ts";
-import { shapeOf } from "../../../../viewer/playback/shape.ts";
-import { openingOf, seenSteps } from "../../../../viewer/report/run_screen.tsx";
-import { SentenceText } from "../../../../viewer/report/sentence.tsx";
-import { Steps } from "../../../../viewer/report/story.tsx";
-import { type RunDocument } from "../../../../analysis/run/document.ts";
-import { type StageResult } from "../../../../search/exercises/stage_result.ts";
+import { counted } from "@glomers/checkers/findings";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import {
+  openingOf,
+  Picture,
+  PlaybackControls,
+  type Player,
+  seenSteps,
+  SentenceText,
+  Steps,
+} from "@glomers/viewer";
+import { momentsOf, shapeOf, step } from "@glomers/viewer/playback";
+import { type RunDocument } from "@glomers/analysis";
+import { type StageResult } from "@glomers/search/exercises";
 import { type LineMarker } from "../../../run/check/line_marker.ts";
 import { type ShownRun } from "../../../run/check/stage_check.ts";
 import { addressOf } from "../../../run/plan.ts";

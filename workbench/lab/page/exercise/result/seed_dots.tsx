@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type SeedResult } from "../../../../search/exercises/stage_result.ts";
+import { type SeedResult } from "@glomers/search/exercises";
 
 const MIN_COLUMNS = 25;
 const MAX_ROWS = 4;

@@ -8,7 +8,7 @@ import {
   type Exercise,
   type Request,
   type Stage,
-} from "../../../../../exercises/exercise.ts";
+} from "@glomers/maelstrom/exercises";
 import { addressOfStage } from "../../../run/routes.ts";
 import { renderInlineCode } from "../../inline_code.tsx";
 import { latencyDefinition } from "../benchmark.ts";

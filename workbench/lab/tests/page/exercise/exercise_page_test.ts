@@ -4,18 +4,14 @@ import { type Page } from "playwright-core";
 import {
   editor,
   repeat,
-  write,
-} from "../../../../../dev/test_support/browser/lab.ts";
-import {
-  show,
-  testPage,
-} from "../../../../../dev/test_support/browser/pages.ts";
-import { Site } from "../../../../../dev/test_support/browser/site.ts";
-import {
   rightAnswer,
   SENDING_LINE,
+  show,
+  Site,
+  testPage,
+  write,
   wrongAnswer,
-} from "../../../../../dev/test_support/browser/answers.ts";
+} from "@glomers/test-support/browser";
 
 const button = (page: Page, name: string) =>
   page.getByRole("button", { name, exact: true });

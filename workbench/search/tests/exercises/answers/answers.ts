@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Figures } from "../../../../../exercises/exercise.ts";
-import { type Program } from "../../../../../lib/maelstrom.ts";
+import { type Figures } from "@glomers/maelstrom/exercises";
+import { type Program } from "@glomers/maelstrom";
 import { programAt } from "../runner.ts";
 import * as broadcast from "./broadcast.ts";
 import * as kafka from "./kafka.ts";

@@ -9,7 +9,7 @@ import {
   message,
   type Node,
   type Program,
-} from "../../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 const gossip = message("gossip", { values: array(json) }, {});
 const announce = message("announce", { values: array(json) });

@@ -11,7 +11,7 @@ import {
   json,
   type Node,
   type Program,
-} from "../../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 /** Replaces a log in lin-kv, and returns whether that succeeded. */
 type Replace = (

@@ -11,7 +11,7 @@ import {
   type Node,
   type Program,
   string,
-} from "../../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 export const nameAndMillisecond: Program = (node) => {
   node.serve("unique-ids", {

@@ -1,0 +1,55 @@
+/**
+ * Findings, which describe a problem as data, and the functions that build and
+ * format them.
+ *
+ * @module
+ */
+export { abridge } from "../findings/abridge.ts";
+export { anomalyNames } from "../findings/anomaly_names.ts";
+export { describedDraft, textDraft } from "../findings/build.ts";
+export {
+  eventFact,
+  type Fact,
+  type MessagePattern,
+} from "../findings/facts.ts";
+export {
+  type Cause,
+  completeFindings,
+  type Description,
+  type Draft,
+  type Finding,
+  type SourceLocation,
+  type Step,
+} from "../findings/finding.ts";
+export {
+  type Described,
+  findingsOf,
+  isConsistent,
+  replaceFindings,
+} from "../findings/from_prose.ts";
+export {
+  and,
+  list,
+  plain,
+  say,
+  type Sentence,
+  type Token,
+  token,
+} from "../findings/sentence.ts";
+export { eventStep } from "../findings/steps.ts";
+export { type Reported, reported, type Story } from "../findings/stories.ts";
+export {
+  type FindingJson,
+  findingToJson,
+  formatFindings,
+  type FormatOptions,
+} from "../findings/text.ts";
+export { withoutType } from "../findings/types_differ.ts";
+export {
+  capital,
+  counted,
+  displayValue,
+  isNothing,
+  nameOf,
+  show,
+} from "../findings/words.ts";

@@ -1,0 +1,39 @@
+/**
+ * The shared vocabulary: a history of operations, and the result of checking
+ * it.
+ *
+ * @module
+ */
+export {
+  type History,
+  isClient,
+  isOpType,
+  NEMESIS,
+  type Op,
+  type OpType,
+  type Pair,
+  pairs,
+  who,
+} from "../history.ts";
+export {
+  type Anomaly,
+  anomalyTypes,
+  asMaelstrom,
+  type CheckResult,
+  combine,
+  type CycleStep,
+  type Evidence,
+  explainedTypes,
+  type Form,
+  formatMaelstromVerdict,
+  type Forms,
+  type MaelstromVerdict,
+  median,
+  type Quantiles,
+  quantiles,
+  toStoredResult,
+  type Validity,
+  verdictName,
+  withStricterFindings,
+  worst,
+} from "../result.ts";

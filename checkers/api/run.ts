@@ -1,0 +1,32 @@
+/**
+ * Checks and summaries of a whole run, such as availability, faults and
+ * latencies.
+ *
+ * @module
+ */
+export { checkAvailability } from "../run/availability.ts";
+export { checkFailover } from "../run/failover.ts";
+export {
+  errorTitle,
+  isMalformedReply,
+  isTimeout,
+  summarizeFailures,
+} from "../run/failures.ts";
+export {
+  countFaults,
+  exitReasonOf,
+  type FaultPeriod,
+  faultPeriods,
+  instantFaultOf,
+  meanwhile,
+  unheardBy,
+  victimsOf,
+} from "../run/faults.ts";
+export { latenciesOf } from "../run/latencies.ts";
+export {
+  describeException,
+  type LoggedProblem,
+  type Occurrence,
+} from "../run/logged.ts";
+export { checkRecovery } from "../run/recovery.ts";
+export { checkStats } from "../run/stats.ts";

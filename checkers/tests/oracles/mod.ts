@@ -1,0 +1,10 @@
+/**
+ * Brute-force checkers and simulated databases, against which tests and
+ * benchmarks compare the real checkers.
+ *
+ * @module
+ */
+export { comparisons } from "./linearizations.ts";
+export { compare } from "./txn_comparison.ts";
+export { type Isolation, runDatabase } from "./txn_database.ts";
+export { type OracleModel, oracleModels } from "./txn_oracle.ts";

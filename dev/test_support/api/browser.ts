@@ -1,0 +1,45 @@
+/**
+ * Drives reports and the lab in Chromium.
+ *
+ * @module
+ */
+export { rightAnswer, SENDING_LINE, wrongAnswer } from "../browser/answers.ts";
+export {
+  CHROMIUM,
+  launch,
+  open,
+  type PageSettings,
+  skipped,
+} from "../browser/chromium.ts";
+export { findLowContrastText } from "../browser/contrast.ts";
+export {
+  command,
+  editor,
+  injected,
+  inWorkers,
+  nextAlert,
+  openSettings,
+  perform,
+  performAll,
+  repeat,
+  seeFinding,
+  seek,
+  seeLost,
+  seeVerdict,
+  testRun,
+  timeNow,
+  until,
+  write,
+} from "../browser/lab.ts";
+export {
+  seeReport,
+  show,
+  testPage,
+  type TestSettings,
+} from "../browser/pages.ts";
+export { simulateAndStore } from "../browser/reports.ts";
+export {
+  GOSSIP_LINE,
+  retryingBroadcast,
+} from "../browser/retrying_broadcast.ts";
+export { Site } from "../browser/site.ts";

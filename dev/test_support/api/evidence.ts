@@ -1,0 +1,18 @@
+/**
+ * Verifies findings against the raw history and journal.
+ *
+ * @module
+ */
+export {
+  assertVerified,
+  describeFindings,
+  findingTypes,
+  firstVerified,
+  formatCases,
+} from "../evidence/findings.ts";
+export {
+  formatProblem,
+  type Problem,
+  type Rule,
+  verifyFindings,
+} from "../evidence/verify.ts";

@@ -1,0 +1,50 @@
+/**
+ * Temporary files, processes, toolchains and the output of commands.
+ *
+ * @module
+ */
+export { compiled, testWithC } from "../system/c_programs.ts";
+export { CheckFolder } from "../system/check_command.ts";
+export {
+  captured,
+  normalized,
+  rejection,
+  rejections,
+} from "../system/command_output.ts";
+export { AWKWARD_NAMES, folderWith } from "../system/files.ts";
+export { ENVIRONMENT, Learner, RUN_SH, shell } from "../system/learner.ts";
+export {
+  filesBelow,
+  importsOf,
+  modulesBelow,
+  specifiersOf,
+  transitiveImportsOf,
+} from "../system/modules.ts";
+export { onPath } from "../system/on_path.ts";
+export { codeOf, outputOf } from "../system/page_code.ts";
+export {
+  childrenOf,
+  isAlive,
+  lineIn,
+  NEEDS_PROC,
+  read,
+  until,
+} from "../system/processes.ts";
+export {
+  maelstromRunFiles,
+  MAELSTROMS,
+  withStore,
+  WORKBENCH_RUN,
+  workbenchRunFiles,
+} from "../system/stores.ts";
+export {
+  type RuntimeName,
+  RUNTIMES,
+  skipReason,
+  tracedRun,
+} from "../system/traced.ts";
+export {
+  goSkipReason,
+  rustSkipReason,
+  testUnless,
+} from "../system/wasi_toolchains.ts";

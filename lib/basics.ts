@@ -1,0 +1,31 @@
+/**
+ * The parts of the node library that the tooling shares: errors, exact JSON and
+ * shapes. Importing them from here does not load the rest of the library.
+ *
+ * @module
+ */
+export { formatStartupError } from "./command_line.ts";
+export { ErrorCode, errorName, messageOf } from "./errors.ts";
+export {
+  canonicalJson,
+  isRawJSON,
+  mayBeInexact,
+  parse,
+  parseExact,
+  rawJSON,
+  stringify,
+} from "./json.ts";
+export { plainCopy } from "./plain_copy.ts";
+export {
+  array,
+  either,
+  isObject,
+  json,
+  literal,
+  natural,
+  object,
+  optional,
+  type Shape,
+  string,
+  tuple,
+} from "./shapes.ts";

@@ -1,0 +1,49 @@
+/**
+ * The document of a run, which holds all the data that a report shows.
+ *
+ * @module
+ */
+export {
+  ARRIVED,
+  CUT_OFF,
+  DROPPED_BY_HAND,
+  type Fate,
+  fateLabel,
+  fates,
+  type Fault,
+  type Figure,
+  type FigureId,
+  type Forgiven,
+  LOST,
+  type Messages,
+  type Operation,
+  ROUNDING,
+  type RunDocument,
+  type Setting,
+  type Standard,
+  UNDELIVERED,
+  UNDER_WAY,
+} from "../run/document.ts";
+export { eventsOf } from "../run/events.ts";
+export {
+  type ListedRun,
+  type Listing,
+  type Signature,
+} from "../run/listing.ts";
+export { pack, unpack } from "../run/pack.ts";
+export {
+  isClient,
+  type NetworkEvent,
+  Recording,
+  TOO_MANY_MESSAGES,
+} from "../run/recording.ts";
+export {
+  faultPosition,
+  messageId,
+  messagePosition,
+  operationPosition,
+  operationPositions,
+  subjectOf,
+} from "../run/references.ts";
+export { describeOneWayPartition, namesOf, sidesOf } from "../run/sides.ts";
+export { pipeBytes } from "../run/streams.ts";

@@ -1,0 +1,10 @@
+/**
+ * Builds the bundles of the pages and of `check`, and caches them until their
+ * sources change.
+ *
+ * @module
+ */
+export { type Recipe, runDeno } from "../build.ts";
+export { bundle, escapeInlineScript, isBundled } from "../bundle.ts";
+export { writeBundle } from "../bundler.ts";
+export { cachedBundle } from "../cache.ts";

@@ -1,0 +1,32 @@
+/**
+ * Faults as data: nemeses, fault scripts, the adversary's plans and schedules.
+ *
+ * @module
+ */
+export { type AdversaryReport } from "../adversary/adversary.ts";
+export { type Behaviors } from "../adversary/coverage.ts";
+export { type FaultKind, type FaultPlan } from "../adversary/fault_plan.ts";
+export { faultCycles, faults } from "../nemeses/by_name.ts";
+export {
+  describeStep,
+  type FaultScript,
+  type FaultStep,
+  formatFaultScript,
+  parseFaultScript,
+} from "../nemeses/fault_script.ts";
+export { type Victim } from "../nemeses/nemesis.ts";
+export {
+  type AffectedMessage,
+  type ScriptReport,
+} from "../nemeses/run_fault_script.ts";
+export {
+  type Bounds,
+  type Branch,
+  type Exploration,
+  type ExplorationReport,
+} from "../run/schedule/explorer.ts";
+export {
+  formatScheduleStep,
+  parseScheduleStep,
+  type ScheduleStep,
+} from "../schedule_steps.ts";

@@ -1,0 +1,33 @@
+/**
+ * The vocabulary of a run: its seeded randomness, journal, revealed
+ * logs and result.
+ *
+ * @module
+ */
+export { freshSeed, Random } from "../clock/random.ts";
+export {
+  involvesClient,
+  Journal,
+  type JournalEvent,
+  journalLine,
+  type JournalSink,
+  type Loss,
+  Packet,
+} from "../network/journal.ts";
+export { abbreviate } from "../revealed_logs/abbreviate.ts";
+export {
+  describeLogStop,
+  describeReplicaStop,
+  type LogChange,
+  type LogEntry,
+  type LogRecord,
+  MAX_ENTRY_TEXT,
+  parseLogRecord,
+  type ReplicaRecord,
+} from "../revealed_logs/log_records.ts";
+export {
+  kindsOf,
+  notesOf,
+  succeededIn,
+  type TestResult,
+} from "../run/test_result.ts";

@@ -1,0 +1,35 @@
+/**
+ * The simulator and its parts. This module needs no file system, so it also
+ * works in a browser.
+ *
+ * @module
+ */
+export { afterPromiseJobs, eventLoopTurn } from "../clock/promise_jobs.ts";
+export { RealScheduler } from "../clock/scheduler.ts";
+export { Cluster } from "../cluster.ts";
+export { SimulatedDisk } from "../disk/simulated_disk.ts";
+export { NodeScope } from "../globals/node_scope.ts";
+export {
+  holderOf,
+  prototypeOf,
+  replace,
+  replaceGetter,
+} from "../globals/patch.ts";
+export { installVirtualGlobals } from "../globals/virtual_globals.ts";
+export { MAX_HOLD, Network } from "../network/network.ts";
+export { RpcClient } from "../network/rpc_client.ts";
+export { createServices } from "../network/services.ts";
+export { StoredValues } from "../network/stored_values.ts";
+export { LOG_LIMIT, logLimitAt } from "../nodes/log_limit.ts";
+export { LogLines } from "../nodes/log_lines.ts";
+export { frameLocation } from "../nodes/stack_traces.ts";
+export {
+  type SimulatedProgram,
+  simulateLoaded,
+  type Simulation,
+  type SimulationSettings,
+} from "../run/simulation.ts";
+export { judgeAgain } from "../run/verdict.ts";
+export { withoutGoSignals } from "../wasi/go_signals.ts";
+export { MAX_PAGES_PER_MODULE } from "../wasi/memory_limit.ts";
+export { canSuspend } from "../wasi/wasi.ts";

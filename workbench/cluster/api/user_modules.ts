@@ -1,0 +1,7 @@
+/**
+ * Imports the workloads, faults, models and converters that users write.
+ *
+ * @module
+ */
+export { importInTime, loadChoice, loadUserModule } from "../user_module.ts";
+export { loadWorkload } from "../workloads/load.ts";

@@ -1,0 +1,32 @@
+/**
+ * The built-in workloads, and fly.io's challenges with their limits.
+ *
+ * @module
+ */
+export { knownWorkload } from "../workloads/by_name.ts";
+export {
+  beyond,
+  type Challenge,
+  challenges,
+  challengesOf,
+  compare,
+  type Comparison,
+  label,
+  type Pace,
+  runArguments,
+  searchArguments,
+  select,
+  type Settings,
+  type Summary,
+  targetsOf,
+  testArguments,
+  timeLimit,
+} from "../workloads/challenges.ts";
+export { workloadSpecs } from "../workloads/mod.ts";
+export {
+  best,
+  type Published,
+  published,
+  quote,
+} from "../workloads/published.ts";
+export { type Workload } from "../workloads/workload.ts";

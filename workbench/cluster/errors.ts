@@ -1,0 +1,33 @@
+/**
+ * The errors that end a run or a command with a message for the user.
+ *
+ * @module
+ */
+
+/**
+ * An error that ends the run. The message explains the cause and the remedy.
+ */
+export class RunError extends Error {
+  override readonly name: string = "RunError";
+}
+
+/** A node exited or crashed during a run. */
+export class NodeExited extends RunError {
+  /** @param at the time of the exit, in ms */
+  constructor(message: string, readonly node: string, readonly at: number) {
+    super(message);
+  }
+}
+
+/**
+ * A configuration error that would make every run fail, such as an invalid flag
+ * for a node.
+ */
+export class UnusableError extends RunError {
+  override readonly name: string = "UnusableError";
+}
+
+/** The simulator cannot run a node that may work as a real process. */
+export class UnsupportedError extends UnusableError {
+  override readonly name = "UnsupportedError";
+}

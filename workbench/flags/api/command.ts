@@ -1,0 +1,22 @@
+/**
+ * Commands: parsing a command line, formatting its help, and turning options
+ * back into a command line.
+ *
+ * @module
+ */
+export {
+  acceptedNames,
+  Arguments,
+  argumentsFor,
+  type Command,
+  commandArgumentsOf,
+  formatFlagList,
+  formatFlagRows,
+  formatHelpRow,
+  formatUsageError,
+  UnknownFlagError,
+  usage,
+  wantsHelp,
+} from "../arguments.ts";
+export { callAs, calledAs, isOneProgram } from "../called_as.ts";
+export { type CommandLoader, type CommandModule } from "../command_module.ts";

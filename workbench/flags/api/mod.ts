@@ -1,0 +1,25 @@
+/**
+ * Typed definitions of flags. One definition supplies a flag's parser,
+ * formatter, default and help text.
+ *
+ * @module
+ */
+export { closest, didYouMean } from "../closest.ts";
+export {
+  camel,
+  type Flag,
+  type Flags,
+  list,
+  number,
+  numberOr,
+  oneOf,
+  optional,
+  quoted,
+  ranges,
+  someOf,
+  text,
+  toggle,
+  UsageError,
+  type Values,
+} from "../flags.ts";
+export { pathArgument } from "../path_argument.ts";

@@ -1,0 +1,9 @@
+/**
+ * The lab's files, addresses and worker protocol, for tools and tests that
+ * drive it.
+ *
+ * @module
+ */
+export { planIn, runOf } from "../run/plan.ts";
+export { type Answer, type Job, type Outcome } from "../run/protocol.ts";
+export { catalog, currentPrograms, playgroundFiles } from "../site/lab_page.ts";

@@ -1,0 +1,15 @@
+/**
+ * Chooses runs in search of a failure, at random or exhaustively.
+ *
+ * @module
+ */
+export { ExhaustiveSearch, type Level } from "../fuzz/exhaustive.ts";
+export {
+  parseSearchSpace,
+  searchSpaceFlags,
+  searchSpaceOf,
+} from "../fuzz/fuzz_flags.ts";
+export { Fuzzer, type FuzzResult, isFailure } from "../fuzz/fuzzer.ts";
+export { minimize, operationsIn, withScript } from "../fuzz/minimize.ts";
+export { defaultSearchSpace, type SearchSpace } from "../fuzz/search_space.ts";
+export { type Range, Statistics, type Totals } from "../fuzz/statistics.ts";

@@ -1,0 +1,22 @@
+/**
+ * Runs seeds in worker processes, and confirms and describes their failures.
+ *
+ * @module
+ */
+export {
+  explainTracedMismatch,
+  ignoringLimits,
+  isRepeatable,
+  REPLAY_DIFFERS,
+  unknownAtLimit,
+} from "../confirm_failure.ts";
+export {
+  describeSeed,
+  explainHashMismatch,
+  NOT_DETERMINISTIC,
+} from "../describe.ts";
+export {
+  SeedPool,
+  type SeedPoolOptions,
+  UnusableProgram,
+} from "../seed_pool.ts";

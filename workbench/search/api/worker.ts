@@ -1,0 +1,7 @@
+/**
+ * The work of a worker process: loading a program and running its seeds.
+ *
+ * @module
+ */
+export { loadProgramFile } from "../program_file.ts";
+export { perform, work } from "../seed_worker.ts";

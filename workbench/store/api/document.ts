@@ -1,0 +1,9 @@
+/**
+ * Collects a run's document and figures while the run proceeds. This module
+ * also works in a browser.
+ *
+ * @module
+ */
+export { forgivenIn, type Measured } from "../figures.ts";
+export { LiveDocument, measured } from "../live_document.ts";
+export { trace } from "../trace.ts";

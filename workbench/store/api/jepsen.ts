@@ -1,0 +1,11 @@
+/**
+ * Reads the runs that Jepsen and Maelstrom store.
+ *
+ * @module
+ */
+export {
+  type JepsenSetup,
+  readJepsenResults,
+  readJepsenSetup,
+} from "../jepsen_run.ts";
+export { numberOf, validityOf } from "../read_edn.ts";

@@ -1,0 +1,22 @@
+/**
+ * The folders of stored runs, and the formats of their files.
+ *
+ * @module
+ */
+export { toEdn } from "../edn.ts";
+export { eachLineIn } from "../file_lines.ts";
+export {
+  authorOf,
+  dateOf,
+  isInProgress,
+  lockRun,
+  REPORT,
+  RUN,
+} from "../run_folder.ts";
+export { removeRun, Store, StoredFile } from "../store.ts";
+export {
+  describeTruncation,
+  type Stored,
+  storedOptions,
+  storedResults,
+} from "../stored_formats.ts";

@@ -1,0 +1,17 @@
+/**
+ * Prints text with its control characters escaped, and formats tables. This
+ * module also works in a browser.
+ *
+ * @module
+ */
+export {
+  divert,
+  escapeControls,
+  indent,
+  print,
+  printTrusted,
+  say,
+  truncated,
+  warn,
+} from "../print.ts";
+export { aligned, markdown } from "../table.ts";

@@ -1,0 +1,13 @@
+/**
+ * The standard streams of a command, and the lines that show its progress.
+ *
+ * @module
+ */
+export { showActivity, startActivityLine } from "../activity_line.ts";
+export { formatBar, LINE_INTERVAL, Progress } from "../progress.ts";
+export {
+  guardOutput,
+  onOutputFailure,
+  writeTrusted,
+} from "../standard_streams.ts";
+export { StatusLine } from "../status_line.ts";

@@ -1,0 +1,18 @@
+/**
+ * The Preact components and hooks that draw a run.
+ *
+ * @module
+ */
+export { Picture } from "../pictures/picture.tsx";
+export { PlaybackControls } from "../playback/controls.tsx";
+export { Player } from "../playback/player.ts";
+export { CauseText } from "../report/cause.tsx";
+export { type Key, Keys } from "../report/keys.tsx";
+export { openingOf, seenSteps } from "../report/run_screen.tsx";
+export { headlineClass, SentenceText } from "../report/sentence.tsx";
+export { Steps } from "../report/story.tsx";
+export { Report } from "../report/viewer.tsx";
+export { Ring } from "../ring/ring.tsx";
+export { blank, useSize } from "../ui/canvas.ts";
+export { createPoller } from "../ui/changes.ts";
+export { type Colors, useColors } from "../ui/colors.ts";

@@ -1,0 +1,23 @@
+/**
+ * The words, numbers and style sheets of a report. This module needs no
+ * browser.
+ *
+ * @module
+ */
+export { VIEWER_STYLE_SHEETS } from "../report/style_sheets.ts";
+export {
+  describeConstantFaults,
+  factsOf,
+  headlineWithoutFindings,
+  tokensOf,
+  verdictLabel,
+  verdictOf,
+  whyForgiven,
+} from "../report/summary.ts";
+export {
+  verdictAttributes,
+  type VerdictName,
+} from "../report/verdict_attributes.ts";
+export { count, unbroken } from "../ui/number_format.ts";
+export { moment } from "../ui/scale.ts";
+export { ticks } from "../ui/ticks.ts";
