@@ -15,12 +15,13 @@ import {
   writeFileSync,
 } from "node:fs";
 import process from "node:process";
-import { fileURLToPath } from "node:url";
 import ts from "typescript";
-import { RunError } from "../../workbench/cluster/nodes/node_host.ts";
-import { bundle } from "../../workbench/bundles/bundle.ts";
+import { RunError } from "@glomers/cluster/errors";
+import { bundle } from "@glomers/bundles";
+import { INSTALLATION as root } from "@glomers/bundles/installation";
+import { declareTypes } from "./declare_types.ts";
+import { readManifest } from "./manifest.ts";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
 const dist = `${root}dist`;
 const pages = ["report", "runs", "app", "editor", "worker"] as const;
 
@@ -45,15 +46,13 @@ export function buildGlomers(): void {
   for (const page of pages) {
     writeFileSync(`${dist}/pages/${page}.js`, bundle(page));
   }
-  declareTypes();
+  declareTypes(libraries, `${dist}/types`);
   describeForJsr();
 }
 
 /** Writes the files that `deno publish` requires in `dist/`. */
 function describeForJsr(): void {
-  const { version, license }: Readonly<Record<string, string>> = JSON.parse(
-    readFileSync(`${root}package.json`, "utf8"),
-  );
+  const { version, license } = readManifest();
   const name = "@gossip-glomers/glomers";
   const config = { name, version, license, exports: "./bin/glomers.js" };
   writeFileSync(`${dist}/deno.json`, `${JSON.stringify(config, null, 2)}\n`);
@@ -118,29 +117,6 @@ const isEntry = (name: string) =>
 const libraries = [
   "lib/maelstrom.ts",
   "checkers/mod.ts",
-  "workbench/cluster/testing.ts",
-  "workbench/cluster/workloads/own.ts",
+  "workbench/testing.ts",
+  "workbench/workloads/own.ts",
 ];
-
-function declareTypes(): void {
-  const program = ts.createProgram(libraries.map((library) => root + library), {
-    allowImportingTsExtensions: true,
-    declaration: true,
-    emitDeclarationOnly: true,
-    lib: ["esnext", "dom", "dom.iterable", "dom.asynciterable"]
-      .map((library) => `lib.${library}.d.ts`),
-    module: ts.ModuleKind.ESNext,
-    moduleResolution: ts.ModuleResolutionKind.Bundler,
-    outDir: `${dist}/types`,
-    rewriteRelativeImportExtensions: true,
-    rootDir: root,
-    skipLibCheck: true,
-    strict: true,
-    stripInternal: true,
-    target: ts.ScriptTarget.ES2022,
-    types: [],
-  });
-  program.emit();
-}
-
-if (import.meta.main) buildGlomers();

@@ -3,5 +3,5 @@
  *
  * @module
  */
-import "../../workbench/bundles/older_engines.ts";
-export * from "../../checkers/mod.ts";
+import "@glomers/bundles/older-engines";
+export * from "@glomers/checkers";

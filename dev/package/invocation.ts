@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import process from "node:process";
-import { quoted } from "../../workbench/flags/flags.ts";
+import { quoted } from "@glomers/flags";
 
 /** Returns the shell text with which the user can start this program again. */
 export function invocation(): string {

@@ -1,14 +1,16 @@
 /**
- * Implements `deno task npm`, which builds the checkers as an npm package.
+ * Builds the `glomers` package in `dist/`. With the argument `checkers`, builds
+ * the package that has only the checkers in `npm/`.
  *
  * @module
  */
-import { relative, resolve } from "node:path";
-import { buildPackage } from "./build.ts";
+import { resolve } from "node:path";
+import { buildCheckers } from "./build_checkers.ts";
+import { buildGlomers } from "./build_glomers.ts";
 
-const folder = resolve("npm");
-buildPackage(folder);
-const shown = relative("", folder);
-console.log(
-  `The package is in ${shown}/. To pack it: cd ${shown} && npm pack`,
-);
+if (Deno.args[0] === "checkers") {
+  buildCheckers(resolve("npm"));
+  console.log("The package is in npm/. To pack it: cd npm && npm pack");
+} else {
+  buildGlomers();
+}

@@ -6,8 +6,8 @@
  * @module
  */
 import process from "node:process";
-import { tryCheck } from "../../workbench/cli/quick_start/entry.ts";
-import { callAs } from "../../workbench/flags/called_as.ts";
+import { tryCheck } from "@glomers/cli/quick-check";
+import { callAs } from "@glomers/flags/command";
 import { invocation } from "./invocation.ts";
 
 callAs(invocation());

@@ -6,14 +6,12 @@
 import { readFileSync } from "node:fs";
 import process from "node:process";
 import { downloadDeno, runInDeno } from "./run_in_deno.ts";
-import { downloadDenoWith } from "../../workbench/cluster/nodes/deno_on_path.ts";
-import { workbenchCommands } from "../../workbench/cli/command_table.ts";
-import { isStageCommand } from "../../workbench/cli/project/find_project.ts";
+import { downloadDenoWith } from "@glomers/cluster/system";
+import { isStageCommand, workbenchCommands } from "@glomers/cli";
 import { invocation } from "./invocation.ts";
-import { closest } from "../../workbench/flags/closest.ts";
-import { wantsHelp } from "../../workbench/flags/arguments.ts";
-import { callAs, calledAs } from "../../workbench/flags/called_as.ts";
-import { guardOutput } from "../../workbench/terminal/standard_streams.ts";
+import { closest } from "@glomers/flags";
+import { callAs, calledAs, wantsHelp } from "@glomers/flags/command";
+import { guardOutput } from "@glomers/terminal/streams";
 
 guardOutput();
 callAs(invocation());
@@ -49,8 +47,8 @@ const simulates = isStage || command === "simulate" || command === "fuzz" ||
 if (simulates && process.versions.deno === undefined && !asksForHelp) {
   await runInDeno(process.argv[1], process.argv.slice(2));
 } else if (isStage || first === "workbench" || names.includes(first)) {
-  const { runWorkbench } = await import("../../workbench/cli/main.ts");
-  await runWorkbench(() => import("../../workbench/lab/server/lab.ts"));
+  const { runWorkbench } = await import("@glomers/cli");
+  await runWorkbench(() => import("@glomers/lab"));
 } else if (
   !asksForHelp && !process.argv.some((word) => /^--bin(=|$)/.test(word))
 ) {
@@ -65,7 +63,7 @@ if (simulates && process.versions.deno === undefined && !asksForHelp) {
   process.exit(2);
 } else {
   const { runChallenges } = await import(
-    "../../workbench/cli/run_challenges.ts"
+    "@glomers/cli/challenges"
   );
   await runChallenges();
 }

@@ -16,10 +16,7 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import {
-  hasDeno,
-  useDownloadedDeno,
-} from "../../workbench/cluster/nodes/deno_on_path.ts";
+import { hasDeno, useDownloadedDeno } from "@glomers/cluster/system";
 
 /** The version of Deno to install. */
 const VERSION = "2.9.6";

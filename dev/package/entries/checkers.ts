@@ -1,1 +1,1 @@
-export * from "../../../checkers/mod.ts";
+export * from "@glomers/checkers";

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import "../../../workbench/bundles/older_engines.ts";
+import "@glomers/bundles/older-engines";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import {
   accessSync,

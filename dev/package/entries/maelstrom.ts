@@ -1,1 +1,1 @@
-export * from "../../../lib/maelstrom.ts";
+export * from "@glomers/maelstrom";

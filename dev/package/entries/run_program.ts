@@ -11,7 +11,7 @@ import module from "node:module";
 import { resolve } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
-import { type Program, run } from "../../../lib/maelstrom.ts";
+import { type Program, run } from "@glomers/maelstrom";
 import { denoHooks } from "./typescript_hooks.ts";
 
 if (process.versions.deno === undefined) {

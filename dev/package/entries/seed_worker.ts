@@ -1,3 +1,3 @@
-import { work } from "../../../workbench/search/seed_worker.ts";
+import { work } from "@glomers/search/worker";
 
 await work();

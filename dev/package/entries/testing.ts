@@ -1,1 +1,1 @@
-export * from "../../../workbench/cluster/testing.ts";
+export * from "@glomers/cluster/testing";

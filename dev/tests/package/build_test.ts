@@ -4,15 +4,15 @@
  */
 import assert from "node:assert/strict";
 import ts from "typescript";
-import * as library from "../../../checkers/mod.ts";
-import { type History } from "../../../checkers/history.ts";
-import { toEdn } from "../../../workbench/store/edn.ts";
-import { modulesBelow } from "../../test_support/system/modules.ts";
+import * as library from "@glomers/checkers";
+import { type History } from "@glomers/checkers/history";
+import { toEdn } from "@glomers/store";
+import { modulesBelow } from "@glomers/test-support/system";
 import { HAS_NPM, Installed } from "./npm.ts";
-import { show, testPage } from "../../test_support/browser/pages.ts";
-import { trial } from "../../test_support/trial.js";
-import { TRIES_ALL } from "../../test_support/tries.ts";
-import { runDatabase } from "../../../checkers/tests/oracles/txn_database.ts";
+import { show, testPage } from "@glomers/test-support/browser";
+import { trial } from "./trial.js";
+import { TRIES_ALL } from "@glomers/test-support";
+import { runDatabase } from "@glomers/checkers/oracles";
 
 const root = new URL("../../../", import.meta.url);
 
@@ -82,7 +82,7 @@ const inDeno = () =>
   trial(library, (name: string) => new Blob([files[name]]).stream());
 
 const trialText = () =>
-  Deno.readTextFileSync(new URL("dev/test_support/trial.js", root));
+  Deno.readTextFileSync(new URL("dev/tests/package/trial.js", root));
 
 /** Returns the code blocks of one language in the package's README. */
 const examples = (language: string): string[] =>
@@ -208,9 +208,9 @@ testPackage(
     const { packed } = await installedOnce();
     const names = packed.files.map(({ path }) => path);
     const known =
-      /^(index|lib\/\w+|viewer\/older_engines|checkers\/[\w/]+)\.(js|d\.ts)$|^(bundle\.js|LICENSE|README\.md|package\.json)$/;
+      /^types\/[\w/]+\.d\.ts$|^(bundle\.js|LICENSE|README\.md|package\.json)$/;
     assert.deepEqual(names.filter((name) => !known.test(name)), []);
-    assert.ok(names.includes("LICENSE") && names.includes("index.d.ts"));
+    assert.ok(names.includes("LICENSE") && names.includes("bundle.js"));
   },
 );
 
@@ -221,14 +221,9 @@ Deno.test("package: it includes the polyfills that Node.js 20 needs", () => {
   const kebab = (name: string) =>
     name.replace(".", "/").replaceAll(/\B[A-Z]/g, "-$&").toLowerCase();
   const used = new Set<string>();
-  const parts = [
-    "lib/",
-    "checkers/",
-    "workbench/viewer/",
-    "workbench/",
-    "workbench/lab/",
-  ];
-  for (const name of parts.flatMap(modulesBelow)) {
+  const sources = ["lib/", "checkers/", "workbench/"].flatMap(modulesBelow)
+    .filter((path) => !path.includes("/tests/"));
+  for (const name of sources) {
     const code = Deno.readTextFileSync(name).replaceAll(/^ *\*.*$/gm, "");
     const methods = [
       /\.(getOrInsert|getOrInsertComputed)\(/g,

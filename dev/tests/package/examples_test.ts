@@ -1,21 +1,20 @@
 /**
- * Checks that the exports in deno.json can be published and are documented.
+ * Checks that the library can be published, and that its users' entry points
+ * are documented.
  * Every public symbol needs an example, and the examples in doc comments and in
  * docs/library.md must run.
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { readVersion } from "../../package/version.ts";
-import { codeOf } from "../../test_support/system/page_code.ts";
-import { TRIES_ALL } from "../../test_support/tries.ts";
+import { readManifest } from "../../package/manifest.ts";
+import { codeOf } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 const path = (file: string) => fileURLToPath(new URL(file, root));
 
-const config: { exports: Record<string, string> } = JSON.parse(
-  Deno.readTextFileSync(path("deno.json")),
-);
-const entries = Object.values(config.exports).map(path);
+const entries = ["glomers", "glomers/checkers", "glomers/testing"]
+  .map((name) => fileURLToPath(import.meta.resolve(name)));
 
 interface Ran {
   readonly success: boolean;
@@ -97,22 +96,20 @@ async function readDocumentation(): Promise<Documentation> {
 let read: Promise<Documentation> | undefined;
 const documentation = () => read ??= readDocumentation();
 
-Deno.test("publishing: a dry run succeeds and excludes tests and solutions", async () => {
+Deno.test("publishing: a dry run succeeds and excludes tests and tools", async () => {
   // `deno task check` checks the types.
   const { success, text } = await deno(
     "publish",
     "--dry-run",
     "--allow-dirty",
-    `--set-version=${readVersion()}`,
+    `--set-version=${readManifest().version}`,
     "--no-check",
   );
   assert.ok(success, text);
   const files = [...text.matchAll(/^ +(file:\S+) \(/gm)]
     .map(([, file]) => file.slice(root.href.length));
   assert.ok(files.includes("lib/maelstrom.ts"), text);
-  const isPublic =
-    /^(lib\/|checkers\/|workbench\/|deno\.json|docs\/library\.md|LICENSE)/;
-  assert.deepEqual(files.filter((file) => !isPublic.test(file)), []);
+  assert.deepEqual(files.filter((file) => /^(tests|dev)\//.test(file)), []);
 });
 
 Deno.test("examples: every public symbol and every type that it uses is documented", async () => {

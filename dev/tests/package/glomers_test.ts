@@ -6,11 +6,11 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { buildGlomers } from "../../package/build_glomers.ts";
-import { readVersion } from "../../package/version.ts";
-import { CAN_TRACE } from "../../../workbench/cli/commands/simulate/choose_host.ts";
-import { pythonNode } from "../../test_support/nodes/python_node.ts";
+import { readManifest } from "../../package/manifest.ts";
+import { CAN_TRACE } from "@glomers/cli/commands";
+import { pythonNode } from "@glomers/test-support/nodes";
 import { HAS_NPM } from "./npm.ts";
-import { TRIES_ALL } from "../../test_support/tries.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 // cspell:ignore bnonlinearizable
 
@@ -146,7 +146,7 @@ async function installed(): Promise<UserProject> {
   const there = new UserProject();
   await Deno.copyFile(
     await packedOnce(),
-    `${there.folder}/glomers-${readVersion()}.tgz`,
+    `${there.folder}/glomers-${readManifest().version}.tgz`,
   );
   const { code, err } = await there.run(
     "npm install --no-save --no-audit --no-fund ./glomers-*.tgz",

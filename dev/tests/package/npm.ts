@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
-import { buildPackage } from "../../package/build.ts";
+import { buildCheckers } from "../../package/build_checkers.ts";
 
 /** Whether the machine has Node.js and npm. */
 export const HAS_NPM: boolean = ["node", "npm"].every((name) =>
@@ -16,22 +15,6 @@ export const HAS_NPM: boolean = ["node", "npm"].every((name) =>
     }
   })
 );
-
-/** The folder of core-js in Deno's cache. */
-const coreJs = fileURLToPath(
-  new URL("../../", import.meta.resolve("core-js/actual/json/parse.js")),
-);
-
-/**
- * Returns the cached folders of the dependencies, which are stored by name and
- * version.
- */
-const packagesFor = (
-  { dependencies }: { readonly dependencies: Readonly<Record<string, string>> },
-): string[] =>
-  Object.entries(dependencies).map(([name, version]) =>
-    `${coreJs}../../${name}/${version}`
-  );
 
 /** A temporary project with the package installed. */
 export class Installed implements AsyncDisposable {
@@ -47,12 +30,9 @@ export class Installed implements AsyncDisposable {
   static async make(): Promise<Installed> {
     const folder = await Deno.makeTempDir();
     const own = `${folder}/package`;
-    buildPackage(own);
+    buildCheckers(own);
     const [packed] = JSON.parse(
       await run(own, "npm", "pack", "--json", "--pack-destination", folder),
-    );
-    const manifest = JSON.parse(
-      await Deno.readTextFile(`${own}/package.json`),
     );
     const write = (name: string, text: string) =>
       Deno.writeTextFile(`${folder}/${name}`, text);
@@ -67,7 +47,6 @@ export class Installed implements AsyncDisposable {
       "--no-fund",
       "--install-links=false",
       `./${packed.filename}`,
-      ...packagesFor(manifest),
     );
     return new Installed(folder, packed);
   }

@@ -1,8 +1,8 @@
 /** `package.json` is the only file that states the version of the project. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import { readVersion } from "../../package/version.ts";
-import { modulesBelow } from "../../test_support/system/modules.ts";
+import { readManifest } from "../../package/manifest.ts";
+import { modulesBelow } from "@glomers/test-support/system";
 
 const root = new URL("../../../", import.meta.url);
 const read = (path: string): string =>
@@ -10,7 +10,7 @@ const read = (path: string): string =>
 
 Deno.test("version: the newest release in the changelog has it", () => {
   const newest = /^## (\d+\.\d+\.\d+)/m.exec(read("CHANGELOG.md"))?.[1];
-  assert.equal(newest, readVersion());
+  assert.equal(newest, readManifest().version);
 });
 
 Deno.test("version: settings, build scripts and docs do not repeat it", () => {
@@ -28,7 +28,7 @@ Deno.test("version: settings, build scripts and docs do not repeat it", () => {
   ];
   // The version of a dependency, as in name@1.2.3, may be the same by chance.
   const version = new RegExp(
-    `(?<![@\\d.])${RegExp.escape(readVersion())}(?!\\.?\\d)`,
+    `(?<![@\\d.])${RegExp.escape(readManifest().version)}(?!\\.?\\d)`,
   );
   assert.match(read("package.json"), version);
   assert.deepEqual(paths.filter((path) => version.test(read(path))), []);
