@@ -171,7 +171,7 @@ if (!hasPython) {
 
 Deno.test({
   name: "docs: the protocol's node in Python solves 3b",
-  ignore: !hasPython,
+  ignore: !hasPython || !TRIES_ALL,
 }, async () => {
   const [code, ...others] = blocks("docs/protocol.md", "python");
   assert.deepEqual(others, []);

@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { maintainerCommands } from "@glomers/cli";
 import { lineIn, normalized } from "@glomers/test-support/system";
-import { assertSnapshot } from "@glomers/test-support";
+import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
 
 // cspell:ignore cuont frobnicate seedz tset
 
@@ -485,7 +485,9 @@ Deno.test("run.sh: a clone with CRLF conversion starts, and so do its solutions"
     assert.equal(code, 0, err);
   }));
 
-Deno.test("run.sh: compile fails if the executable does not answer init", () =>
+Deno.test("run.sh: compile fails if the executable does not answer init", {
+  ignore: !TRIES_ALL,
+}, () =>
   withMachine(async (machine) => {
     const env = { DENORT_BIN: Deno.execPath() };
     const { code, out, err } = await runSh(machine, ["compile"], env);

@@ -20,7 +20,7 @@ import {
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 
 // cspell:ignore ehco wiat żółw
 
@@ -87,7 +87,9 @@ Deno.test("lib: handlers that are running at the end of input still reply", asyn
   assert.equal(bodies[1].type, "slow_ok");
 });
 
-Deno.test("lib: a handler that waits forever does not prevent the exit", async () => {
+Deno.test("lib: a handler that waits forever does not prevent the exit", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const { code, bodies } = await withInit(
     request({ type: "insist" }),
     request({ type: "slow" }),

@@ -10,7 +10,7 @@ import { checkerBugs } from "../../tools/mutants/checkers.ts";
 import { allMutants, mutants } from "../../tools/mutants/list.ts";
 import { mutate, ProjectCopy } from "../../tools/mutants/planting.ts";
 import { huntWithTests } from "../../tools/mutants/run_tests.ts";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -64,7 +64,9 @@ Deno.test("mutants: a harmless change is not caught", async () => {
   assert.equal(seeds, 2);
 });
 
-Deno.test("mutants: a bug in the library is caught by running a solution", async () => {
+Deno.test("mutants: a bug in the library is caught by running a solution", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const { verdict, falseAlarms } = await huntInCopy(
     named("lib-cas-writes"),
     20,
@@ -73,7 +75,9 @@ Deno.test("mutants: a bug in the library is caught by running a solution", async
   assert.equal(verdict?.valid, false);
 });
 
-Deno.test("mutants: only a failing test catches a bug in a checker", async () => {
+Deno.test("mutants: only a failing test catches a bug in a checker", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const mutant = checkerBugs.find(({ name }) =>
     name === "check-queue-loses-one"
   );

@@ -16,6 +16,7 @@ import {
 } from "@glomers/search/shards";
 import { folderWith } from "@glomers/test-support/system";
 import { printed } from "@glomers/test-support/runs";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 const runSh = quoted([fileURLToPath(new URL("run.sh", root))]);
@@ -24,46 +25,53 @@ function shell(command: string, cwd: string) {
   return spawnSync("sh", ["-c", command], { cwd, encoding: "utf8" });
 }
 
-Deno.test("merge: shards from two folders merge, and the replay command works", () => {
-  using top = folderWith({
-    "one/work/my node.ts":
-      `export { default } from "${root}dev/test_support/nodes/forgetful.ts";`,
-    "one/work/-it's.jsonl": '{"at":1,"do":"pause","node":"n1"}',
-    "one/latency.ts": "export default (mean: number) => mean;",
-  });
-  const at = (path: string) => join(top.path, path);
-  cpSync(at("one"), at("two"), { recursive: true });
-  cpSync(at("one"), at("merger"), { recursive: true });
-  for (const [index, machine] of ["one", "two"].entries()) {
-    const { status, stderr } = shell(
-      `${runSh} workbench simulate -w broadcast --program 'my node.ts' ` +
-        `--latency-dist ../latency.ts --script-of-faults "./-it's.jsonl" ` +
-        `--node-count 3 --time-limit 2 --p-loss 0.9 --seed "a 'seed'" ` +
-        `--seeds 2 --shard ${index + 1}/2 --results ../../shards/`,
-      at(`${machine}/work`),
-    );
-    assert.equal(status, 1, stderr);
-  }
-  const mergeIn = (folder: string): string => {
-    const command = `${runSh} workbench merge ${quoted([at("shards")])}`;
-    const { status, stdout, stderr } = shell(command, at(folder));
-    assert.equal(status, 1, stderr);
-    return stdout;
-  };
-  const assertReplaysIn = (folder: string): void => {
-    const [, command] = /^replay it: +(.*)/m.exec(mergeIn(folder)) ?? [];
-    const replay = shell(`${command} --json --no-report`, at(folder));
-    assert.equal(replay.status, 1, replay.stderr);
-    assert.equal(JSON.parse(replay.stdout).seed, "a 'seed'/1");
-    assert.doesNotMatch(replay.stderr, /--journal-hash/);
-  };
+Deno.test(
+  "merge: shards from two folders merge, and the replay command works",
+  { ignore: !TRIES_ALL },
+  () => {
+    using top = folderWith({
+      "one/work/my node.ts":
+        `export { default } from "${root}dev/test_support/nodes/forgetful.ts";`,
+      "one/work/-it's.jsonl": '{"at":1,"do":"pause","node":"n1"}',
+      "one/latency.ts": "export default (mean: number) => mean;",
+    });
+    const at = (path: string) => join(top.path, path);
+    cpSync(at("one"), at("two"), { recursive: true });
+    cpSync(at("one"), at("merger"), { recursive: true });
+    for (const [index, machine] of ["one", "two"].entries()) {
+      const { status, stderr } = shell(
+        `${runSh} workbench simulate -w broadcast --program 'my node.ts' ` +
+          `--latency-dist ../latency.ts --script-of-faults "./-it's.jsonl" ` +
+          `--node-count 3 --time-limit 2 --p-loss 0.9 --seed "a 'seed'" ` +
+          `--seeds 2 --shard ${index + 1}/2 --results ../../shards/`,
+        at(`${machine}/work`),
+      );
+      assert.equal(status, 1, stderr);
+    }
+    const mergeIn = (folder: string): string => {
+      const command = `${runSh} workbench merge ${quoted([at("shards")])}`;
+      const { status, stdout, stderr } = shell(command, at(folder));
+      assert.equal(status, 1, stderr);
+      return stdout;
+    };
+    const assertReplaysIn = (folder: string): void => {
+      const [, command] = /^replay it: +(.*)/m.exec(mergeIn(folder)) ?? [];
+      const replay = shell(`${command} --json --no-report`, at(folder));
+      assert.equal(replay.status, 1, replay.stderr);
+      assert.equal(JSON.parse(replay.stdout).seed, "a 'seed'/1");
+      assert.doesNotMatch(replay.stderr, /--journal-hash/);
+    };
 
-  assertReplaysIn("."); // Only the shards' folders have the files.
-  Deno.removeSync(at("one"), { recursive: true });
-  Deno.removeSync(at("two"), { recursive: true });
-  assertReplaysIn("merger/work"); // Only the working directory has them.
-  assert.match(mergeIn("."), /^Run this .* my node\.ts, \.\.\/latency\.ts, /m);
-});
+    assertReplaysIn("."); // Only the shards' folders have the files.
+    Deno.removeSync(at("one"), { recursive: true });
+    Deno.removeSync(at("two"), { recursive: true });
+    assertReplaysIn("merger/work"); // Only the working directory has them.
+    assert.match(
+      mergeIn("."),
+      /^Run this .* my node\.ts, \.\.\/latency\.ts, /m,
+    );
+  },
+);
 
 /** Returns the result file of a shard that ran in a folder with these flags. */
 function shardIn(

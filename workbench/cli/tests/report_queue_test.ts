@@ -6,57 +6,62 @@ import { fileURLToPath } from "node:url";
 import { formatVerdictLine } from "../terminal/summary.ts";
 import { ReportQueue } from "../report_queue.ts";
 import { linesOf } from "@glomers/checkers/util";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const path = (name: string) =>
   fileURLToPath(new URL(`../../../${name}`, import.meta.url));
 
-Deno.test("reports: the verdict is printed first, and Ctrl-C then skips the report", async () => {
-  const cwd = Deno.makeTempDirSync();
-  try {
-    const process = new Deno.Command(Deno.execPath(), {
-      args: [
-        "run",
-        "--quiet",
-        "--frozen",
-        "--allow-all",
-        "--config",
-        path("deno.json"),
-        path("glomers.ts"),
-        "simulate",
-        "--program",
-        path("echo.ts"),
-        "-w",
-        "echo",
-        "--seed",
-        "1",
-        "--rate",
-        "4000",
-        "--time-limit",
-        "10",
-      ],
-      cwd,
-      stdout: "piped",
-      stderr: "null",
-    }).spawn();
-    let page = "";
-    let last = "";
-    for await (const line of linesOf(process.stdout)) {
-      page = /^report +(\S+)$/.exec(line)?.[1] ?? page;
-      last = line;
-      if (line.startsWith("Valid")) process.kill("SIGINT");
+Deno.test(
+  "reports: the verdict is printed first, and Ctrl-C then skips the report",
+  { ignore: !TRIES_ALL },
+  async () => {
+    const cwd = Deno.makeTempDirSync();
+    try {
+      const process = new Deno.Command(Deno.execPath(), {
+        args: [
+          "run",
+          "--quiet",
+          "--frozen",
+          "--allow-all",
+          "--config",
+          path("deno.json"),
+          path("glomers.ts"),
+          "simulate",
+          "--program",
+          path("echo.ts"),
+          "-w",
+          "echo",
+          "--seed",
+          "1",
+          "--rate",
+          "4000",
+          "--time-limit",
+          "10",
+        ],
+        cwd,
+        stdout: "piped",
+        stderr: "null",
+      }).spawn();
+      let page = "";
+      let last = "";
+      for await (const line of linesOf(process.stdout)) {
+        page = /^report +(\S+)$/.exec(line)?.[1] ?? page;
+        last = line;
+        if (line.startsWith("Valid")) process.kill("SIGINT");
+      }
+      assert.equal((await process.status).code, 130);
+      assert.equal(last, formatVerdictLine(true, []));
+      assert.match(page, /^store\/echo\/.*\/report\.html$/);
+      assert.deepEqual(
+        [...Deno.readDirSync(`${cwd}/${dirname(page)}`)]
+          .filter(({ name }) => name.startsWith("report")),
+        [],
+      );
+    } finally {
+      Deno.removeSync(cwd, { recursive: true });
     }
-    assert.equal((await process.status).code, 130);
-    assert.equal(last, formatVerdictLine(true, []));
-    assert.match(page, /^store\/echo\/.*\/report\.html$/);
-    assert.deepEqual(
-      [...Deno.readDirSync(`${cwd}/${dirname(page)}`)]
-        .filter(({ name }) => name.startsWith("report")),
-      [],
-    );
-  } finally {
-    Deno.removeSync(cwd, { recursive: true });
-  }
-});
+  },
+);
 
 Deno.test("reports: each failed report prints one warning and does not stop the others", async () => {
   const folder = Deno.makeTempDirSync();

@@ -13,7 +13,7 @@ import { writeReport } from "../write_report.ts";
 import { forgetful } from "@glomers/test-support/nodes";
 import { simulateAndStore } from "@glomers/test-support/browser";
 import { folderWith } from "@glomers/test-support/system";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -184,34 +184,38 @@ function simulate(cwd: string, ...flags: string[]) {
   return { code, text: new TextDecoder().decode(stdout) };
 }
 
-Deno.test("report: the verdict and exit code are the same with and without a report", (t) =>
-  inFolder((folder) => {
-    const shown = simulate(folder);
-    assert.equal(shown.code, 1);
-    const [path] = /\S+\/report\.html/.exec(shown.text) ??
-      assert.fail(shown.text);
-    assert.ok(Deno.statSync(join(folder, path)).isFile);
-    const skipped = simulate(folder, "--no-report");
-    assert.equal(skipped.code, 1);
-    assert.doesNotMatch(skipped.text, /report\.html/);
-    const plain = (text: string) => text.replace(/^.*\bstore\/.*\n/gm, "");
-    assert.equal(plain(skipped.text), plain(shown.text));
-    // A file named store prevents the folder from being created.
-    Deno.removeSync(`${folder}/store`, { recursive: true });
-    Deno.writeTextFileSync(`${folder}/store`, "");
-    const unwritable = simulate(folder);
-    assert.equal(unwritable.code, 1);
-    const shownLines = new Set(shown.text.split("\n"));
-    const [notStored, ...others] = unwritable.text.split("\n").filter((line) =>
-      !shownLines.has(line)
-    );
-    assert.deepEqual(others, []);
-    wording.assert(t, notStored);
-    assert.equal(
-      unwritable.text.replace(`${notStored}\n`, ""),
-      plain(shown.text),
-    );
-  }));
+Deno.test(
+  "report: the verdict and exit code are the same with and without a report",
+  { ignore: !TRIES_ALL },
+  (t) =>
+    inFolder((folder) => {
+      const shown = simulate(folder);
+      assert.equal(shown.code, 1);
+      const [path] = /\S+\/report\.html/.exec(shown.text) ??
+        assert.fail(shown.text);
+      assert.ok(Deno.statSync(join(folder, path)).isFile);
+      const skipped = simulate(folder, "--no-report");
+      assert.equal(skipped.code, 1);
+      assert.doesNotMatch(skipped.text, /report\.html/);
+      const plain = (text: string) => text.replace(/^.*\bstore\/.*\n/gm, "");
+      assert.equal(plain(skipped.text), plain(shown.text));
+      // A file named store prevents the folder from being created.
+      Deno.removeSync(`${folder}/store`, { recursive: true });
+      Deno.writeTextFileSync(`${folder}/store`, "");
+      const unwritable = simulate(folder);
+      assert.equal(unwritable.code, 1);
+      const shownLines = new Set(shown.text.split("\n"));
+      const [notStored, ...others] = unwritable.text.split("\n").filter((
+        line,
+      ) => !shownLines.has(line));
+      assert.deepEqual(others, []);
+      wording.assert(t, notStored);
+      assert.equal(
+        unwritable.text.replace(`${notStored}\n`, ""),
+        plain(shown.text),
+      );
+    }),
+);
 
 interface Graph {
   readonly modules: readonly {

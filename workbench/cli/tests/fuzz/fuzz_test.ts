@@ -78,46 +78,54 @@ Deno.test("fuzz: a failure is shrunk, stored with its script and report, and rep
     assert.deepEqual([again.code, JSON.parse(again.text).kinds], [1, kinds]);
   }));
 
-Deno.test("fuzz: the output of each kind of search", () =>
-  withStore({}, async (folder) => {
-    const cases = [
-      ["--runs 20", 0],
-      ["--nemesis partition --runs 50 --shrink-time 600", 1],
-      ["--p-loss 0.1 --runs 50 --shrink-time 0", 1],
-      ["--exhaustive", 0],
-      ["--exhaustive --runs 9", 0],
-      ["--exhaustive --max-drops 1", 1],
-    ] as const;
-    const outputs = [];
-    for (const [flags, expected] of cases) {
-      const { code, text } = await glomers(
-        folder,
-        `fuzz ${tellAll} --no-report ${flags}`,
+Deno.test(
+  "fuzz: the output of each kind of search",
+  { ignore: !TRIES_ALL },
+  () =>
+    withStore({}, async (folder) => {
+      const cases = [
+        ["--runs 20", 0],
+        ["--nemesis partition --runs 50 --shrink-time 600", 1],
+        ["--p-loss 0.1 --runs 50 --shrink-time 0", 1],
+        ["--exhaustive", 0],
+        ["--exhaustive --runs 9", 0],
+        ["--exhaustive --max-drops 1", 1],
+      ] as const;
+      const outputs = [];
+      for (const [flags, expected] of cases) {
+        const { code, text } = await glomers(
+          folder,
+          `fuzz ${tellAll} --no-report ${flags}`,
+        );
+        assert.equal(code, expected, text);
+        outputs.push(`$ fuzz ${flags}\n${portable(text)}`);
+      }
+      assert.ok(!existsSync(`${folder}/store/latest/report.html`));
+      await assertSnapshot(
+        import.meta.url,
+        "cli_fuzz/output",
+        outputs.join("\n"),
       );
-      assert.equal(code, expected, text);
-      outputs.push(`$ fuzz ${flags}\n${portable(text)}`);
-    }
-    assert.ok(!existsSync(`${folder}/store/latest/report.html`));
-    await assertSnapshot(
-      import.meta.url,
-      "cli_fuzz/output",
-      outputs.join("\n"),
-    );
-  }));
+    }),
+);
 
-Deno.test("fuzz: shards try different runs", () =>
-  withStore({}, async (folder) => {
-    const totals = [];
-    for (const shard of ["1/2", "2/2"]) {
-      const { text } = await glomers(
-        folder,
-        `fuzz ${tellAll} --runs 3 --shard ${shard} --json`,
-      );
-      totals.push(JSON.parse(text));
-    }
-    assert.deepEqual(totals.map(({ runs }) => runs), [3, 3]);
-    assert.notDeepEqual(totals[0].ranges, totals[1].ranges);
-  }));
+Deno.test(
+  "fuzz: shards try different runs",
+  { ignore: !TRIES_ALL },
+  () =>
+    withStore({}, async (folder) => {
+      const totals = [];
+      for (const shard of ["1/2", "2/2"]) {
+        const { text } = await glomers(
+          folder,
+          `fuzz ${tellAll} --runs 3 --shard ${shard} --json`,
+        );
+        totals.push(JSON.parse(text));
+      }
+      assert.deepEqual(totals.map(({ runs }) => runs), [3, 3]);
+      assert.notDeepEqual(totals[0].ranges, totals[1].ranges);
+    }),
+);
 
 Deno.test("fuzz: a search in which no run is valid has an unknown verdict", () =>
   withStore({}, async (folder) => {

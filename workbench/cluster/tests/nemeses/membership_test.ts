@@ -23,7 +23,12 @@ import {
   members,
   membersProgram as rightRegisters,
 } from "@glomers/test-support/nodes";
-import { assertMentions, loadWording, NUMBERS } from "@glomers/test-support";
+import {
+  assertMentions,
+  loadWording,
+  NUMBERS,
+  TRIES_ALL,
+} from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -178,7 +183,9 @@ Deno.test("membership: faults can be omitted individually, so a failure shrinks 
   }
 });
 
-Deno.test("membership: the nemesis also works with real processes", async () => {
+Deno.test("membership: the nemesis also works with real processes", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const { valid, explanation, faultCounts } = await runTest(
     parseTestOptions(flags(
       `--bin ${root}dev/test_support/nodes/members.ts -w lin-kv --node-count 3 ` +

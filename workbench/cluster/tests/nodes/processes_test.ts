@@ -5,7 +5,7 @@ import { type TestResult } from "../../run/test_result.ts";
 import { runTest } from "@glomers/store/run";
 import { isAlive, NEEDS_PROC, read, until } from "@glomers/test-support/system";
 import { Interrupted } from "../../run/lifecycle.ts";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -90,9 +90,13 @@ Deno.test("processes: a message with another node's src ends the run", async () 
   assertMentions(errorOf(await bad("forged")), '"n1"');
 });
 
-Deno.test("processes: a flood ends the run", async () => {
-  assertMentions(errorOf(await bad("flood")), "n0");
-});
+Deno.test(
+  "processes: a flood ends the run",
+  { ignore: !TRIES_ALL },
+  async () => {
+    assertMentions(errorOf(await bad("flood")), "n0");
+  },
+);
 
 Deno.test("processes: the error for a missing binary includes its path", async () => {
   const bin = "/no/such/node";

@@ -21,7 +21,7 @@ import {
 import { RunError } from "../../errors.ts";
 import { codeOf } from "@glomers/test-support/system";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 
 // cspell:ignore cuont
 
@@ -69,53 +69,59 @@ async function workbench(cwd: string, args: string) {
 const simulated = "--time-limit 5 --rate 20 --node-count 3 --nemesis " +
   "partition --nemesis-interval 2 --max-value 500";
 
-Deno.test("custom workload: simulate accepts the example node and rejects its buggy variants", async () => {
-  const cwd = await folder();
-  const simulate = (program: string, more: string) =>
-    workbench(
-      cwd,
-      `simulate -w ./max_register.ts --program ${program} ${simulated} ${more}`,
-    );
-  const simulateHere = (program: string, seeds: number) =>
-    printed(() =>
-      simulateCommand(
-        `-w ${cwd}/max_register.ts --program ${cwd}/${program} ${simulated} --seeds ${seeds}`
-          .split(" "),
-        new AbortController().signal,
-        () => "",
-        () => new InProcessSeeds(),
-      )
-    );
-  const right = await simulateHere("max_register_node.ts", 10);
-  assert.equal(right.code, 0, right.text);
-  const silent = await simulate("silent.ts", "--seeds 5");
-  assert.equal(silent.code, 1, silent.out + silent.err);
-  assertMentions(silent.out, "forgotten");
-  assert.match(silent.out, /-w \.\/max_register\.ts .*--max-value 500/);
-  const falling = await simulateHere("falling.ts", 5);
-  assert.equal(falling.code, 1, falling.text);
-  assert.match(falling.text, /went-down/);
+Deno.test(
+  "custom workload: simulate accepts the example node and rejects its buggy variants",
+  { ignore: !TRIES_ALL },
+  async () => {
+    const cwd = await folder();
+    const simulate = (program: string, more: string) =>
+      workbench(
+        cwd,
+        `simulate -w ./max_register.ts --program ${program} ${simulated} ${more}`,
+      );
+    const simulateHere = (program: string, seeds: number) =>
+      printed(() =>
+        simulateCommand(
+          `-w ${cwd}/max_register.ts --program ${cwd}/${program} ${simulated} --seeds ${seeds}`
+            .split(" "),
+          new AbortController().signal,
+          () => "",
+          () => new InProcessSeeds(),
+        )
+      );
+    const right = await simulateHere("max_register_node.ts", 10);
+    assert.equal(right.code, 0, right.text);
+    const silent = await simulate("silent.ts", "--seeds 5");
+    assert.equal(silent.code, 1, silent.out + silent.err);
+    assertMentions(silent.out, "forgotten");
+    assert.match(silent.out, /-w \.\/max_register\.ts .*--max-value 500/);
+    const falling = await simulateHere("falling.ts", 5);
+    assert.equal(falling.code, 1, falling.text);
+    assert.match(falling.text, /went-down/);
 
-  const replayed = await simulate("silent.ts", "--seed s");
-  assert.equal(replayed.code, 1, replayed.out + replayed.err);
-  assertMentions(replayed.out, "forgotten");
-  const results = join(cwd, "store/latest/results.json");
-  assert.match(await Deno.realPath(results), /store\/max-register\//);
-  const { workload } = JSON.parse(await Deno.readTextFile(results));
-  assert.deepEqual(Object.keys(workload), [
-    "valid",
-    "least",
-    "most",
-    "explanation",
-  ]);
-  assert.ok(workload.least <= 500);
-  const runFolder = await Deno.realPath(join(cwd, "store/latest"));
-  await workbench(cwd, "clean --keep 0");
-  await assert.rejects(Deno.stat(runFolder), Deno.errors.NotFound);
-  await Deno.remove(cwd, { recursive: true });
-});
+    const replayed = await simulate("silent.ts", "--seed s");
+    assert.equal(replayed.code, 1, replayed.out + replayed.err);
+    assertMentions(replayed.out, "forgotten");
+    const results = join(cwd, "store/latest/results.json");
+    assert.match(await Deno.realPath(results), /store\/max-register\//);
+    const { workload } = JSON.parse(await Deno.readTextFile(results));
+    assert.deepEqual(Object.keys(workload), [
+      "valid",
+      "least",
+      "most",
+      "explanation",
+    ]);
+    assert.ok(workload.least <= 500);
+    const runFolder = await Deno.realPath(join(cwd, "store/latest"));
+    await workbench(cwd, "clean --keep 0");
+    await assert.rejects(Deno.stat(runFolder), Deno.errors.NotFound);
+    await Deno.remove(cwd, { recursive: true });
+  },
+);
 
-Deno.test("custom workload: test runs it against real processes", async () => {
+Deno.test("custom workload: test runs it against real processes", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const cwd = await folder({
     "node.sh": `#!/bin/sh\nexec ${Deno.execPath()} run ` +
       `"$(dirname "$0")/max_register_node.ts"\n`,

@@ -138,6 +138,7 @@ testRun(
       },
     );
   },
+  { isForCi: true },
 );
 
 /** An infinite loop that sleeps instead of using the CPU. */
@@ -210,7 +211,7 @@ testRun(
       });
     }
   },
-  { before: inWorkers("") },
+  { isForCi: true, before: inWorkers("") },
 );
 
 testRun(

@@ -61,7 +61,7 @@ testPage("a check reports errors, wrong replies and passes", async (t) => {
     await page.locator(".check-console .entry").first().waitFor();
   });
   assert.deepEqual(shown.problems, []);
-});
+}, { isForCi: true });
 
 testPage("a check explains why five retries fail stage 3c", async (t) => {
   await using site = new Site();

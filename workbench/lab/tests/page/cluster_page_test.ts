@@ -167,6 +167,7 @@ testRun(
       },
     );
   },
+  { isForCi: true },
 );
 
 testRun(

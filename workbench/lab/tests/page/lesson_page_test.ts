@@ -222,4 +222,5 @@ testRun(
       assert.ok(height >= 300, `${height} px`);
     });
   },
+  { isForCi: true },
 );

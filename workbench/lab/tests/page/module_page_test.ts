@@ -154,4 +154,5 @@ testRun(
       },
     );
   },
+  { isForCi: true },
 );

@@ -78,4 +78,5 @@ testRun(
       assert.equal(answer.failure.line, 2);
     });
   },
+  { isForCi: true },
 );

@@ -58,6 +58,7 @@ testPage(
       Deno.removeSync(store, { recursive: true });
     }
   },
+  { isForCi: true },
 );
 
 /** The code of a worker that has no guard, and therefore the real `fetch`. */
@@ -106,4 +107,5 @@ testPage(
       Deno.removeSync(store, { recursive: true });
     }
   },
+  { isForCi: true },
 );

@@ -252,4 +252,5 @@ testRun(
   async (page, t) => {
     for (const [name, act] of steps) await t.step(name, () => act(page));
   },
+  { isForCi: true },
 );

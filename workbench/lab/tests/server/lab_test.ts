@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { linesOf } from "@glomers/checkers/util";
 import { makePages } from "../../server/lab.ts";
 import { withStore, workbenchRunFiles } from "@glomers/test-support/system";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, TRIES_ALL } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -47,16 +47,20 @@ Deno.test("lab: prints its URL, serves requests and stops on Ctrl-C", async (t) 
   });
 });
 
-Deno.test("lab: rejects a missing folder, a single run's folder and invalid arguments", async (t) => {
-  await withStore(workbenchRunFiles(), async (store) => {
-    wording.assert(t, await errorOutput(`${store}/x`), [store]);
-    const [[path]] = Object.entries(workbenchRunFiles());
-    const run = `${store}/${path}`.replace(/\/[^/]*$/, "");
-    wording.assert(t, await errorOutput(run), [store]);
-    wording.assert(t, await errorOutput(store, "--port", "65536"), [store]);
-    wording.assert(t, await errorOutput(store, "another"), [store]);
-  });
-});
+Deno.test(
+  "lab: rejects a missing folder, a single run's folder and invalid arguments",
+  { ignore: !TRIES_ALL },
+  async (t) => {
+    await withStore(workbenchRunFiles(), async (store) => {
+      wording.assert(t, await errorOutput(`${store}/x`), [store]);
+      const [[path]] = Object.entries(workbenchRunFiles());
+      const run = `${store}/${path}`.replace(/\/[^/]*$/, "");
+      wording.assert(t, await errorOutput(run), [store]);
+      wording.assert(t, await errorOutput(store, "--port", "65536"), [store]);
+      wording.assert(t, await errorOutput(store, "another"), [store]);
+    });
+  },
+);
 
 Deno.test("lab: prints a notice before it builds its pages for the first time", (t) => {
   const firstOf = (isMade: boolean) => {

@@ -103,6 +103,7 @@ testPage(
     await page.getByText(/\(\D*5000000\b/).first().waitFor();
     assert.deepEqual(problems, []);
   },
+  { isForCi: true },
 );
 
 testPage("bad input: a run with 200 nodes is rendered", async () => {

@@ -40,4 +40,5 @@ testPage(
       .locator("[data-f=read]").waitFor();
     assert.deepEqual(problems, []);
   },
+  { isForCi: true },
 );
