@@ -12,14 +12,14 @@ export {
   weakerThan,
 } from "../dependencies/consistency_models.ts";
 export { looksKeyed } from "../linearizability/calls.ts";
-export { judges, knownModel } from "../models/by_name.ts";
-export { type Judge, type ModelOptions } from "../models/definition.ts";
+export { checkers, knownModel } from "../models/by_name.ts";
+export { type Checker, type ModelOptions } from "../models/definition.ts";
 export { guessModel, SAMPLE_SIZE } from "../models/guess.ts";
 export { type Inspection, inspectionOf } from "../models/inspection.ts";
 export { models } from "../models/listing.ts";
 export { countOutcomes, type OutcomeCounts } from "../models/outcome_counts.ts";
 export {
-  judgePrepared,
+  checkPrepared,
   normalizeFor,
   prepare,
   type Prepared,
@@ -29,7 +29,7 @@ export {
   listAppend as listAppendSchema,
   rwRegister as rwRegisterSchema,
 } from "../models/schemas.ts";
-export { judgeStandard } from "../models/standard_pipeline.ts";
+export { checkStandard } from "../models/standard_pipeline.ts";
 export { Assumptions } from "../normalize/assumptions.ts";
 export { asFlags, Mapping } from "../normalize/mapping.ts";
 export { OUTCOME_WORDS } from "../normalize/outcome_words.ts";

@@ -47,7 +47,7 @@ export function addCycles(
   reason: (before: number, after: number, rel: RelName) => Reason,
   asksCausality = false,
   isTimeOfKeys = false,
-): Doubts {
+): SearchCaveats {
   const { cycles, isIncomplete } = findCycles(
     Graph.of(txns.count, edges),
     asksCausality,
@@ -65,7 +65,7 @@ export function addCycles(
 /**
  * The reasons why a history may be invalid even though no anomaly was found.
  */
-export interface Doubts {
+export interface SearchCaveats {
   /** Whether no dependency between transactions was found. */
   readonly isEmpty: boolean;
   /** Whether the cycle search stopped early and may have missed a cycle. */

@@ -86,7 +86,7 @@ export function findCommitAnomalies(
       }
     } else if (isOk) {
       if (isAssign) {
-        judge(call, known.get(call));
+        checkCall(call, known.get(call));
         known.delete(call);
       } else {
         for (const [key, offset] of committedBy(call)) {
@@ -161,7 +161,7 @@ export function findCommitAnomalies(
     return [commit, checkConvergence ? commit.offset : lowest[key]];
   }
 
-  function judge(call: Call, before?: Known): void {
+  function checkCall(call: Call, before?: Known): void {
     const { op } = call;
     const { committed } = op;
     if (typeof committed !== "object" || committed === null) return;

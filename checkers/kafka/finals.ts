@@ -67,7 +67,7 @@ export function findMissingAtNodes(
       if (!isFinal(call)) assign(call);
     } else if (isFinal(call)) poll(call);
   }
-  for (const reader of readers.values()) judge(reader);
+  for (const reader of readers.values()) checkReader(reader);
 
   function assign({ op }: Call): void {
     const { process, value } = op;
@@ -94,7 +94,7 @@ export function findMissingAtNodes(
     else reader.empty = [];
   }
 
-  function judge({ positions, empty }: Reader): void {
+  function checkReader({ positions, empty }: Reader): void {
     const first = empty[0];
     const last = empty[empty.length - 1];
     if (empty.length < MIN_EMPTY_POLLS) return;

@@ -8,10 +8,10 @@ import { checkListAppend } from "../txn/list/list_append.ts";
 import { prohibitedBy, type TxnOptions } from "../txn/result.ts";
 import { consistencyModels } from "./consistency_models.ts";
 import { initial } from "./initial_flag.ts";
-import { type Judge, judge } from "./definition.ts";
-import { objectJudges } from "./objects.ts";
+import { type Checker, defineChecker } from "./definition.ts";
+import { objectCheckers } from "./objects.ts";
 import * as schemas from "./schemas.ts";
-import { smallJudges } from "./simple_models.ts";
+import { simpleCheckers } from "./simple_models.ts";
 import { checkRwRegisterFromInitial } from "./transaction_initial_values.ts";
 
 const transactional = {
@@ -25,7 +25,7 @@ const transactional = {
   withoutRealTime: { consistencyModels: ["strong-session-serializable"] },
 };
 
-const rwRegister = judge({
+const rwRegister = defineChecker({
   name: "rw-register",
   about:
     "transactions on registers satisfy the consistency models; each value is " +
@@ -36,7 +36,7 @@ const rwRegister = judge({
   check: checkRwRegisterFromInitial,
 });
 
-const listAppend = judge({
+const listAppend = defineChecker({
   name: "list-append",
   about: "transactions on lists satisfy the consistency models; each element " +
     "is appended to a key only once",
@@ -45,7 +45,7 @@ const listAppend = judge({
   check: checkListAppend,
 });
 
-const kafka = judge({
+const kafka = defineChecker({
   name: "kafka",
   about: "logs do not lose, duplicate or reorder messages",
   schema: schemas.kafka,
@@ -54,15 +54,15 @@ const kafka = judge({
 });
 
 /** All models, in the order in which the docs list them. */
-export const judges: readonly Judge[] = [
+export const checkers: readonly Checker[] = [
   listAppend,
   rwRegister,
   kafka,
-  ...objectJudges,
-  ...smallJudges,
+  ...objectCheckers,
+  ...simpleCheckers,
 ];
 
 /** Finds a model by its name or an alias. */
-export const knownModel = (name: string): Judge | undefined =>
-  judges.find((model) => model.name === name) ??
-    judges.find(({ aliases = [] }) => aliases.includes(name));
+export const knownModel = (name: string): Checker | undefined =>
+  checkers.find((model) => model.name === name) ??
+    checkers.find(({ aliases = [] }) => aliases.includes(name));

@@ -20,9 +20,9 @@ import {
 import { interpret, type Recording } from "../normalize/records/interpret.ts";
 import { type CheckResult } from "../result.ts";
 import { type Inspection, inspectionOf } from "./inspection.ts";
-import { type Judge, type ModelOptions } from "./definition.ts";
-import { judges, knownModel } from "./by_name.ts";
-import { judgeRecording, normalizeFor } from "./pipeline.ts";
+import { type Checker, type ModelOptions } from "./definition.ts";
+import { checkers, knownModel } from "./by_name.ts";
+import { checkRecording, normalizeFor } from "./pipeline.ts";
 
 /** Options for {@linkcode check}. */
 export interface CheckOptions {
@@ -118,14 +118,14 @@ export function check<State>(
   model: string | Model<State>,
   { limits, map, strict, ...options }: CheckOptions = {},
 ): CheckResult {
-  const judge = typeof model === "string"
-    ? judgeNamed(model)
-    : judgeOfModel(model, limits);
-  const { result, notes } = judgeRecording(
+  const checker = typeof model === "string"
+    ? checkerNamed(model)
+    : checkerOfModel(model, limits);
+  const { result, notes } = checkRecording(
     recordingOf(history, { map, strict }),
-    judge,
+    checker,
     {
-      options: valuesOf(judge, options),
+      options: valuesOf(checker, options),
       isExplicit: options.consistencyModels !== undefined,
     },
   );
@@ -161,7 +161,7 @@ export function inspect(
   const recording = recordingOf(history, options);
   const normalized = model === undefined
     ? eventsOf(recording)
-    : normalizeFor(recording, judgeNamed(model));
+    : normalizeFor(recording, checkerNamed(model));
   return inspectionOf(recording, normalized);
 }
 
@@ -192,14 +192,14 @@ function recordingOf(
   return read ? { ...recording, hasRealTime: read.hasRealTime } : recording;
 }
 
-function judgeNamed(name: string): Judge {
-  const judge = knownModel(name);
-  if (judge !== undefined) return judge;
-  const names = judges.map(({ name }) => name).join(", ");
+function checkerNamed(name: string): Checker {
+  const checker = knownModel(name);
+  if (checker !== undefined) return checker;
+  const names = checkers.map(({ name }) => name).join(", ");
   throw new TypeError(`unknown model ${name}. The models are ${names}`);
 }
 
-function judgeOfModel<State>(model: Model<State>, limits?: Limits): Judge {
+function checkerOfModel<State>(model: Model<State>, limits?: Limits): Checker {
   return {
     name: model.name,
     about: "linearizable according to the model",
@@ -211,7 +211,7 @@ function judgeOfModel<State>(model: Model<State>, limits?: Limits): Judge {
 
 /** Validates a model's options and fills in the defaults. */
 function valuesOf(
-  { name, flags = {} }: Judge,
+  { name, flags = {} }: Checker,
   options: ModelOptions,
 ): ModelOptions {
   const byName = new Map(

@@ -13,8 +13,8 @@ import { examplesOf, type Schema } from "../normalize/schema.ts";
 /** The values of a model's flags, keyed by the flag name in camel case. */
 export type ModelOptions = Readonly<Record<string, unknown>>;
 
-/** A model, with its checker, flags and documentation. */
-export interface Judge<F extends Flags = Flags> {
+/** The checker of one model, with its flags and documentation. */
+export interface Checker<F extends Flags = Flags> {
   /** The name on the command line. */
   readonly name: string;
   /** The model's names in elle-cli, Knossos and jepsen.tests. */
@@ -63,11 +63,13 @@ export interface Judge<F extends Flags = Flags> {
  * Returns a model definition unchanged. Calling it lets TypeScript infer the
  * types of the options from the flags.
  */
-export function judge<F extends Flags>(definition: Judge<F>): Judge<F> {
+export function defineChecker<F extends Flags>(
+  definition: Checker<F>,
+): Checker<F> {
   return definition;
 }
 
 /** Returns an example of each function of a model, as JSON. */
-export function functionsOf({ schema }: Judge): Record<string, string> {
+export function functionsOf({ schema }: Checker): Record<string, string> {
   return typeof schema === "string" ? {} : examplesOf(schema);
 }

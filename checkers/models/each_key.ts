@@ -12,16 +12,16 @@ import { findingsOf } from "../findings/from_prose.ts";
 import { say } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
 import { nameOf } from "../findings/words.ts";
-import { type Judge } from "./definition.ts";
+import { type Checker } from "./definition.ts";
 
 /**
  * Returns a version of a model that treats each key as an independent object.
  */
-export function perKey<F extends Flags>(judge: Judge<F>): Judge<F> {
+export function perKey<F extends Flags>(checker: Checker<F>): Checker<F> {
   return {
-    ...judge,
+    ...checker,
     check: (history, options) =>
-      checkEachKey(history, (object) => judge.check(object, options)),
+      checkEachKey(history, (object) => checker.check(object, options)),
   };
 }
 

@@ -5,7 +5,7 @@
  */
 import { camel } from "@glomers/flags";
 import { functionsOf } from "./definition.ts";
-import { judges } from "./by_name.ts";
+import { checkers } from "./by_name.ts";
 
 /** A model-specific option of {@linkcode check}. */
 export interface ModelOption {
@@ -51,12 +51,12 @@ export interface ModelInfo {
  * assert.match(listAppend?.functions.txn ?? "", /append/);
  * ```
  */
-export const models: readonly ModelInfo[] = judges.map((judge) => ({
-  name: judge.name,
-  aliases: judge.aliases ?? [],
-  about: judge.about,
-  functions: functionsOf(judge),
-  options: Object.entries(judge.flags ?? {}).map(([name, flag]) => ({
+export const models: readonly ModelInfo[] = checkers.map((checker) => ({
+  name: checker.name,
+  aliases: checker.aliases ?? [],
+  about: checker.about,
+  functions: functionsOf(checker),
+  options: Object.entries(checker.flags ?? {}).map(([name, flag]) => ({
     name: camel(name),
     about: flag.help,
     default: flag.default,

@@ -48,10 +48,10 @@ import {
 } from "../linearizability/register_versions.ts";
 import { initial } from "./initial_flag.ts";
 import { checkFromInitial } from "./initial_values.ts";
-import { type Judge, judge } from "./definition.ts";
+import { type Checker, defineChecker } from "./definition.ts";
 import { checkingRemovals, type Deletable } from "./removals.ts";
 import * as schemas from "./schemas.ts";
-import { missingFences, withGaps } from "./unjudged.ts";
+import { missingFences, withGaps } from "./unchecked.ts";
 
 const REGISTERS: Deletable<RegisterOperation> = {
   model: registerModel,
@@ -81,7 +81,7 @@ function checkRegisters(
     : result;
 }
 
-const register = judge({
+const register = defineChecker({
   name: "register",
   about:
     "a linearizable register, or one per key; a read of `null` means that there is no value",
@@ -95,7 +95,7 @@ const register = judge({
     ),
 });
 
-const casRegister = judge({
+const casRegister = defineChecker({
   ...register,
   name: "cas-register",
   aliases: ["linearizable-register"],
@@ -112,8 +112,8 @@ const casRegister = judge({
 function linearizable<State, Operation>(
   model: HistoryModel<State, Operation>,
   about: string,
-  schema: Judge["schema"],
-): Judge {
+  schema: Checker["schema"],
+): Checker {
   return {
     name: model.name,
     about,
@@ -123,10 +123,10 @@ function linearizable<State, Operation>(
 }
 
 /** The models of objects, in the order in which the docs list them. */
-export const objectJudges: readonly Judge[] = [
+export const objectCheckers: readonly Checker[] = [
   register,
   casRegister,
-  judge({
+  defineChecker({
     name: "multi-register",
     about:
       "linearizable registers with operations that access several at once; a read of `null` " +
@@ -182,7 +182,7 @@ export const objectJudges: readonly Judge[] = [
     "a first-in, first-out queue; a dequeue returns `null` if the queue is empty",
     schemas.queue,
   ),
-  judge({
+  defineChecker({
     name: "unordered-queue",
     about:
       "a queue that may return its elements in any order; a dequeue returns `null` if the queue is empty",
@@ -194,7 +194,7 @@ export const objectJudges: readonly Judge[] = [
     "a stack; a pop returns `null` if the stack is empty",
     schemas.stack,
   ),
-  judge({
+  defineChecker({
     name: "kv",
     about:
       'a linearizable string, or one per key, that supports appends and starts as `""`',

@@ -8,7 +8,7 @@ import { abridge } from "../findings/abridge.ts";
 import { HistoryError, show } from "../formats/format.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 import { unknownFunction } from "../normalize/advice.ts";
-import { type Doubt } from "../normalize/assumptions.ts";
+import { type Ambiguity } from "../normalize/assumptions.ts";
 import { asFlags } from "../normalize/mapping.ts";
 import { normalize, type Normalized } from "../normalize/normalize.ts";
 import {
@@ -19,12 +19,12 @@ import {
 import { type CheckResult, combine } from "../result.ts";
 import { withTypes } from "../findings/types_differ.ts";
 import { counted } from "../findings/words.ts";
-import { type Judge, type ModelOptions } from "./definition.ts";
-import { uncheckedResult } from "./unjudged.ts";
+import { type Checker, type ModelOptions } from "./definition.ts";
+import { uncheckedResult } from "./unchecked.ts";
 import { unknownResult } from "./unknown_result.ts";
 
 /** A verdict and the history that it applies to. */
-export interface Judgment<Events = History> {
+export interface CheckedHistory<Events = History> {
   readonly history: Events;
   /**
    * The options that were used. They may be weaker than the requested options
@@ -50,7 +50,7 @@ export interface Requested {
  * A normalized history that is ready to be checked. It does not refer to its
  * recording unless the file is ambiguous, so that the recording can be freed.
  */
-export interface Prepared extends Omit<Judgment, "result"> {
+export interface Prepared extends Omit<CheckedHistory, "result"> {
   /** The options to pass to the checker. */
   readonly checkerOptions: ModelOptions;
   /** The number of client operations in the file. */
@@ -58,9 +58,9 @@ export interface Prepared extends Omit<Judgment, "result"> {
   /** Whether the workbench recorded the history. */
   readonly isVerbatim: boolean;
   /** The data for reading the file again, if it is ambiguous. */
-  readonly ambiguity?: {
+  readonly ambiguous?: {
     readonly recording: Recording;
-    readonly doubts: readonly Doubt[];
+    readonly ambiguities: readonly Ambiguity[];
   };
 }
 
@@ -69,12 +69,12 @@ export interface Prepared extends Omit<Judgment, "result"> {
  *
  * @throws {HistoryError} if the history cannot be checked against the model
  */
-export function judgeRecording(
+export function checkRecording(
   recording: Recording,
-  judge: Judge,
+  checker: Checker,
   requested: Requested,
-): Judgment {
-  return judgePrepared(prepare(recording, judge, requested), judge);
+): CheckedHistory {
+  return checkPrepared(prepare(recording, checker, requested), checker);
 }
 
 /**
@@ -84,13 +84,13 @@ export function judgeRecording(
  */
 export function prepare(
   recording: Recording,
-  judge: Judge,
+  checker: Checker,
   requested: Requested,
 ): Prepared {
-  const normalized = normalizeFor(recording, judge);
-  const { history, doubts } = normalized;
+  const normalized = normalizeFor(recording, checker);
+  const { history, ambiguities } = normalized;
   const notes = abridge(normalized.notes);
-  const weaker = withoutRealTime(recording, judge, requested);
+  const weaker = withoutRealTime(recording, checker, requested);
   const options = { ...requested.options, ...weaker };
   const { strict, isVerbatim = false } = recording.interpretation;
   // Without an explicit initial value, the checker would also try an initial
@@ -107,7 +107,7 @@ export function prepare(
       0,
     ),
     isVerbatim,
-    ambiguity: doubts.length > 0 ? { recording, doubts } : undefined,
+    ambiguous: ambiguities.length > 0 ? { recording, ambiguities } : undefined,
     notes: weaker === undefined ? notes : [
       ...notes,
       `The history has no real-time order, so it is checked against ${weakened}. ` +
@@ -117,19 +117,26 @@ export function prepare(
 }
 
 /** Checks a history against the model that it was prepared for. */
-export function judgePrepared(
-  { history, options, checkerOptions, isVerbatim, ambiguity, notes }: Prepared,
-  judge: Judge,
-): Judgment {
-  let result = judge.check(history, checkerOptions);
-  if (ambiguity !== undefined) {
-    const { recording } = ambiguity;
-    const doubts = ambiguity.doubts.filter(({ isUnchecked }) => !isUnchecked);
-    const unchecked = ambiguity.doubts.filter(({ isUnchecked }) => isUnchecked);
-    const isInvalid = (lenient: readonly Doubt[]): boolean =>
-      isInvalidEitherWay(recording, lenient, judge, checkerOptions);
-    if (result.valid === false && doubts.length > 0 && !isInvalid(doubts)) {
-      result = inDoubt(result, decisive(doubts, isInvalid));
+export function checkPrepared(
+  { history, options, checkerOptions, isVerbatim, ambiguous, notes }: Prepared,
+  checker: Checker,
+): CheckedHistory {
+  let result = checker.check(history, checkerOptions);
+  if (ambiguous !== undefined) {
+    const { recording } = ambiguous;
+    const ambiguities = ambiguous.ambiguities.filter(({ isUnchecked }) =>
+      !isUnchecked
+    );
+    const unchecked = ambiguous.ambiguities.filter(({ isUnchecked }) =>
+      isUnchecked
+    );
+    const isInvalid = (lenient: readonly Ambiguity[]): boolean =>
+      isInvalidEitherWay(recording, lenient, checker, checkerOptions);
+    if (
+      result.valid === false && ambiguities.length > 0 &&
+      !isInvalid(ambiguities)
+    ) {
+      result = ambiguousResult(result, decisive(ambiguities, isInvalid));
     } else if (result.valid === true && unchecked.length > 0) {
       result = combine(result, uncheckedResult(unchecked));
     }
@@ -137,7 +144,7 @@ export function judgePrepared(
   // Skip these checks for histories that the workbench recorded. The workbench
   // has its own check that at least one operation succeeded.
   if (!isVerbatim) {
-    if (!judge.comparesAsText) result = withTypes(history, result);
+    if (!checker.comparesAsText) result = withTypes(history, result);
     result = requireSuccess(history, result);
   }
   return { history, options, result: abridge(result), notes };
@@ -147,20 +154,23 @@ export function judgePrepared(
  * Normalizes a recording, and rejects it if it uses a function that the model
  * does not support.
  */
-export function normalizeFor(recording: Recording, judge: Judge): Normalized {
-  const { name, functions } = judge;
+export function normalizeFor(
+  recording: Recording,
+  checker: Checker,
+): Normalized {
+  const { name, functions } = checker;
   const unknown = functions &&
     recording.operations.find(({ process, f }) =>
       process !== NEMESIS && !functions.includes(f)
     );
-  if (!unknown) return normalize(recording, judge);
+  if (!unknown) return normalize(recording, checker);
   throw unknownFunction(`${name} has no function ${unknown.f}`, unknown.line, [
     unknown.f,
   ], functions);
 }
 
 /** The largest number of ambiguities that are worth one more check each. */
-const MAX_DOUBTS_TO_NARROW = 6;
+const MAX_AMBIGUITIES_TO_NARROW = 6;
 
 /**
  * Returns the ambiguities on which the verdict depends, so that the advice does
@@ -168,14 +178,18 @@ const MAX_DOUBTS_TO_NARROW = 6;
  * single smallest set.
  */
 function decisive(
-  doubts: readonly Doubt[],
-  isInvalid: (lenient: readonly Doubt[]) => boolean,
-): readonly Doubt[] {
-  if (doubts.length === 1 || doubts.length > MAX_DOUBTS_TO_NARROW) {
-    return doubts;
+  ambiguities: readonly Ambiguity[],
+  isInvalid: (lenient: readonly Ambiguity[]) => boolean,
+): readonly Ambiguity[] {
+  if (
+    ambiguities.length === 1 || ambiguities.length > MAX_AMBIGUITIES_TO_NARROW
+  ) {
+    return ambiguities;
   }
-  const needed = doubts.filter((_, i) => isInvalid(doubts.toSpliced(i, 1)));
-  return needed.length === 0 || isInvalid(needed) ? doubts : needed;
+  const needed = ambiguities.filter((_, i) =>
+    isInvalid(ambiguities.toSpliced(i, 1))
+  );
+  return needed.length === 0 || isInvalid(needed) ? ambiguities : needed;
 }
 
 /**
@@ -184,18 +198,18 @@ function decisive(
  */
 function isInvalidEitherWay(
   recording: Recording,
-  doubts: readonly Doubt[],
-  judge: Judge,
+  ambiguities: readonly Ambiguity[],
+  checker: Checker,
   options: ModelOptions,
 ): boolean {
   try {
-    const entries = doubts.map(({ entry }) => entry);
+    const entries = ambiguities.map(({ entry }) => entry);
     const lenient = interpret(
       recording.file,
       withEntries(recording.interpretation, entries),
     );
-    const { history } = normalize(lenient, judge);
-    return judge.check(history, options).valid === false;
+    const { history } = normalize(lenient, checker);
+    return checker.check(history, options).valid === false;
   } catch (error) {
     // The file contradicts the lenient interpretation, so the strict
     // interpretation must be the right one.
@@ -208,20 +222,23 @@ function isInvalidEitherWay(
  * Returns the verdict for a violation that exists only under the strict
  * interpretation of an ambiguous file.
  */
-function inDoubt(strict: CheckResult, doubts: readonly Doubt[]): CheckResult {
-  const flags = asFlags(...doubts.map(({ entry }) => entry));
+function ambiguousResult(
+  strict: CheckResult,
+  ambiguities: readonly Ambiguity[],
+): CheckResult {
+  const flags = asFlags(...ambiguities.map(({ entry }) => entry));
   const violation = strict.explanation?.at(0);
-  const confirmations = doubts.flatMap(({ confirmation }) =>
+  const confirmations = ambiguities.flatMap(({ confirmation }) =>
     confirmation ?? []
   );
-  const otherwise = confirmations.length === doubts.length
+  const otherwise = confirmations.length === ambiguities.length
     ? `With ${asFlags(...confirmations)}`
     : "Otherwise";
   return unknownResult(
     "ambiguous-input",
     `The history is invalid unless it is read with ${flags}`,
     [
-      ...doubts.map(({ text }) => text),
+      ...ambiguities.map(({ text }) => text),
       `If that is what the file means, add ${flags} to confirm it.`,
       ...violation === undefined
         ? []
@@ -261,7 +278,7 @@ function requireSuccess(history: History, result: CheckResult): CheckResult {
  */
 function withoutRealTime(
   { hasRealTime, file: { format } }: Recording,
-  { name, needsRealTime = () => true, withoutRealTime }: Judge,
+  { name, needsRealTime = () => true, withoutRealTime }: Checker,
   { options, isExplicit }: Requested,
 ): ModelOptions | undefined {
   if (hasRealTime || !needsRealTime(options)) return undefined;

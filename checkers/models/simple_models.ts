@@ -24,7 +24,7 @@ import { counterStarts } from "./counter_initial_values.ts";
 import { checkEachKey, perKey } from "./each_key.ts";
 import { initial } from "./initial_flag.ts";
 import { checkFromInitial } from "./initial_values.ts";
-import { type Judge, judge } from "./definition.ts";
+import { type Checker, defineChecker } from "./definition.ts";
 import * as schemas from "./schemas.ts";
 import {
   mixedTransactions,
@@ -33,7 +33,7 @@ import {
   unwrittenElements,
   unwrittenValues,
   withGaps,
-} from "./unjudged.ts";
+} from "./unchecked.ts";
 
 /** A flag that applies to histories in which some reads are marked as final. */
 const convergence = {
@@ -58,7 +58,7 @@ function checkOneCounter(counter: History, initial: bigint): CheckResult {
     : checkCounterSums(counter, initial);
 }
 
-const counter = judge({
+const counter = defineChecker({
   name: "counter",
   about: "each read returns the sum of the adds at some " +
     "moment between its invocation and its completion; if adds differ in size, a read only " +
@@ -79,7 +79,7 @@ const counter = judge({
   },
 });
 
-const pnCounter = judge({
+const pnCounter = defineChecker({
   name: "pn-counter",
   aliases: ["g-counter"],
   about: "each final read returns the sum of the adds; other reads may " +
@@ -98,7 +98,7 @@ const pnCounter = judge({
   },
 });
 
-const monotonic = judge({
+const monotonic = defineChecker({
   name: "monotonic",
   aliases: ["monotonic-key"],
   about: "the reads can be put in an order in which no counter decreases; " +
@@ -107,7 +107,7 @@ const monotonic = judge({
   check: checkMonotonic,
 });
 
-const set = perKey(judge({
+const set = perKey(defineChecker({
   name: "set",
   about:
     "the last read contains every added element and no others; earlier reads " +
@@ -116,7 +116,7 @@ const set = perKey(judge({
   check: checkSet,
 }));
 
-const setFull = perKey(judge({
+const setFull = perKey(defineChecker({
   name: "set-full",
   aliases: ["g-set"],
   about:
@@ -132,7 +132,7 @@ const setFull = perKey(judge({
     checkSetFull(history, { add: "add", linearizable }),
 }));
 
-const queue = perKey(judge({
+const queue = perKey(defineChecker({
   name: "queue",
   about:
     "only enqueued messages are dequeued, at most once and in any order; " +
@@ -141,7 +141,7 @@ const queue = perKey(judge({
   check: checkQueue,
 }));
 
-const totalQueue = perKey(judge({
+const totalQueue = perKey(defineChecker({
   name: "total-queue",
   about:
     "every enqueued message is dequeued at least once, and no other message is; " +
@@ -150,7 +150,7 @@ const totalQueue = perKey(judge({
   check: checkTotalQueue,
 }));
 
-const uniqueIds = judge({
+const uniqueIds = defineChecker({
   name: "unique-ids",
   about: "no ID is generated twice",
   schema: schemas.uniqueIds,
@@ -158,7 +158,7 @@ const uniqueIds = judge({
   check: checkUniqueIds,
 });
 
-const bank = judge({
+const bank = defineChecker({
   name: "bank",
   about:
     "every read of all accounts has the same total and no negative balance",
@@ -184,7 +184,7 @@ const bank = judge({
   check: checkBank,
 });
 
-const longFork = judge({
+const longFork = defineChecker({
   name: "long-fork",
   about: "all reads of a group of keys, each written once, agree on which " +
     "write came first",
@@ -201,7 +201,7 @@ const longFork = judge({
   check: checkLongFork,
 });
 
-const causalRegister = judge({
+const causalRegister = defineChecker({
   name: "causal-register",
   aliases: ["causal"],
   about:
@@ -212,7 +212,7 @@ const causalRegister = judge({
   check: checkCausalRegister,
 });
 
-const causalReverse = judge({
+const causalReverse = defineChecker({
   name: "causal-reverse",
   aliases: ["comments"],
   about:
@@ -221,7 +221,7 @@ const causalReverse = judge({
   check: checkCausalReverse,
 });
 
-const adyaG2 = judge({
+const adyaG2 = defineChecker({
   name: "adya-g2",
   aliases: ["g2", "adya"],
   about:
@@ -231,7 +231,7 @@ const adyaG2 = judge({
   check: checkG2,
 });
 
-const sequential = judge({
+const sequential = defineChecker({
   name: "sequential",
   about:
     "a read that includes one of a client's writes also includes that client's earlier writes",
@@ -241,7 +241,7 @@ const sequential = judge({
 });
 
 /** The models of this module, in the order in which the docs list them. */
-export const smallJudges: readonly Judge[] = [
+export const simpleCheckers: readonly Checker[] = [
   counter,
   pnCounter,
   monotonic,

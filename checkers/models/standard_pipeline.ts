@@ -1,6 +1,6 @@
 /**
  * Turns a history that is already in the standard form into a verdict, without
- * creating its events. The result is the same as that of `judgeRecording`.
+ * creating its events. The result is the same as that of `checkRecording`.
  *
  * @module
  */
@@ -9,18 +9,18 @@ import { abridge } from "../findings/abridge.ts";
 import { withoutType, withTypes } from "../findings/types_differ.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
 import { canonicalJson } from "../util/json.ts";
-import { type Judge, type ModelOptions } from "./definition.ts";
-import { type Judgment } from "./pipeline.ts";
+import { type Checker, type ModelOptions } from "./definition.ts";
+import { type CheckedHistory } from "./pipeline.ts";
 
 /**
  * Checks a history against a model. Returns undefined if the model cannot check
  * the compact form or lacks one of the history's functions.
  */
-export function judgeStandard(
+export function checkStandard(
   { history, notes, functions }: StandardHistory,
-  { schema, checkCompact }: Judge,
+  { schema, checkCompact }: Checker,
   options: ModelOptions,
-): Judgment<CompactHistory> | undefined {
+): CheckedHistory<CompactHistory> | undefined {
   if (checkCompact === undefined || typeof schema === "string") {
     return undefined;
   }

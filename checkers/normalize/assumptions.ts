@@ -22,7 +22,7 @@ export interface Assumption {
 /**
  * An ambiguity in the file that was resolved with the stricter interpretation.
  */
-export interface Doubt {
+export interface Ambiguity {
   /** The ambiguity, as a sentence. */
   readonly text: string;
   /** The `--map` entry that selects the more lenient interpretation. */
@@ -34,7 +34,7 @@ export interface Doubt {
   readonly confirmation: string | undefined;
   /**
    * Whether the model cannot check the stricter interpretation, so that a valid
-   * verdict is in doubt rather than an invalid one.
+   * verdict becomes unknown rather than an invalid one.
    */
   readonly isUnchecked?: boolean;
 }
@@ -42,7 +42,7 @@ export interface Doubt {
 export class Assumptions {
   readonly #applied = new Map<string, Assumption & { lines: number[] }>();
   readonly #observations = new Set<string>();
-  readonly #doubts = new Map<string, Doubt>();
+  readonly #ambiguities = new Map<string, Ambiguity>();
 
   /**
    * @param isStrict whether to reject a history that cannot be read without
@@ -80,8 +80,9 @@ export class Assumptions {
     this.#observations.add(text);
   }
 
-  doubt(text: string, entry: string, confirmation?: string): void {
-    this.#doubts.set(entry, { text, entry, confirmation });
+  /** Records an ambiguity that was resolved with the stricter reading. */
+  ambiguous(text: string, entry: string, confirmation?: string): void {
+    this.#ambiguities.set(entry, { text, entry, confirmation });
   }
 
   /**
@@ -90,8 +91,13 @@ export class Assumptions {
    * @param entry the `--map` entry that discards the information
    */
   unchecked(text: string, entry: string): void {
-    const doubt = { text, entry, confirmation: undefined, isUnchecked: true };
-    this.#doubts.getOrInsert(entry, doubt);
+    const ambiguity = {
+      text,
+      entry,
+      confirmation: undefined,
+      isUnchecked: true,
+    };
+    this.#ambiguities.getOrInsert(entry, ambiguity);
   }
 
   get applied(): readonly Assumption[] {
@@ -102,8 +108,8 @@ export class Assumptions {
     return [...this.#observations];
   }
 
-  get doubts(): readonly Doubt[] {
-    return [...this.#doubts.values()];
+  get ambiguities(): readonly Ambiguity[] {
+    return [...this.#ambiguities.values()];
   }
 }
 

@@ -9,10 +9,10 @@
 import { type History, NEMESIS } from "../history.ts";
 import { withTestedAdvice } from "./advice.ts";
 import {
+  type Ambiguity,
   type Assumption,
   Assumptions,
   describeAssumptions,
-  type Doubt,
 } from "./assumptions.ts";
 import { buildHistory } from "./events.ts";
 import {
@@ -103,7 +103,7 @@ export interface Normalized {
   readonly assumptions: readonly Assumption[];
   /** The assumptions and other facts about the file, as sentences. */
   readonly notes: readonly string[];
-  readonly doubts: readonly Doubt[];
+  readonly ambiguities: readonly Ambiguity[];
   /** The roles of the file's fields. An unused field has no roles. */
   readonly fields: ReadonlyMap<string, ReadonlySet<string>>;
 }
@@ -180,7 +180,7 @@ function applyRules(
       ...recording.log.observations,
       ...log.observations,
     ],
-    doubts: log.doubts,
+    ambiguities: log.ambiguities,
     fields: new Map([...recording.fields, ...context.decoder.roles]),
   };
 }

@@ -155,7 +155,7 @@ const DEFAULT_LIMIT = 10;
 
 /**
  * Checks that each node serves each type of request soon after the last fault.
- * A node is judged only on the types of request that it receives after that
+ * A node is checked only on the types of request that it receives after that
  * fault.
  *
  * @param within the time limit in seconds. If it is omitted, a node that does

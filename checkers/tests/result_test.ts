@@ -52,7 +52,7 @@ Deno.test("results: a combination has the worst verdict and all findings", () =>
     figures: { forgiven: "2" },
     explanation: ["1 is lost"],
   } as const;
-  const doubtful = {
+  const inconclusive = {
     valid: "unknown",
     details: { sessions: 3, names: ["b"] },
     forms: { sessions: "float" },
@@ -61,7 +61,7 @@ Deno.test("results: a combination has the worst verdict and all findings", () =>
   const { findings, stories, ...fields } = combine(
     { valid: true },
     lost,
-    doubtful,
+    inconclusive,
   );
   assert.deepEqual(findings?.map(({ id }) => id), ["lost-1"]);
   assert.deepEqual(stories?.map(({ exactly }) => exactly), ["1 is lost"]);
@@ -76,7 +76,7 @@ Deno.test("results: a combination has the worst verdict and all findings", () =>
     notes: ["odd"],
   });
   assert.deepEqual(combine({ valid: true }, { valid: true }), { valid: true });
-  assert.equal(combine({ valid: true }, doubtful).valid, "unknown");
+  assert.equal(combine({ valid: true }, inconclusive).valid, "unknown");
 });
 
 Deno.test("results: details are stored at the top level, without internal fields", () => {

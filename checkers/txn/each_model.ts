@@ -19,7 +19,7 @@ import { modelsOf, type TxnOptions } from "./result.ts";
 import { type Transactions, transactions } from "./transactions.ts";
 
 /** Checks transactions against a single model. */
-export type Judge = (
+export type ModelCheck = (
   txns: Transactions,
   model: string,
   recheck?: Recheck,
@@ -30,16 +30,19 @@ export type Judge = (
  *
  * @param write the name of the micro-operation that writes, such as `append`
  */
-export function judgeHistory(
+export function checkTransactions(
   history: History,
   write: "append" | "w",
   options: TxnOptions,
-  judge: Judge,
+  checkModel: ModelCheck,
 ): CheckResult {
   const check = (history: History, recheck?: Recheck): CheckResult => {
     try {
       const txns = transactions(history, write);
-      return judgeEach(options, (model) => judge(txns, model, recheck));
+      return checkEachModel(
+        options,
+        (model) => checkModel(txns, model, recheck),
+      );
     } catch (error) {
       if (error instanceof UncheckableError) return uncheckable(error);
       throw error;
@@ -49,11 +52,11 @@ export function judgeHistory(
 }
 
 /** Returns the worst verdict of all models, with the findings that explain it. */
-function judgeEach(
+function checkEachModel(
   options: TxnOptions,
-  judge: (model: string) => CheckResult,
+  checkModel: (model: string) => CheckResult,
 ): CheckResult {
-  const verdicts = withoutImplied(modelsOf(options)).map(judge);
+  const verdicts = withoutImplied(modelsOf(options)).map(checkModel);
   // A history may have no dependencies under one model but have some under
   // another, because certain models add session or real-time edges.
   const related = verdicts.filter((result) => !hasNoDependencies(result));

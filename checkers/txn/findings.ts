@@ -126,7 +126,7 @@ function modelInWords(model: string): string {
  *
  * @param undecided the models that could be neither proven nor refuted
  */
-export function doubtFinding(
+export function inconclusiveFinding(
   type: string,
   undecided: readonly string[],
 ): Draft {

@@ -17,13 +17,13 @@ import {
   addRealtimeOrder,
 } from "../dependencies/time_order.ts";
 import { addKeyRealtimeOrder } from "../dependencies/key_realtime_order.ts";
-import { type Doubts } from "../dependencies/explain_cycles.ts";
+import { type SearchCaveats } from "../dependencies/explain_cycles.ts";
 import { type Anomaly, type CheckResult } from "../result.ts";
 import { type Recheck } from "../findings/failed_writes.ts";
 import { reported } from "../findings/stories.ts";
 import { type History } from "../history.ts";
 import { severityOf } from "./definitions.ts";
-import { anomalyFindings, doubtFinding } from "./findings.ts";
+import { anomalyFindings, inconclusiveFinding } from "./findings.ts";
 import { type Transactions } from "./transactions.ts";
 
 /** The consistency models to check, by their names in Elle. */
@@ -104,7 +104,7 @@ export interface Subject {
 export function verdict(
   anomalies: Anomalies,
   { history, options, recheck }: Subject,
-  doubts: Doubts & {
+  caveats: SearchCaveats & {
     /** The models that could be neither proven nor refuted. */
     readonly undecided?: readonly string[];
     /**
@@ -126,24 +126,24 @@ export function verdict(
       length(a) - length(b) ||
       severityOf(a) - severityOf(b)
     );
-  const { undecided = [], perhapsUndone } = doubts;
+  const { undecided = [], perhapsUndone } = caveats;
   // A history without dependencies normally gets an unknown verdict, but an
   // aborted read (G1a) shows that transactions did interact.
-  const isEmpty = doubts.isEmpty && !anomalies.counts.has("G1a");
+  const isEmpty = caveats.isEmpty && !anomalies.counts.has("G1a");
   const unsure = [
     ...(isEmpty ? ["empty-transaction-graph"] : []),
     // The search for G-single cycles is the only one that can stop early. An
     // incomplete search does not matter if G-nonadjacent is also prohibited,
     // because the G-nonadjacent search finds every cycle that the G-single
     // search missed.
-    ...(doubts.isIncomplete && prohibited.has("causality-violation") &&
+    ...(caveats.isIncomplete && prohibited.has("causality-violation") &&
         !prohibited.has("G-nonadjacent-item")
       ? ["cycle-search-timeout"]
       : []),
   ];
   const unknown = undecided.length > 0 ? [...unsure, "undecided"] : unsure;
   if (violations.length + unknown.length === 0) {
-    if (!doubts.isEmpty) return { valid: true };
+    if (!caveats.isEmpty) return { valid: true };
     const ignores = ["aborted reads in a history without dependencies"];
     return { valid: true, asMaelstrom: { valid: "unknown", ignores } };
   }
@@ -200,7 +200,7 @@ export function verdict(
           ruledOut: excluded.not,
           recheck,
         })
-        : unknown.map((type) => doubtFinding(type, undecided)),
+        : unknown.map((type) => inconclusiveFinding(type, undecided)),
     ),
   };
 }

@@ -53,17 +53,20 @@ export const singleObjectAnomalies: Readonly<Record<string, string>> = {
  * If `model` is a single-object model, splits the transactions into parts and
  * adds the anomalies found among those parts.
  *
- * @param judge returns the anomalies of transactions under a model
+ * @param checkModel returns the anomalies of transactions under a model
  */
 export function findSingleObjectAnomalies(
   txns: Transactions,
   model: string,
   anomalies: Anomalies,
-  judge: (txns: Transactions, model: string) => Anomalies,
+  checkModel: (txns: Transactions, model: string) => Anomalies,
 ): void {
   const interpretation = interpretations[canonical(model)];
   if (interpretation === undefined) return;
-  const found = judge(split(txns, interpretation.parts), interpretation.model);
+  const found = checkModel(
+    split(txns, interpretation.parts),
+    interpretation.model,
+  );
   const type = interpretation.anomaly;
   const prohibited = prohibitedAnomalies([interpretation.model]);
   for (const name of found.counts.keys()) {

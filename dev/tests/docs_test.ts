@@ -262,10 +262,10 @@ Deno.test("docs: the README's write skew is reported, and snapshot isolation all
   assert.deepEqual(blocks("README.md", "jsonl"), [text]);
   const file = new Blob([text]);
   const history = await readHistory(file.stream());
-  const judged = (...consistencyModels: string[]) =>
+  const resultUnder = (...consistencyModels: string[]) =>
     check(history, "rw-register", { consistencyModels });
-  assert.equal(judged("snapshot-isolation").valid, true);
-  const { findings = [] } = judged("serializable");
+  assert.equal(resultUnder("snapshot-isolation").valid, true);
+  const { findings = [] } = resultUnder("serializable");
   const [shown] = blocks("README.md", "console");
   assertShown(shown, formatFindings(findings).join("\n"));
 });

@@ -85,7 +85,7 @@ export class Knowledge {
   readonly #writes = new Map<string, readonly number[]>();
   readonly #elements = new WeakMap<Packet, readonly number[]>();
   readonly #nodeIds: ReadonlySet<string>;
-  #doubt: string | undefined;
+  #caveat: string | undefined;
 
   /** @param now returns the current time in ms */
   constructor(
@@ -159,7 +159,7 @@ export class Knowledge {
     if (!known) return;
     for (const element of this.#elementsOf(packet)) {
       if (known.has(element)) continue;
-      this.#doubt ??= `${src} sent ${element} at ${seconds(this.now())}, ` +
+      this.#caveat ??= `${src} sent ${element} at ${seconds(this.now())}, ` +
         "although it had not received that element since it started. No loss " +
         "is excused, because elements can be tracked only if nodes send them " +
         "as JSON numbers or decimal digits and lose them when killed";
@@ -188,12 +188,12 @@ export class Knowledge {
    * The reason why the record is unreliable, or undefined if it is reliable.
    */
   get doubt(): string | undefined {
-    return this.#doubt;
+    return this.#caveat;
   }
 
   /** Checks whether every node that ever knew an element was killed. */
   diedWithVictims(element: unknown): boolean {
-    if (this.#doubt !== undefined || typeof element !== "number") return false;
+    if (this.#caveat !== undefined || typeof element !== "number") return false;
     const holdings = this.#holdings.get(element) ?? [];
     return holdings.length > 0 &&
       holdings.every(({ until }) => until !== undefined);

@@ -9,41 +9,44 @@ import { parseEdn } from "@glomers/checkers/encoding";
 import { stringifyJson, truncate } from "@glomers/checkers/util";
 import { type Summary } from "@glomers/cluster/workloads";
 import { quantiles } from "@glomers/checkers/history";
-import { missingFinalReads } from "./maelstrom_doubts.ts";
+import { missingFinalReads } from "./maelstrom_caveats.ts";
 import { type EdnMap, mapOf, numberOf, validityOf } from "./read_edn.ts";
 
 const MAX_DETAIL_LENGTH = 200;
 
 /**
  * Summarizes a run from Maelstrom's files. A valid verdict becomes unknown if
- * there is a reason to doubt it.
+ * there is a caveat.
  *
  * @param results the text of `results.edn`
  * @param history the text of `history.edn`, for the latencies of operations and
  * the final reads; empty if the file is missing
- * @param logDoubts the reasons for doubt that Maelstrom's log gave
+ * @param logCaveats the caveats that were found in Maelstrom's log
  */
 export function summarize(
   results: string,
   history = "",
   workload?: string,
-  logDoubts: readonly string[] = [],
+  logCaveats: readonly string[] = [],
 ): Summary {
   const parsed = mapOf(parseEdn(results));
   const events = clientEvents(history);
   const valid = validityOf(parsed["valid?"]);
-  const doubts = [...logDoubts, ...missingFinalReads(workload, parsed, events)];
+  const caveats = [
+    ...logCaveats,
+    ...missingFinalReads(workload, parsed, events),
+  ];
   const stable = stableLatencies(parsed);
   const latencies = "0.5" in stable ? stable : operationLatencies(events);
   return {
-    valid: valid === true && doubts.length > 0 ? "unknown" : valid,
+    valid: valid === true && caveats.length > 0 ? "unknown" : valid,
     operations: numberOf(mapOf(parsed.stats).count),
     msgsPerOp: msgsPerOp(parsed),
     median: numberOf(latencies["0.5"]),
     max: numberOf(latencies["1"]),
     explanation: [
       ...findFailedChecks(parsed).map(formatFailedCheck),
-      ...doubts,
+      ...caveats,
     ],
   };
 }

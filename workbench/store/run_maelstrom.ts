@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { linesOf } from "@glomers/checkers/util";
 import { signalGroup, Watchdog } from "@glomers/cluster/system";
 import { type Summary } from "@glomers/cluster/workloads";
-import { UnreadNodes } from "./maelstrom_doubts.ts";
+import { UnreadNodes } from "./maelstrom_caveats.ts";
 import { summarize } from "./maelstrom_results.ts";
 
 /** The number of output lines that are shown if Maelstrom writes no results. */
@@ -78,7 +78,10 @@ export async function runMaelstrom(
   const history = await readFile(join(storePath, "history.edn"), "utf8")
     .catch(() => "");
   const workload = args[args.indexOf("-w") + 1];
-  return { ...summarize(results, history, workload, unread.doubts), storePath };
+  return {
+    ...summarize(results, history, workload, unread.caveats),
+    storePath,
+  };
 }
 
 /** Passes each line of a stream to `onLine`, and returns the last lines. */

@@ -84,7 +84,7 @@ function readDeletion(
   if (!isCount || resultFrom === "value" || ofWrites.has(report)) {
     // A result of false may also report a failure, but `found: false` cannot.
     const mayBeFailure = report === false && !isSilent;
-    log.doubt(
+    log.ambiguous(
       `${text} However, ${report} may say nothing about the key.`,
       `${f}.${word}=${mayBeFailure ? "info" : "ok"}`,
       report ? undefined : `${f}.${word}=absent`,

@@ -50,7 +50,7 @@ export const keys: Rule = {
       for (const operation of addressed) {
         refuseUnusedArgument(operation, context);
       }
-      doubtLockNames(addressed, context);
+      noteAmbiguousLockNames(addressed, context);
     }
   },
 };
@@ -149,7 +149,7 @@ function areKeysInValues(
         "of a single object, add --map key=none.",
     );
   } else {
-    log.doubt(
+    log.ambiguous(
       "All values are pairs, but no read names a key when it is invoked, so " +
         "they were read as the values of one object.",
       "key=value.0",
@@ -247,7 +247,7 @@ function refuseArgument(operation: Operation): void {
  * Records an ambiguity if the arguments of lock operations could be the names
  * of several different locks.
  */
-function doubtLockNames(
+function noteAmbiguousLockNames(
   operations: readonly Operation[],
   { log }: Context,
 ): void {
@@ -266,5 +266,5 @@ function doubtLockNames(
     `All operations were assumed to use the same lock, although their ` +
     `"${field}" fields differ.`;
   log.observe(text);
-  log.doubt(text, `key=${field}`);
+  log.ambiguous(text, `key=${field}`);
 }

@@ -156,7 +156,7 @@ function readFailure(
     // A compare-and-set has no other way to report a missing key.
     if (isCas && meaningOfWord(word) === "absent") return;
     const scope = role === "error" ? role : nameInPath(field);
-    return log.doubt(
+    return log.ambiguous(
       `${text} It may instead have observed nothing.`,
       `${scope}.${word}=fail`,
       `${scope}.${word}=${meaning}`,
@@ -292,7 +292,7 @@ function isUnset(
     if (isLookup(operation, field) || !isConstant && !success) return false;
     // Checking a read cannot hide a violation, but discarding it can.
     if (!isConstant || !success || isZeroValue(result)) {
-      log.doubt(
+      log.ambiguous(
         `${text} However, false may mean that the ${f} failed.`,
         `${f}.false=fail`,
         `${f}.false=ok`,
@@ -495,7 +495,7 @@ function refuseAmbiguousMessage(
 /**
  * Interprets a free-text error message. The operation is indeterminate, unless a
  * flag also denies its success. In that case, the stricter reading is a definite
- * failure, and the other reading raises a doubt.
+ * failure, and the other reading is recorded as an ambiguity.
  *
  * @param denial a flag such as `success: false`
  */
@@ -519,7 +519,7 @@ function readMessage(
     "message is read as a definite failure.";
   assume(text, operation);
   const flag = `${nameInPath(denial.field)}.false`;
-  log.doubt(
+  log.ambiguous(
     `${text} It may instead have taken effect.`,
     `${flag}=info`,
     `${flag}=fail`,
@@ -572,7 +572,7 @@ function readUnsuccessful(
   assume(text, operation);
   const refused = isCompareAndSet(operation.schema) ? "mismatch" : "fail";
   const flag = `${nameInPath(field)}.false`;
-  log.doubt(
+  log.ambiguous(
     `${text} It may instead have timed out${
       operation.unused === undefined
         ? ""

@@ -127,7 +127,7 @@ function readOutcomeInOutput(
       known === "fail" ||
       known === undefined && scope === "error";
     if (stated !== undefined || !mayBeFailure) continue;
-    log.doubt(
+    log.ambiguous(
       `The model received ${show(value)} in the output of a completed ${f}, ` +
         "but that may be an error instead of a result.",
       `${scope}.${word}=${known === "fail" ? "fail" : "info"}`,

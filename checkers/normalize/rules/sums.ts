@@ -42,7 +42,7 @@ export const sums: Rule = {
       }
       if (areAmbiguous || !isKnown) {
         const entry = `${group[0].f}.${ANY_WORD}=ok`;
-        log.doubt(
+        log.ambiguous(
           `${text} However, the result may be just an acknowledgment of the ${name}.`,
           entry,
           areAmbiguous ? undefined : `f.${name}=addAndGet`,

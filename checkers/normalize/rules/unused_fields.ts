@@ -223,9 +223,9 @@ function neededRole(
         : undefined;
     case "status": {
       const isSuccess = value === true || meaningOfWord(value) === "ok";
-      const isDoubtful = value === false || !isStated(operation) ||
+      const isSuspect = value === false || !isStated(operation) ||
         meaningOfWord(value) !== undefined;
-      if (outcome !== "ok" || isSuccess || !isDoubtful) return undefined;
+      if (outcome !== "ok" || isSuccess || !isSuspect) return undefined;
       return typeof value === "boolean" ? "success" : "status";
     }
     case "key": {

@@ -51,7 +51,7 @@ function readResult(
   if (kind === "fence" && isInteger(result)) {
     operation.result = { fence: result };
     if (result === 0) {
-      log.doubt(
+      log.ambiguous(
         `The result 0 of ${
           withArticle(f)
         } is read as its fencing token. Some ` +
@@ -72,7 +72,7 @@ function readResult(
     isStatedOk
   ) {
     const text = `The result 0 of a successful ${f} is read as an unset field.`;
-    log.doubt(
+    log.ambiguous(
       `${text} However, 0 may mean that the operation was refused.`,
       `${f}.0=mismatch`,
     );
@@ -89,7 +89,7 @@ function readResult(
       isLock ? ", which the model allows at any time" : ""
     }.`;
     if (result === 0 && resultFrom === "payload") {
-      log.doubt(
+      log.ambiguous(
         `${text} However, 0 may just be the default value of an unset field.`,
         `${f}.0=ok`,
       );
@@ -119,7 +119,7 @@ function readResult(
   const text = `The result of ${withArticle(f)} is read as an acknowledgement.`;
   assume(text, operation);
   if (result === 0 && kind === "acknowledgement" && resultFrom === "output") {
-    log.doubt(
+    log.ambiguous(
       `${text} However, 0 may mean that the operation was refused.`,
       `${f}.0=fail`,
     );

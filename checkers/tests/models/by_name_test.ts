@@ -1,8 +1,8 @@
 /** Tests each model on a valid history and an invalid one. */
 import assert from "node:assert/strict";
-import { judges, knownModel } from "../../models/by_name.ts";
+import { checkers, knownModel } from "../../models/by_name.ts";
 import { models } from "../../models/listing.ts";
-import { objectJudges } from "../../models/objects.ts";
+import { objectCheckers } from "../../models/objects.ts";
 import { parseCheckOptions } from "@glomers/cli/commands";
 import { type Event, history, op } from "@glomers/test-support/histories";
 
@@ -104,11 +104,13 @@ const cases: Readonly<
   ],
 };
 
-Deno.test("judges: every model has a test case, a unique name and valid examples", () => {
-  const names = judges.flatMap(({ name, aliases = [] }) => [name, ...aliases]);
+Deno.test("checkers: every model has a test case, a unique name and valid examples", () => {
+  const names = checkers.flatMap((
+    { name, aliases = [] },
+  ) => [name, ...aliases]);
   assert.equal(new Set(names).size, names.length);
   for (const { name, about, functions } of models) {
-    const isObject = objectJudges.some((judge) => judge.name === name);
+    const isObject = objectCheckers.some((checker) => checker.name === name);
     assert.ok(isObject || Object.hasOwn(cases, name), name); // objects_test.ts
     assert.doesNotMatch(about, /\.$/, name);
     for (const example of Object.values(functions)) JSON.parse(example);
@@ -116,13 +118,13 @@ Deno.test("judges: every model has a test case, a unique name and valid examples
 });
 
 for (const [name, [valid, broken, ...flags]] of Object.entries(cases)) {
-  Deno.test(`judges: ${name} accepts a valid history and rejects an invalid one`, () => {
-    const judge = knownModel(name);
-    assert.ok(judge !== undefined);
+  Deno.test(`checkers: ${name} accepts a valid history and rejects an invalid one`, () => {
+    const checker = knownModel(name);
+    assert.ok(checker !== undefined);
     const options = parseCheckOptions(["file", "--model", name, ...flags]);
-    const modelOptions = options.valuesFor(judge);
+    const modelOptions = options.valuesFor(checker);
     const verdict = (events: Event[][]) =>
-      judge.check(history(...events.flat()), modelOptions);
+      checker.check(history(...events.flat()), modelOptions);
     const good = verdict(valid);
     assert.equal(good.valid, true, good.explanation?.join("\n"));
     const bad = verdict(broken);

@@ -31,7 +31,7 @@ const registers: Readonly<Record<string, Client>> = {
   "multi-register": transactions,
 };
 
-function judged(
+function resultOf(
   model: string,
   events: readonly Event[][],
   initial?: unknown,
@@ -52,43 +52,47 @@ function mentionsInitial({ notes = [] }: CheckResult): boolean {
 
 for (const [model, { read, write }] of Object.entries(registers)) {
   Deno.test(`initial values: ${model} starts empty, or at 0 with a note`, () => {
-    const empty = judged(model, [read("a", null), write("a", 1), read("a", 1)]);
+    const empty = resultOf(model, [
+      read("a", null),
+      write("a", 1),
+      read("a", 1),
+    ]);
     assert.equal(empty.valid, true);
     assert.equal(mentionsInitial(empty), false);
     const zeros = [read("a", 0), read("b", 0), write("a", 1)];
-    assert.equal(judged(model, zeros).valid, true);
-    assert.equal(mentionsInitial(judged(model, zeros)), true);
-    assert.equal(judged(model, zeros, null).valid, false);
-    assert.equal(mentionsInitial(judged(model, zeros, 0)), false);
+    assert.equal(resultOf(model, zeros).valid, true);
+    assert.equal(mentionsInitial(resultOf(model, zeros)), true);
+    assert.equal(resultOf(model, zeros, null).valid, false);
+    assert.equal(mentionsInitial(resultOf(model, zeros, 0)), false);
   });
 
   Deno.test(`initial values: ${model} requires confirmation of any other initial value`, () => {
     const sevens = [read("a", 7), read("b", 7), write("a", 7)];
-    assert.equal(requestedFlag(judged(model, sevens)), "--initial 7");
-    assert.equal(judged(model, sevens, 7).valid, true);
-    assert.equal(judged(model, sevens, 8).valid, false);
+    assert.equal(requestedFlag(resultOf(model, sevens)), "--initial 7");
+    assert.equal(resultOf(model, sevens, 7).valid, true);
+    assert.equal(resultOf(model, sevens, 8).valid, false);
     for (const [a, b] of [[0, null], [7, null], [7, 8], [0, 7]]) {
       const mixed = [read("a", a), read("b", b)];
-      assert.equal(requestedFlag(judged(model, mixed)), "--initial any");
-      assert.equal(judged(model, mixed, "any").valid, true);
+      assert.equal(requestedFlag(resultOf(model, mixed)), "--initial any");
+      assert.equal(resultOf(model, mixed, "any").valid, true);
     }
   });
 
   Deno.test(`initial values: ${model} can start as the string "any"`, () => {
     const events = [read("a", "any")];
-    assert.equal(requestedFlag(judged(model, events)), `--initial '"any"'`);
+    assert.equal(requestedFlag(resultOf(model, events)), `--initial '"any"'`);
     const literal = initial.read('"any"', "initial", undefined);
     assert.deepEqual(literal, { literal: "any" });
-    assert.equal(judged(model, events, literal).valid, true);
-    assert.equal(judged(model, [read("a", 7)], literal).valid, false);
+    assert.equal(resultOf(model, events, literal).valid, true);
+    assert.equal(resultOf(model, [read("a", 7)], literal).valid, false);
   });
 
   Deno.test(`initial values: ${model} is invalid if no initial value explains the history`, () => {
     for (const start of [undefined, "any"]) {
       const stale = [read("a", 7), write("a", 1), read("a", 7)];
-      assert.equal(judged(model, stale, start).valid, false);
+      assert.equal(resultOf(model, stale, start).valid, false);
       const lost = [write("a", 1), read("a", null)];
-      assert.equal(judged(model, lost, start).valid, false);
+      assert.equal(resultOf(model, lost, start).valid, false);
     }
   });
 
@@ -103,7 +107,7 @@ for (const [model, { read, write }] of Object.entries(registers)) {
         events.push(
           random.chance(0.7) ? read(key, value) : write(key, value ?? 1),
         );
-        const { valid } = judged(model, events);
+        const { valid } = resultOf(model, events);
         if (before === false) assert.equal(valid, false);
         if (before === "unknown") assert.notEqual(valid, true);
         before = valid;
@@ -115,15 +119,15 @@ for (const [model, { read, write }] of Object.entries(registers)) {
 Deno.test("initial values: a violation is explained with the initial value that fits the longest prefix", () => {
   const { read, write } = registers.register;
   const events = [read("a", 7), write("a", 1), write("a", 2), read("a", 1)];
-  const [evidence] = judged("register", events).evidence ?? [];
+  const [evidence] = resultOf("register", events).evidence ?? [];
   assert.deepEqual(evidence.kind === "linearization" && evidence.stuck, [6]);
 });
 
 Deno.test("initial values: the value of a failed write is not assumed to be the initial value", () => {
   const failed = op(0, "write", 3, 3, "fail");
   const events = [failed, op(1, "read", null, 3)];
-  assert.equal(judged("register", events).valid, false);
-  assert.equal(judged("register", events, 3).valid, true);
+  assert.equal(resultOf("register", events).valid, false);
+  assert.equal(resultOf("register", events, 3).valid, true);
 });
 
 Deno.test("initial values: a key with only rejected compare-and-sets is checked", () => {
@@ -132,9 +136,18 @@ Deno.test("initial values: a key with only rejected compare-and-sets is checked"
       error: [code, "refused"],
     });
   const other = registers.register.write("b", 1);
-  assert.equal(judged("cas-register", [other, refused(7, 22)], 7).valid, false);
-  assert.equal(judged("cas-register", [other, refused(7, 20)], 7).valid, false);
-  assert.equal(judged("cas-register", [other, refused(8, 22)], 7).valid, true);
+  assert.equal(
+    resultOf("cas-register", [other, refused(7, 22)], 7).valid,
+    false,
+  );
+  assert.equal(
+    resultOf("cas-register", [other, refused(7, 20)], 7).valid,
+    false,
+  );
+  assert.equal(
+    resultOf("cas-register", [other, refused(8, 22)], 7).valid,
+    true,
+  );
 });
 
 for (const model of ["counter", "pn-counter"]) {
@@ -144,26 +157,26 @@ for (const model of ["counter", "pn-counter"]) {
 
   Deno.test(`initial values: ${model} starts at 0 unless another value is confirmed`, () => {
     const seven = [read("a", 7, false), add("a"), read("a", 8)];
-    assert.equal(requestedFlag(judged(model, seven)), "--initial 7");
-    assert.equal(judged(model, seven, 7).valid, true);
-    assert.equal(judged(model, seven, null).valid, false);
+    assert.equal(requestedFlag(resultOf(model, seven)), "--initial 7");
+    assert.equal(resultOf(model, seven, 7).valid, true);
+    assert.equal(resultOf(model, seven, null).valid, false);
     const mixed = [...seven, add("b"), read("b", 1)];
-    assert.equal(requestedFlag(judged(model, mixed)), "--initial any");
-    assert.equal(judged(model, mixed, "any").valid, true);
-    assert.equal(judged(model, [add("a"), read("a", 1)], null).valid, true);
+    assert.equal(requestedFlag(resultOf(model, mixed)), "--initial any");
+    assert.equal(resultOf(model, mixed, "any").valid, true);
+    assert.equal(resultOf(model, [add("a"), read("a", 1)], null).valid, true);
   });
 
   Deno.test(`initial values: no initial value of ${model} excuses a lost add`, () => {
-    assert.equal(judged(model, [add("a"), read("a", 0)]).valid, false);
+    assert.equal(resultOf(model, [add("a"), read("a", 0)]).valid, false);
     const lost = [read("a", 7, false), add("a"), read("a", 7)];
-    assert.equal(judged(model, lost).valid, false);
+    assert.equal(resultOf(model, lost).valid, false);
   });
 }
 
 Deno.test("initial values: transactions must agree on the initial values of registers", () => {
   const { read, write } = transactions;
   const verdict = (events: Event[][], start?: unknown): CheckResult =>
-    judged("rw-register", [...events, write("a", 1), read("a", 1)], start);
+    resultOf("rw-register", [...events, write("a", 1), read("a", 1)], start);
   assert.equal(verdict([read("a", 0), read("b", 0)]).valid, true);
   assert.equal(verdict([read("a", 0)], null).valid, false);
   const mixed = [read("a", 0), read("b", null)];

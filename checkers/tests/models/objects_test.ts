@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { knownModel } from "../../models/by_name.ts";
-import { objectJudges } from "../../models/objects.ts";
+import { objectCheckers } from "../../models/objects.ts";
 import { type Op } from "../../history.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 
@@ -141,7 +141,7 @@ for (const [name, { right, broken }] of Object.entries(cases)) {
 }
 
 Deno.test("objects: every model except noop has a test case", () => {
-  const names = objectJudges.map(({ name }) => name).filter((name) =>
+  const names = objectCheckers.map(({ name }) => name).filter((name) =>
     name !== "noop"
   );
   assert.deepEqual(names, Object.keys(cases));
@@ -183,7 +183,7 @@ Deno.test("objects: an unordered queue checks each value independently", () => {
 });
 
 Deno.test("objects: an unknown function is rejected by name", () => {
-  for (const { name } of objectJudges) {
+  for (const { name } of objectCheckers) {
     if (name === "noop") continue;
     assert.throws(
       () => verdict(name, op(0, "frobnicate", 1)),

@@ -14,7 +14,7 @@ import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
-const judged = (
+const resultOf = (
   events: readonly Event[],
   options: CheckOptions = {},
   model = "cas-register",
@@ -61,11 +61,11 @@ Deno.test("registers: keys are recognized in every common notation", () => {
     ],
   };
   for (const [name, events] of Object.entries(forms)) {
-    const { valid, details, explanation } = judged(events);
+    const { valid, details, explanation } = resultOf(events);
     assert.equal(valid, true, `${name}: ${explanation}`);
     assert.equal(details?.keyCount, 2, name);
   }
-  const stale = judged([
+  const stale = resultOf([
     ...written,
     ...op(0, "cas", ["a", 1, 2]),
     ...op(1, "read", ["a", null], ["a", 1]),
@@ -83,7 +83,7 @@ Deno.test("registers: ambiguous values are rejected with a remedy", (t) => {
     [...op(0, "write", 1, 1, "ok", { key: "a" }), ...write(1)],
   ];
   for (const events of refused) {
-    wording.throws(t, () => judged(events), HistoryError);
+    wording.throws(t, () => resultOf(events), HistoryError);
   }
 });
 
@@ -119,11 +119,11 @@ Deno.test("registers: both the values and their versions are checked", (t) => {
   ];
   const withoutKey = (events: readonly Event[]) => events;
   for (const place of [withoutKey, at.bind(null, "k")]) {
-    const fine = judged(place(correct));
+    const fine = resultOf(place(correct));
     assert.equal(fine.valid, true, textOf(fine));
     wording.assert(t, textOf(fine));
     for (const [events, type] of wrong) {
-      const result = judged(place([...correct, ...events]));
+      const result = resultOf(place([...correct, ...events]));
       assert.equal(result.valid, false, type);
       const finding = result.findings?.find((found) => found.type === type);
       assert.ok(finding, type);
@@ -135,7 +135,7 @@ Deno.test("registers: both the values and their versions are checked", (t) => {
 
 Deno.test("registers: a version identifies one value, even among concurrent writes", () => {
   const [begin, end] = versioned.write(5, 1, 2);
-  const result = judged([begin, ...versioned.write(3, 1), end]);
+  const result = resultOf([begin, ...versioned.write(3, 1), end]);
   assert.equal(result.valid, false);
   assert.equal(result.findings?.[0].type, "ambiguous-version");
   assert.deepEqual(result.findings[0].operations, [2, 3]);
@@ -153,7 +153,7 @@ Deno.test("guess: versioned values suggest a register, but lists do not", () => 
 
 Deno.test("registers: a value that changed its type is reported first", (t) => {
   const firstFinding = (written: unknown, seen: unknown) =>
-    judged([...write(1), ...write(written), ...read(seen), ...read(written)])
+    resultOf([...write(1), ...write(written), ...read(seen), ...read(written)])
       .findings?.[0];
   const changes = [[2, "2"], ["2", 2], [true, "true"], [2, parseJson("2.0")], [
     "a",
@@ -185,7 +185,7 @@ Deno.test("check: other models also report changed types", () => {
     "total-queue": [...op(0, "enqueue", 1), ...op(0, "dequeue", null, "1")],
   };
   for (const [model, events] of Object.entries(models)) {
-    const result = judged(events, {}, model);
+    const result = resultOf(events, {}, model);
     assert.notEqual(result.valid, true, model);
     const [{ type, cause }] = result.findings ?? [];
     assert.ok(
@@ -212,7 +212,7 @@ Deno.test("objects: an observed timeout that is recorded as failed is the cause"
     ["kv", [...failed("put", "b"), ...op(0, "get", null, "b")]],
   ];
   for (const [model, events] of seen) {
-    const { valid, findings: [{ cause }] = [] } = judged(events, {}, model);
+    const { valid, findings: [{ cause }] = [] } = resultOf(events, {}, model);
     assert.equal(valid, false, model);
     assert.equal(cause?.type, "timeout-recorded-as-failure", model);
     const operation = events.findIndex(({ type }) => type === "fail");
@@ -222,7 +222,7 @@ Deno.test("objects: an observed timeout that is recorded as failed is the cause"
       outcome: "fail",
     }]);
   }
-  const stale = judged([
+  const stale = resultOf([
     ...write(1),
     ...failed("write", 3),
     ...write(2),
@@ -243,10 +243,10 @@ Deno.test("registers: keys are recognized if a read's invocation already has its
       ...keyed("apples", readWithResult(5)),
       ...keyed("pears", readWithResult(3)),
     ];
-    assert.equal(judged(correct).valid, true);
-    assert.equal(judged(correct, {}, "kv").valid, true);
+    assert.equal(resultOf(correct).valid, true);
+    assert.equal(resultOf(correct, {}, "kv").valid, true);
     assert.equal(
-      judged([...correct, ...keyed("pears", readWithResult(5))]).valid,
+      resultOf([...correct, ...keyed("pears", readWithResult(5))]).valid,
       false,
     );
   }

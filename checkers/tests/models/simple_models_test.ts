@@ -3,13 +3,13 @@
  * flags.
  */
 import assert from "node:assert/strict";
-import { functionsOf, type Judge } from "../../models/definition.ts";
+import { type Checker, functionsOf } from "../../models/definition.ts";
 import { knownModel } from "../../models/by_name.ts";
-import { smallJudges } from "../../models/simple_models.ts";
+import { simpleCheckers } from "../../models/simple_models.ts";
 import { readHistory } from "../../mod.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 
-function modelNamed(name: string): Judge {
+function modelNamed(name: string): Checker {
   const found = knownModel(name);
   assert.ok(found, name);
   return found;
@@ -21,16 +21,16 @@ function verdict(
   events: readonly Event[],
   given: Readonly<Record<string, string>> = {},
 ) {
-  const judge = modelNamed(name);
+  const checker = modelNamed(name);
   const camel = (name: string) =>
     name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
   const options = Object.fromEntries(
-    Object.entries(judge.flags ?? {}).map(([name, flag]) => [
+    Object.entries(checker.flags ?? {}).map(([name, flag]) => [
       camel(name),
       name in given ? flag.read(given[name], name, flag.default) : flag.default,
     ]),
   );
-  return judge.check(history(...events), options).valid;
+  return checker.check(history(...events), options).valid;
 }
 
 Deno.test("models: the names from elle-cli and jepsen.tests are recognized", () => {
@@ -51,8 +51,8 @@ Deno.test("models: the names from elle-cli and jepsen.tests are recognized", () 
 });
 
 Deno.test("models: every function has an example in valid JSON", () => {
-  for (const judge of smallJudges) {
-    for (const value of Object.values(functionsOf(judge))) JSON.parse(value);
+  for (const checker of simpleCheckers) {
+    for (const value of Object.values(functionsOf(checker))) JSON.parse(value);
   }
 });
 
@@ -101,18 +101,18 @@ for (const [model, events, flags, valid] of cases) {
 // ------------------------------------------------------------------- EDN files
 
 /** Reads and checks a history in Jepsen's EDN format. */
-async function judged(model: string, ...lines: readonly string[]) {
+async function resultOf(model: string, ...lines: readonly string[]) {
   const bytes = new TextEncoder().encode(lines.join("\n"));
   const chunks = async function* () {
     yield bytes;
   };
   const { history } = await readHistory(chunks());
-  const judge = modelNamed(model);
-  const known = Object.keys(functionsOf(judge));
+  const checker = modelNamed(model);
+  const known = Object.keys(functionsOf(checker));
   assert.deepEqual(history.filter(({ f }) => !known.includes(f)), []);
-  const defaults = Object.entries(judge.flags ?? {})
+  const defaults = Object.entries(checker.flags ?? {})
     .map(([name, flag]) => [name, flag.default]);
-  return judge.check(history, Object.fromEntries(defaults));
+  return checker.check(history, Object.fromEntries(defaults));
 }
 
 /** Returns the two lines of a successful operation. */
@@ -204,8 +204,8 @@ const files: readonly (readonly [
 ];
 for (const [model, good, bad] of files) {
   Deno.test(`models: ${model} checks a history in Jepsen's format`, async () => {
-    const right = await judged(model, ...good);
+    const right = await resultOf(model, ...good);
     assert.deepEqual([right.valid, right.explanation], [true, []]);
-    assert.equal((await judged(model, ...bad)).valid, false);
+    assert.equal((await resultOf(model, ...bad)).valid, false);
   });
 }

@@ -328,11 +328,11 @@ Deno.test("events and columns give the same counts", async () => {
 Deno.test("an operation that the checker does not receive is counted", async () => {
   const text = operations(put(1), { op: "put", status: "fail" }, get(1));
   const file = (await readStandard(chunksOf(text))).records();
-  const judge = knownModel("register");
-  assert(judge !== undefined);
+  const checker = knownModel("register");
+  assert(checker !== undefined);
   const { history, recordedCount } = prepare(
     interpret(file, { map: [], strict: false }),
-    judge,
+    checker,
     { options: {}, isExplicit: false },
   );
   assert.deepEqual(

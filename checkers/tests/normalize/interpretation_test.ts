@@ -367,7 +367,7 @@ Deno.test("interpretation: a write with a mapped expected value is a cas", async
   assert.equal(await outcome(text, "cas-register", { map }), false);
 });
 
-Deno.test("interpretation: a failed dequeue that claims an empty queue is judged", async () => {
+Deno.test("interpretation: a failed dequeue that claims an empty queue is checked", async () => {
   const text = jsonLines([
     { process: 0, type: "invoke", f: "enqueue", value: 1 },
     { process: 0, type: "ok", f: "enqueue", value: 1 },

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { jsonLinesOf } from "../../compact/json_lines.ts";
 import { readRecords } from "../../formats/read.ts";
 import { knownModel } from "../../models/by_name.ts";
-import { judgeRecording } from "../../models/pipeline.ts";
-import { judgeStandard } from "../../models/standard_pipeline.ts";
+import { checkRecording } from "../../models/pipeline.ts";
+import { checkStandard } from "../../models/standard_pipeline.ts";
 import { interpret } from "../../normalize/records/interpret.ts";
 import { readStandard } from "../../normalize/standard/read_standard.ts";
 import { quantiles, type Validity } from "../../result.ts";
@@ -29,14 +29,14 @@ async function compare(
   const file = await readRecords(stream());
   const { standard, records: restore } = await readStandard(stream());
   assert.equal(stringifyJson(restore().records), stringifyJson(file.records));
-  const judge = knownModel(random.chance(0.9) ? "cas-register" : "register");
-  assert(judge);
+  const checker = knownModel(random.chance(0.9) ? "cas-register" : "register");
+  assert(checker);
   const options = { initial: random.pick([undefined, undefined, 0, "any"]) };
-  const compact = standard && judgeStandard(standard, judge, options);
+  const compact = standard && checkStandard(standard, checker, options);
   if (standard === undefined || compact === undefined) return undefined;
 
   const recording = interpret(file, { map: [], strict: false });
-  const general = judgeRecording(recording, judge, {
+  const general = checkRecording(recording, checker, {
     options,
     isExplicit: false,
   });

@@ -65,12 +65,12 @@ function recordingOf(records: readonly Fields[]): Recording {
 /** Returns the normalized history without `NONSTANDARD`, or the error message. */
 function outcomeOf(records: readonly Fields[]): string {
   try {
-    const { history, notes, doubts } = normalize(recordingOf(records), {
+    const { history, notes, ambiguities } = normalize(recordingOf(records), {
       name: "list-append",
       schema: listAppend,
     });
     const events = history.filter(({ process }) => process !== TRANSACTIONS);
-    return JSON.stringify({ events, notes, doubts });
+    return JSON.stringify({ events, notes, ambiguities });
   } catch (error) {
     if (error instanceof HistoryError) return error.message;
     throw error;

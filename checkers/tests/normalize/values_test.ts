@@ -470,7 +470,7 @@ const cases: readonly Case[] = [
   ],
 ];
 for (const [about, model, events, valid, expected] of cases) {
-  Deno.test(`operations: ${about}, judged as ${model}: ${valid}`, (t) => {
+  Deno.test(`operations: ${about}, checked as ${model}: ${valid}`, (t) => {
     const found = outcomeOf(model, ...events);
     assert.equal(found.valid, valid, found.text);
     if (expected !== undefined) wording.assert(t, found.text);

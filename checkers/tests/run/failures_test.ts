@@ -27,7 +27,7 @@ type Request = { readonly echo?: unknown; readonly msg_id?: number };
  *
  * @param answer returns the bodies to send instead of a reply
  */
-async function judge(
+async function runWithReplies(
   answer: (request: Request, n: number) => readonly Record<string, unknown>[],
 ) {
   const program = (node: Node) => {
@@ -47,7 +47,7 @@ async function judge(
 }
 
 Deno.test("failures: errors are summarized with their name and text", async (t) => {
-  const { valid, failures } = await judge(({ msg_id }, n) => [
+  const { valid, failures } = await runWithReplies(({ msg_id }, n) => [
     n % 2 === 0
       ? { in_reply_to: msg_id }
       : { in_reply_to: msg_id, type: "error", code: 13, text: "no disk" },
@@ -64,7 +64,7 @@ for (
   ] as const
 ) {
   Deno.test(`failures: an error ${name} is quoted`, async (t) => {
-    const { valid, failures } = await judge(({ msg_id }) => [
+    const { valid, failures } = await runWithReplies(({ msg_id }) => [
       { in_reply_to: msg_id, type: "error", text: "why", ...error },
     ]);
     assert.equal(valid, false);
@@ -80,10 +80,12 @@ for (
   ] as [string, (id: number) => unknown][]
 ) {
   Deno.test(`failures: a reply that is ${oddity} is the first finding`, async (t) => {
-    const { valid, findings: [first] } = await judge(({ msg_id = 0 }) => {
-      const in_reply_to = id(msg_id);
-      return [in_reply_to === undefined ? {} : { in_reply_to }];
-    });
+    const { valid, findings: [first] } = await runWithReplies(
+      ({ msg_id = 0 }) => {
+        const in_reply_to = id(msg_id);
+        return [in_reply_to === undefined ? {} : { in_reply_to }];
+      },
+    );
     assert.equal(valid, false);
     assert.deepEqual([first.type, first.called], ["unexpected-reply", oddity]);
     wording.assert(t, first.details[0]);
@@ -91,14 +93,16 @@ for (
 }
 
 Deno.test("failures: requests without a reply are summarized as timeouts", async (t) => {
-  const { valid, findings, failures } = await judge(() => []);
+  const { valid, findings, failures } = await runWithReplies(() => []);
   assert.equal(valid, false);
   assert.equal(findings[0].type, "never-ok");
   wording.assert(t, failures.join("\n"));
 });
 
 Deno.test("failures: a second reply is only a note", async (t) => {
-  const { valid, findings, notes, failures } = await judge(({ msg_id }) => [
+  const { valid, findings, notes, failures } = await runWithReplies((
+    { msg_id },
+  ) => [
     { in_reply_to: msg_id },
     { in_reply_to: msg_id },
   ]);
@@ -109,7 +113,7 @@ Deno.test("failures: a second reply is only a note", async (t) => {
 });
 
 Deno.test("failures: a correct node gets no notes", async () => {
-  const { valid, notes } = await judge(({ msg_id }) => [
+  const { valid, notes } = await runWithReplies(({ msg_id }) => [
     { in_reply_to: msg_id },
   ]);
   assert.equal(valid, true);

@@ -28,7 +28,7 @@ const CHECK_COST = 100;
 const MARGINS = [0, 16, 128];
 
 /** The result of a check, with the anomalies unless a witness proved it valid. */
-export interface Judgment {
+export interface ModelResult {
   readonly result: CheckResult;
   readonly anomalies?: Anomalies;
 }
@@ -36,7 +36,7 @@ export interface Judgment {
 /** The checks on which the search relies. */
 export interface Checks {
   /** Checks a history of unique writes. */
-  readonly unique: (txns: Transactions) => Judgment;
+  readonly unique: (txns: Transactions) => ModelResult;
   /** Checks the original history, but ignores the ambiguous reads of null. */
   readonly unambiguous: () => CheckResult;
 }

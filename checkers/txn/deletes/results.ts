@@ -11,7 +11,7 @@ import { capital, counted, nameOf, show } from "../../findings/words.ts";
 import { who } from "../../history.ts";
 import { type CheckResult } from "../../result.ts";
 import { transactionStep } from "../descriptions.ts";
-import { doubtFinding } from "../findings.ts";
+import { inconclusiveFinding } from "../findings.ts";
 import { anomalyFields } from "../result.ts";
 import { type Transactions } from "../transactions.ts";
 import { type NullRead } from "./sources.ts";
@@ -27,7 +27,7 @@ export function undecidedResult(model: string, reads: number): CheckResult {
   return {
     valid: "unknown",
     ...anomalyFields([{ type: "undecided", count: 1 }]),
-    ...reported([doubtFinding("undecided", [`${model} (${why})`])]),
+    ...reported([inconclusiveFinding("undecided", [`${model} (${why})`])]),
   };
 }
 

@@ -15,15 +15,15 @@ import { Rel, type RelName } from "../../dependencies/cycles.ts";
 import { EdgeList, groups, IntList } from "../../dependencies/graph.ts";
 import {
   addCycles,
-  type Doubts,
   type Reason,
+  type SearchCaveats,
 } from "../../dependencies/explain_cycles.ts";
 import { type CheckResult } from "../../result.ts";
 import {
   findSingleObjectAnomalies,
   singleObjectAnomalies,
 } from "../single_objects.ts";
-import { judgeHistory } from "../each_model.ts";
+import { checkTransactions } from "../each_model.ts";
 import { findCausality } from "./causal.ts";
 import {
   addWriteOrder,
@@ -77,11 +77,19 @@ export function checkListAppend(
   history: History,
   options: TxnOptions,
 ): CheckResult {
-  return judgeHistory(history, "append", options, (txns, model, recheck) => {
-    const lists = new ListVersions(txns);
-    if (hasListWitness(lists, model)) return { valid: true };
-    return new ListAppend(lists).check({ consistencyModels: [model] }, recheck);
-  });
+  return checkTransactions(
+    history,
+    "append",
+    options,
+    (txns, model, recheck) => {
+      const lists = new ListVersions(txns);
+      if (hasListWitness(lists, model)) return { valid: true };
+      return new ListAppend(lists).check(
+        { consistencyModels: [model] },
+        recheck,
+      );
+    },
+  );
 }
 
 /**
@@ -92,15 +100,15 @@ export function searchListAppend(
   history: History,
   options: TxnOptions,
 ): CheckResult {
-  return judgeHistory(
+  return checkTransactions(
     history,
     "append",
     options,
-    (txns, model, recheck) => judge(txns, model, recheck).result,
+    (txns, model, recheck) => checkModel(txns, model, recheck).result,
   );
 }
 
-function judge(txns: Transactions, model: string, recheck?: Recheck) {
+function checkModel(txns: Transactions, model: string, recheck?: Recheck) {
   const checker = new ListAppend(new ListVersions(txns));
   const result = checker.check({ consistencyModels: [model] }, recheck);
   return { result, anomalies: checker.found };
@@ -126,7 +134,7 @@ class ListAppend {
       findMissedAppends(this.lists, this.#anomalies);
     }
     findVisibilityAnomalies(txns, this.lists, prohibited, this.#anomalies);
-    const { edges, doubts, choice } = this.#findCycles(prohibited);
+    const { edges, caveats, choice } = this.#findCycles(prohibited);
     const isAbandoned = findCausality(this.lists, prohibited, this.#anomalies);
     const { undecided, added } = decideUnseen(
       this.lists,
@@ -135,7 +143,7 @@ class ListAppend {
       this.#anomalies,
     );
     const [model] = modelsOf(options);
-    const open = doubts.isEmpty
+    const open = caveats.isEmpty
       ? []
       : this.#undecidedModels(model, prohibited, edges);
     const unseen = added.map((type) => [type, "appends that no read returned"]);
@@ -143,8 +151,8 @@ class ListAppend {
       this.#anomalies,
       { history: txns.history, options, recheck },
       {
-        ...doubts,
-        isEmpty: doubts.isEmpty && choice === undefined,
+        ...caveats,
+        isEmpty: caveats.isEmpty && choice === undefined,
         perhapsUndone: perhapsUndone(
           this.lists,
           prohibited,
@@ -152,7 +160,7 @@ class ListAppend {
         ),
         undecided: [...undecided, ...open],
         isIncomplete: isAbandoned ||
-          (doubts.isIncomplete && prohibited.has("G-single-item")),
+          (caveats.isIncomplete && prohibited.has("G-single-item")),
       },
       { ...beyondElle, ...Object.fromEntries(unseen) },
     );
@@ -176,7 +184,7 @@ class ListAppend {
       txns,
       model,
       this.#anomalies,
-      (parts, model) => judge(parts, model).anomalies,
+      (parts, model) => checkModel(parts, model).anomalies,
     );
     if (isViolated()) return [];
     const name = canonical(model);
@@ -192,7 +200,7 @@ class ListAppend {
     } else if (!isUndecided(name, this.#anomalies)) return [];
     const stronger = strongerDecidableModel(name);
     const isSatisfied = stronger !== undefined &&
-      judge(txns, stronger).result.valid === true;
+      checkModel(txns, stronger).result.valid === true;
     return isSatisfied ? [] : [friendly(name)];
   }
 
@@ -203,7 +211,7 @@ class ListAppend {
    */
   #findCycles(
     prohibited: ReadonlySet<string>,
-  ): { edges: EdgeList; doubts: Doubts; choice?: Choice } {
+  ): { edges: EdgeList; caveats: SearchCaveats; choice?: Choice } {
     const { txns, isPossible } = this.lists;
     const allowsAbortedReads = permitsAbortedReads(prohibited);
     if (
@@ -214,7 +222,7 @@ class ListAppend {
     const find = () => {
       const edges = this.#dependencies();
       addTimeOrders(txns, edges, prohibited, isPossible);
-      const doubts = addCycles(
+      const caveats = addCycles(
         txns,
         edges,
         this.#anomalies,
@@ -222,7 +230,7 @@ class ListAppend {
         false,
         requiresKeyRealtime(prohibited),
       );
-      return { edges, doubts };
+      return { edges, caveats };
     };
     const found = find();
     if (!allowsAbortedReads || !this.#anomalies.hasAny(prohibited)) {

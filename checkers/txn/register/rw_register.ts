@@ -42,9 +42,9 @@ import {
   singleObjectAnomalies,
 } from "../single_objects.ts";
 import { decideModels, type Decision } from "./decisions.ts";
-import { checkDeletes, type Judgment } from "../deletes/deletes.ts";
+import { checkDeletes, type ModelResult } from "../deletes/deletes.ts";
 import { hasDeletes } from "../deletes/sources.ts";
-import { type Judge, judgeHistory } from "../each_model.ts";
+import { checkTransactions, type ModelCheck } from "../each_model.ts";
 import { findLostUpdates } from "../lost_updates.ts";
 import { checkRegisters } from "./reads.ts";
 import {
@@ -104,13 +104,15 @@ export function checkRwRegister(
   canBeInitial: CanBeInitial = isZeroValue,
   mayStartEmpty = true,
 ): CheckResult {
-  return judgeHistory(
+  return checkTransactions(
     history,
     "w",
     options,
     withDeletes(mayStartEmpty, (txns, model, recheck) => {
       const result = proveValid(txns, model, canBeInitial);
-      return result ? { result } : judge(txns, model, canBeInitial, recheck);
+      return result
+        ? { result }
+        : checkModel(txns, model, canBeInitial, recheck);
     }),
   );
 }
@@ -123,13 +125,13 @@ export function searchRwRegister(
   history: History,
   options: TxnOptions,
 ): CheckResult {
-  return judgeHistory(
+  return checkTransactions(
     history,
     "w",
     options,
     withDeletes(
       true,
-      (txns, model, recheck) => judge(txns, model, isZeroValue, recheck),
+      (txns, model, recheck) => checkModel(txns, model, isZeroValue, recheck),
     ),
   );
 }
@@ -137,8 +139,8 @@ export function searchRwRegister(
 /** Extends a check that ignores ambiguous reads of null to one that decides them. */
 function withDeletes(
   mayStartEmpty: boolean,
-  check: (txns: Transactions, model: string, recheck?: Recheck) => Judgment,
-): Judge {
+  check: (txns: Transactions, model: string, recheck?: Recheck) => ModelResult,
+): ModelCheck {
   return (txns, model, recheck) => {
     const unambiguous = () => check(txns, model, recheck).result;
     if (!hasDeletes(txns)) return unambiguous();
@@ -180,7 +182,7 @@ function withZerosNote(
   return { ...result, notes: [note] };
 }
 
-function judge(
+function checkModel(
   txns: Transactions,
   model: string,
   canBeInitial: CanBeInitial,
@@ -230,7 +232,7 @@ class RwRegister {
     findVisibilityAnomalies(txns, versions, prohibited, this.#anomalies);
     addTimeOrders(txns, edges, prohibited, versions.happened);
     const dirty = this.#dirtyWriteCycles(edges, prohibited);
-    const doubts = addCycles(
+    const caveats = addCycles(
       txns,
       edges,
       this.#anomalies,
@@ -245,15 +247,16 @@ class RwRegister {
         txns,
         model,
         this.#anomalies,
-        (parts, model) => judge(parts, model, versions.canBeInitial).anomalies,
+        (parts, model) =>
+          checkModel(parts, model, versions.canBeInitial).anomalies,
       );
     }
-    const isIncomplete = doubts.isIncomplete &&
+    const isIncomplete = caveats.isIncomplete &&
       !(isCausal && !prohibited.has("G-single-item"));
     const result = verdict(
       this.#anomalies,
       { history: txns.history, options, recheck },
-      { ...doubts, isIncomplete, undecided },
+      { ...caveats, isIncomplete, undecided },
       { ...beyondElle, ...dirty, ...asInferredOrders(inferred) },
     );
     return withZerosNote(this.#withStaleRead(result, options), versions);

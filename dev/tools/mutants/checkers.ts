@@ -136,7 +136,7 @@ const setBugs: readonly CheckerBug[] = [
     file: "checkers/models/each_key.ts",
     from: '({ type }) => type === "ok"',
     to: '({ f, type }) => f === "read" && type === "ok"',
-    test: `${TESTS}/models/unjudged_test.ts`,
+    test: `${TESTS}/models/unchecked_test.ts`,
   },
 ];
 

@@ -189,7 +189,7 @@ function walk(
    * For each node and row, the path at which the value first arrived, if the
    * node's next read did not return the value.
    */
-  const doubted = new Map<string, Map<number, number>>();
+  const unconfirmedByNode = new Map<string, Map<number, number>>();
   const add = (counts: Map<number, number>, place: number) =>
     counts.set(place, (counts.get(place) ?? 0) + 1);
 
@@ -198,12 +198,15 @@ function walk(
     const nodeArrivals = arrivals.get(receiver);
     const [seen, times] = [seenFrom.get(receiver), reads.get(receiver)];
     if (nodeArrivals === undefined) return;
-    const doubts = doubted.getOrInsertComputed(receiver, () => new Map());
+    const unconfirmed = unconfirmedByNode.getOrInsertComputed(
+      receiver,
+      () => new Map(),
+    );
     for (const [row, place] of carried) {
       if (nodeArrivals[row] <= ended[i]) {
-        const first = doubts.get(row);
+        const first = unconfirmed.get(row);
         if (first === undefined || first === place) continue;
-        doubts.delete(row);
+        unconfirmed.delete(row);
         if (ended[i] <= (seen?.[row] ?? Infinity)) add(denied, first);
         continue;
       }
@@ -211,7 +214,7 @@ function walk(
       const next = times && firstFrom(times, ended[i]);
       const shownFrom = seen?.[row] ?? Infinity;
       if (next === undefined || shownFrom < ended[i]) continue;
-      if (next < shownFrom) doubts.set(row, place);
+      if (next < shownFrom) unconfirmed.set(row, place);
       else add(confirmed, place);
     }
   };
@@ -245,9 +248,9 @@ function walk(
   for (; next < inOrder.length; next++) {
     arrive(inOrder[next], inFlight.get(inOrder[next]) ?? []);
   }
-  for (const [name, doubts] of doubted) {
+  for (const [name, unconfirmed] of unconfirmedByNode) {
     const seen = seenFrom.get(name);
-    for (const [row, place] of doubts) {
+    for (const [row, place] of unconfirmed) {
       add((seen?.[row] ?? Infinity) < Infinity ? confirmed : denied, place);
     }
   }

@@ -8,9 +8,9 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import {
   canonical,
+  checkers,
   consistencyModelNames,
   friendly,
-  judges,
   models,
   ruledOut,
   weakerThan,
@@ -174,7 +174,7 @@ function consistencyModelTable(): string {
 /** Lists the model-specific flags, each with the models that accept it. */
 const flagsByModel = () =>
   Object.entries(modelFlags).map(([name, flag]) => {
-    const owners = judges.filter(({ flags = {} }) => name in flags);
+    const owners = checkers.filter(({ flags = {} }) => name in flags);
     return `${formatFlagList({ [name]: flag })} (${
       owners.map((owner) => owner.name).join(", ")
     })`;

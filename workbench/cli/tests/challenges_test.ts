@@ -18,7 +18,7 @@ import { parse } from "../commands/challenges/options.ts";
 import {
   faults,
   formatTargets,
-  judge,
+  gradeChallenge,
   table,
 } from "../commands/challenges/table.ts";
 import { rejections } from "@glomers/test-support/system";
@@ -82,9 +82,9 @@ Deno.test("challenges: every command parses and every solution is executable", (
 Deno.test("challenges: a valid run that misses fly.io's targets does not pass", () => {
   const summary = { valid: true, explanation: [] };
   const good = { ...summary, msgsPerOp: 2, median: 180, max: 230 };
-  assert.equal(judge(efficient, good, 1).passed, true);
+  assert.equal(gradeChallenge(efficient, good, 1).passed, true);
 
-  const chatty = judge(efficient, { ...good, msgsPerOp: 30 }, 1);
+  const chatty = gradeChallenge(efficient, { ...good, msgsPerOp: 30 }, 1);
   assert.equal(chatty.passed, false);
   assert.deepEqual(chatty.comparisons.map(({ missed }) => missed.length), [
     1,
@@ -100,7 +100,7 @@ Deno.test("challenges: a valid run that misses fly.io's targets does not pass", 
 Deno.test("challenges: a run that is not valid reports its cause but no missed targets", () => {
   const explanation = ["Node n0 ended by itself"];
   for (const valid of [false, "unknown"] as const) {
-    const line = judge(efficient, { valid, explanation }, 1);
+    const line = gradeChallenge(efficient, { valid, explanation }, 1);
     assert.deepEqual(line.explanation, explanation);
   }
 });
@@ -115,7 +115,7 @@ const frugal = {
 };
 
 Deno.test("challenges: one run is compared with the targets of both 3d and 3e", () => {
-  const both = judge(efficient, frugal, 1);
+  const both = gradeChallenge(efficient, frugal, 1);
   assert.equal(both.passed, false);
   assert.equal(both.verdict, "missed 3d");
   assert.equal(both.explanation.length, 2);
@@ -127,33 +127,33 @@ Deno.test("challenges: one run is compared with the targets of both 3d and 3e", 
 
   // Twenty-five messages per operation are few enough for 3d.
   const star = { ...frugal, msgsPerOp: 25, median: 181, max: 207 };
-  assert.equal(judge(efficient, star, 1).verdict, "missed 3e");
+  assert.equal(gradeChallenge(efficient, star, 1).verdict, "missed 3e");
   const slow = { ...frugal, msgsPerOp: 25 };
-  assert.equal(judge(efficient, slow, 1).verdict, "missed");
+  assert.equal(gradeChallenge(efficient, slow, 1).verdict, "missed");
 });
 
 Deno.test("challenges: injected faults are listed", () => {
   const faultCounts = ["2 kills", "1 partition"];
-  const line = judge(efficient, { ...frugal, faultCounts }, 1);
+  const line = gradeChallenge(efficient, { ...frugal, faultCounts }, 1);
   assertSnapshot(
     import.meta.url,
     "cli_challenges/faults",
     faults([line]).join("\n"),
   );
-  assert.deepEqual(faults([judge(efficient, frugal, 1)]), []);
+  assert.deepEqual(faults([gradeChallenge(efficient, frugal, 1)]), []);
 });
 
 Deno.test("challenges: if only 3e is named, only its targets apply", () => {
   const [only] = select(["3e"]);
   assert.equal(label(only), "3e");
-  assert.equal(judge(only, frugal, 1).verdict, "valid");
+  assert.equal(gradeChallenge(only, frugal, 1).verdict, "valid");
   const [first] = select(["3d"]);
-  assert.equal(judge(first, frugal, 1).verdict, "missed");
+  assert.equal(gradeChallenge(first, frugal, 1).verdict, "missed");
 });
 
 Deno.test("challenges: invalid and unknown runs do not pass", () => {
   for (const valid of [false, "unknown"] as const) {
-    const line = judge(echo, { valid, explanation: ["why"] }, 1);
+    const line = gradeChallenge(echo, { valid, explanation: ["why"] }, 1);
     assert.equal(line.passed, false);
     assert.equal(line.verdict, valid === false ? "invalid" : "unknown");
   }
@@ -162,13 +162,17 @@ Deno.test("challenges: invalid and unknown runs do not pass", () => {
 Deno.test("challenges: the table aligns the figures and marks absent ones", () => {
   const ok = { valid: true, explanation: [] };
   const text = table([
-    judge(echo, { ...ok, operations: 15, msgsPerOp: 0, median: 0.52 }, 3.4),
-    judge(
+    gradeChallenge(
+      echo,
+      { ...ok, operations: 15, msgsPerOp: 0, median: 0.52 },
+      3.4,
+    ),
+    gradeChallenge(
       efficient,
       { ...ok, operations: 998, msgsPerOp: 2.789, median: 112.6, max: 240 },
       21,
     ),
-    judge(efficient, { ...frugal, valid: false, operations: 10 }, 21),
+    gradeChallenge(efficient, { ...frugal, valid: false, operations: 10 }, 21),
   ]);
   assertSnapshot(import.meta.url, "cli_challenges/table", text);
 });
@@ -327,20 +331,24 @@ Deno.test("challenges: notes are printed for every verdict", () => {
   const notes = ["FIRST NOTE", "SECOND NOTE"];
   for (const valid of [true, false, "unknown"] as const) {
     const text = explain(
-      judge(echo, { valid, explanation: [], notes }, 1),
+      gradeChallenge(echo, { valid, explanation: [], notes }, 1),
       false,
     );
     for (const note of notes) assert.ok(text.includes(note), text);
   }
   assert.equal(
-    explain(judge(echo, { valid: true, explanation: [] }, 1), false),
+    explain(gradeChallenge(echo, { valid: true, explanation: [] }, 1), false),
     "",
   );
 });
 
 Deno.test("challenges: an invalid run lists failed operations only with --verbose", () => {
   const failures = ["FAILED OPERATIONS"];
-  const line = judge(echo, { valid: false, explanation: ["why"], failures }, 1);
+  const line = gradeChallenge(echo, {
+    valid: false,
+    explanation: ["why"],
+    failures,
+  }, 1);
   assert.ok(!explain(line, false).includes(failures[0]));
   assert.ok(explain(line, true).includes(failures[0]));
 });

@@ -29,7 +29,7 @@ export {
   type Simulation,
   type SimulationSettings,
 } from "../run/simulation.ts";
-export { judgeAgain } from "../run/verdict.ts";
+export { reevaluateRun } from "../run/verdict.ts";
 export { withoutGoSignals } from "../wasi/go_signals.ts";
 export { MAX_PAGES_PER_MODULE } from "../wasi/memory_limit.ts";
 export { canSuspend } from "../wasi/wasi.ts";

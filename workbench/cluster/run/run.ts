@@ -30,7 +30,7 @@ import {
   type SimulationSettings,
 } from "./simulation.ts";
 import { type TestResult } from "./test_result.ts";
-import { judge } from "./verdict.ts";
+import { evaluateRun } from "./verdict.ts";
 
 /** The destinations of everything that a run of real processes produces. */
 export interface ProcessRunSettings {
@@ -78,7 +78,7 @@ export async function runProcesses(
       }, events),
   }, signal);
   scheduler.stop();
-  const result = judge(options, outcome, storePath);
+  const result = evaluateRun(options, outcome, storePath);
   return { result, history: outcome.history };
 }
 

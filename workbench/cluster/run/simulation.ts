@@ -23,7 +23,7 @@ import {
   type ExplorationReport,
 } from "./schedule/explorer.ts";
 import { ScheduleDriver } from "./schedule/schedule_driver.ts";
-import { judge } from "./verdict.ts";
+import { evaluateRun } from "./verdict.ts";
 import {
   boundOf,
   nodeArguments,
@@ -139,7 +139,7 @@ export async function simulateLoaded(
   const outcome = await runCluster(workload, options, program, settings);
   const { journal, history, mainOperations, faults, skippedFaultNotes } =
     outcome;
-  const result = judge(options, outcome, storePath);
+  const result = evaluateRun(options, outcome, storePath);
   const scanner = new LogScanner();
   for (const trace of await uncaught?.(result) ?? []) {
     scanner.add(mapPaths(trace));

@@ -35,7 +35,7 @@ import { noFaultNotes, stopNotes } from "./verdict/notes.ts";
 import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
 
 /** Returns the verdict on a run that has just ended. */
-export function judge(
+export function evaluateRun(
   options: RunOptions,
   outcome: Outcome,
   storePath: string,
@@ -107,7 +107,7 @@ export function judge(
  *
  * @param neverOk the types of operation that are not expected to succeed
  */
-export function judgeAgain(
+export function reevaluateRun(
   { options, result }: { options: RunOptions; result: TestResult },
   history: History,
   checked: CheckResult,

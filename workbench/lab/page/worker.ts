@@ -150,7 +150,7 @@ export class Runner {
     current.time = answer.time;
     if (answer.kind === "next") current.last = answer;
     else current.options.progressed?.(answer.time);
-    if (answer.kind === "judging") clearTimeout(this.#timer);
+    if (answer.kind === "checking") clearTimeout(this.#timer);
     else this.#resetTimer();
   }
 

@@ -128,7 +128,7 @@ export type Answer =
    * The run has ended and its history is being checked, so the page's timeout
    * for detecting a hung program no longer applies.
    */
-  | { readonly id: number; readonly kind: "judging"; readonly time: number }
+  | { readonly id: number; readonly kind: "checking"; readonly time: number }
   /**
    * A message is about to be delivered to a node. See {@linkcode Job.reportDeliveriesFrom}.
    */

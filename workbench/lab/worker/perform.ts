@@ -37,7 +37,7 @@ export interface Listener {
   /** Called periodically with the virtual time, in ms. */
   progressed(time: number): void;
   /** Called when the run has ended and checking begins. */
-  judging(time: number): void;
+  checking(time: number): void;
   /**
    * Called before a message is delivered to a node. `what` is the message's
    * text.
@@ -122,7 +122,7 @@ async function performOnce(
       keepJournal: want === "trace",
       onMessage,
       onLogRecord: document?.onLogRecord,
-      onEnd: () => listener.judging(time),
+      onEnd: () => listener.checking(time),
       onEvent: () => storm.check(),
       onNodeRun: (node, now) => log.enter(node, now),
       betweenEvents: log.betweenEvents,

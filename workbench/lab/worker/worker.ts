@@ -20,7 +20,7 @@ addEventListener("message", async ({ data }: MessageEvent<Request>) => {
   try {
     const outcome = await perform(job, {
       progressed: (time) => post({ id, kind: "progress", time }),
-      judging: (time) => post({ id, kind: "judging", time }),
+      checking: (time) => post({ id, kind: "checking", time }),
       delivering: (time, node, what) =>
         post({ id, kind: "next", time, node, what }),
     });

@@ -222,7 +222,7 @@ export const longFork: Workload = {
   },
 };
 
-/** Gives each process its own register, because the model judges sessions. */
+/** Gives each process its own register, because the model checks sessions. */
 export const causalRegister: Workload = {
   allowsKeys: false,
   create({ random, fresh }) {

@@ -36,7 +36,7 @@ import {
   type ChallengeResult,
   faults,
   formatTargets,
-  judge,
+  gradeChallenge,
   type Line,
   table,
 } from "./table.ts";
@@ -175,7 +175,7 @@ async function runAll(request: Request, signal: AbortSignal): Promise<Line[]> {
       const summary = await run(challenge, request, signal);
       if (signal.aborted) break;
       const seconds = (performance.now() - began) / 1000;
-      const line = judge(challenge, summary, seconds);
+      const line = gradeChallenge(challenge, summary, seconds);
       lines.set(challenge, line);
       progress.end(line);
     }

@@ -44,7 +44,7 @@ export interface Line extends ChallengeResult {
  * Decides whether a run passed, based on its validity and on fly.io's
  * performance targets.
  */
-export function judge(
+export function gradeChallenge(
   challenge: Challenge,
   result: ChallengeResult,
   seconds: number,

@@ -50,9 +50,9 @@ import { type TestResult } from "@glomers/cluster";
 import { RunError } from "@glomers/cluster/errors";
 import { Store } from "@glomers/store";
 import {
-  type Judge,
-  judgePrepared,
-  judgeStandard,
+  type Checker,
+  checkPrepared,
+  checkStandard,
   type ModelOptions,
   prepare,
   type Prepared,
@@ -144,11 +144,12 @@ async function checkOne(
   return checked.verdict.valid;
 }
 
-const titleOf = ({ source, judge }: Checked) => `${source.name}: ${judge.name}`;
+const titleOf = ({ source, checker }: Checked) =>
+  `${source.name}: ${checker.name}`;
 
 /** Returns the object that `--json` prints for one history. */
 export function summaryOf(
-  { source, judge, own, verdict }: Checked,
+  { source, checker, own, verdict }: Checked,
   stored: StoredPaths | undefined,
 ): Summary {
   const { valid, checked, explanation, notes, operations } = verdict;
@@ -160,7 +161,7 @@ export function summaryOf(
     stories: verdict.stories && verdict.findings.map(findingToJson),
     history: source.name,
     format: source.format,
-    model: judge.name,
+    model: checker.name,
     options: own,
     operations,
     outcomes: verdict.outcomes,
@@ -242,7 +243,7 @@ interface Origin extends Omit<Source, "contents"> {
 /** A history that has been read and normalized, but not yet checked. */
 interface Loaded {
   readonly source: Origin;
-  readonly judge: Judge;
+  readonly checker: Checker;
   readonly prepared: Prepared;
   /** The files, if several were merged. */
   readonly parts: readonly FilePart[] | undefined;
@@ -255,7 +256,7 @@ interface Loaded {
 /** A checked history, together with its model and verdict. */
 interface Checked {
   readonly source: Origin;
-  readonly judge: Judge;
+  readonly checker: Checker;
   readonly own: ModelOptions;
   /** The normalized history. */
   readonly history: History | CompactHistory;
@@ -298,25 +299,26 @@ async function load(
   const { contents, ...rest } = source;
   const origin = { ...rest, format: contents.format?.name };
   const notes: string[] = [];
-  const judge = options.judge ?? await chooseModel(source, notes);
-  showActivity(`checking ${source.name} against ${judge.name}`);
+  const checker = options.checker ?? await chooseModel(source, notes);
+  showActivity(`checking ${source.name} against ${checker.name}`);
   const requested = {
-    options: requestedOptions(source, judge, options, notes),
+    options: requestedOptions(source, checker, options, notes),
     isExplicit: options.has(MODELS),
   };
   const { standard } = contents;
-  const compact = standard && judgeStandard(standard, judge, requested.options);
+  const compact = standard &&
+    checkStandard(standard, checker, requested.options);
   if (standard !== undefined && compact !== undefined) {
     const { history, options: own, result } = compact;
     notes.unshift(...compact.notes);
     const verdict = verdictOn(history, result, notes, standard.hasTimes);
-    return { source: origin, judge, own, history, verdict };
+    return { source: origin, checker, own, history, verdict };
   }
   const { recording } = contents;
   return {
     source: origin,
-    judge,
-    prepared: source.explaining(() => prepare(recording, judge, requested)),
+    checker,
+    prepared: source.explaining(() => prepare(recording, checker, requested)),
     parts: recording.file.parts,
     notes,
     hasRealTime: recording.hasRealTime,
@@ -325,21 +327,23 @@ async function load(
 }
 
 async function checkLoaded(loaded: Loaded): Promise<Checked> {
-  const { source, judge, prepared, hasRealTime, hasTimestamps } = loaded;
+  const { source, checker, prepared, hasRealTime, hasTimestamps } = loaded;
   const { run } = source;
-  const judgment = source.explaining(() => judgePrepared(prepared, judge));
-  const { history, options: own, result: checked } = judgment;
-  const notes = [...judgment.notes, ...loaded.notes].map((note) =>
+  const checkedHistory = source.explaining(() =>
+    checkPrepared(prepared, checker)
+  );
+  const { history, options: own, result: checked } = checkedHistory;
+  const notes = [...checkedHistory.notes, ...loaded.notes].map((note) =>
     withFileLines(note, loaded.parts)
   );
   if (checked.valid === true && hasRealTime) {
-    notes.unshift(...realTimeNotes(history, judge, own));
+    notes.unshift(...realTimeNotes(history, checker, own));
   }
-  const again = run?.result && (await loadRunVerdict()).judgeAgain(
+  const again = run?.result && (await loadRunVerdict()).reevaluateRun(
     { options: run.options, result: run.result },
     history,
     checked,
-    judge.neverOk?.(own),
+    checker.neverOk?.(own),
   );
   const verdict = verdictOn(
     history,
@@ -351,7 +355,7 @@ async function checkLoaded(loaded: Loaded): Promise<Checked> {
   const { valid, findings } = again ?? verdict;
   return {
     source,
-    judge,
+    checker,
     own,
     history,
     again,
@@ -367,7 +371,7 @@ const loadRunVerdict = () => import("@glomers/cluster/simulation");
  */
 function requestedOptions(
   source: Source,
-  judge: Judge,
+  checker: Checker,
   options: CheckOptions,
   notes: string[],
 ): ModelOptions {
@@ -377,7 +381,7 @@ function requestedOptions(
   const isExplicit = options.has(MODELS);
   const known = run?.options.own ??
     (models === undefined ? {} : { consistencyModels: list(models) });
-  const modelOptions = options.valuesFor(judge, known);
+  const modelOptions = options.valuesFor(checker, known);
   if (models !== undefined && !isExplicit) {
     notes.push(
       `The history is checked against ${models}, as the original run specified.`,
@@ -392,13 +396,13 @@ const MODELS = "consistency-models";
  * Stores the history and its results, and queues an HTML report to be written.
  */
 function storeChecked(
-  { source, judge, own, history, verdict, again }: Checked,
+  { source, checker, own, history, verdict, again }: Checked,
   { noReport }: CheckOptions,
   pages: ReportQueue,
 ): StoredPaths {
   const { run, setup } = source;
   showActivity(`storing the results of ${source.name}`);
-  const store = Store.make(judge.name);
+  const store = Store.make(checker.name);
   if (run !== undefined && again !== undefined) {
     store.keep(run.options, again, history);
   } else {
@@ -407,7 +411,7 @@ function storeChecked(
     const { nodes: nodeIds = [], concurrency } = setup ?? {};
     const origin = { file: source.name, fileFormat: source.format };
     store.write(
-      { workload: judge.name, own, ...origin, nodeIds, concurrency },
+      { workload: checker.name, own, ...origin, nodeIds, concurrency },
       { ...rest, workload: toStoredResult(checked), anomalies, evidence },
       history,
     );
@@ -436,7 +440,7 @@ const isTimed = ({ hasRealTime, timeline }: Recording) =>
  * test run.
  */
 function formatChecked(
-  { source, judge, own, verdict }: Checked,
+  { source, checker, own, verdict }: Checked,
   { asMaelstrom, verbose }: CheckOptions,
   { folder, page }: StoredPaths,
 ): string {
@@ -447,7 +451,7 @@ function formatChecked(
   );
   const rows = [
     ...row("history", `${source.name}, ${source.format}`),
-    ...row("checked", [judge.name, ...requested].join(", ")),
+    ...row("checked", [checker.name, ...requested].join(", ")),
     ...row("operations", formatOutcomes(outcomes)),
     ...isDetailed ? row("latency", formatQuantiles(latencies)) : [],
     ...isDetailed || page === undefined ? row("results", folder) : [],
@@ -467,7 +471,7 @@ function formatChecked(
  * checked.
  */
 function formatLine(
-  { source, judge, verdict }: Checked,
+  { source, checker, verdict }: Checked,
   stored: StoredPaths | undefined,
 ): string {
   const { valid, checked, outcomes } = verdict;
@@ -475,7 +479,9 @@ function formatLine(
   return [
     `${verdictName(valid).padEnd(11)} ${source.name}`,
     `  ${
-      [judge.name, formatOutcomes(outcomes, "operations"), ...kinds].join(", ")
+      [checker.name, formatOutcomes(outcomes, "operations"), ...kinds].join(
+        ", ",
+      )
     }`,
     ...stored === undefined ? [] : [`  ${stored.page ?? stored.folder}`],
   ].join("");

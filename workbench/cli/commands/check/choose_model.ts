@@ -7,10 +7,10 @@ import { fold } from "@glomers/checkers/files";
 import { HistoryError } from "@glomers/checkers/encoding";
 import {
   asFlags,
+  type Checker,
+  checkers,
   eventsOf,
   guessModel,
-  type Judge,
-  judges,
   namesOf,
   normalizeFor,
   type Recording,
@@ -20,7 +20,7 @@ import { NEMESIS } from "@glomers/checkers/history";
 import { isModulePath } from "@glomers/cluster/options";
 import { workloadNamed } from "./options.ts";
 import { type Source } from "./source.ts";
-import { judgeNamed } from "./workload_models.ts";
+import { checkerNamed } from "./workload_models.ts";
 
 /**
  * The maximum number of operation types (functions, in Jepsen's terms) that an
@@ -39,9 +39,9 @@ const MAX_LISTED = 8;
 export async function chooseModel(
   source: Source,
   notes: string[],
-): Promise<Judge> {
-  const judge = await findModel(source, notes);
-  if (judge !== undefined) return judge;
+): Promise<Checker> {
+  const checker = await findModel(source, notes);
+  if (checker !== undefined) return checker;
   return source.explaining(() => {
     throw new HistoryError(whyNoModel(source));
   });
@@ -51,7 +51,7 @@ export async function chooseModel(
 export async function findModel(
   { contents, run, setup, explaining }: Source,
   notes: string[],
-): Promise<Judge | undefined> {
+): Promise<Checker | undefined> {
   if (run !== undefined) {
     const { workload } = run.options;
     if (isModulePath(workload)) {
@@ -63,7 +63,7 @@ export async function findModel(
     return workloadNamed(workload);
   }
   const stated = contents.format?.model ?? setup?.workload;
-  const found = stated === undefined ? undefined : judgeNamed(stated);
+  const found = stated === undefined ? undefined : checkerNamed(stated);
   const { standard } = contents;
   const isStrict = !standard && contents.recording.interpretation.strict;
   if (found !== undefined || isStrict) return found;
@@ -73,7 +73,7 @@ export async function findModel(
   );
   const guessed = guess === undefined
     ? onlyFittingModel(contents.recording)
-    : judgeNamed(guess);
+    : checkerNamed(guess);
   if (guessed === undefined) return undefined;
   notes.push(
     `The operations look like those of ${guessed.name}. If that is wrong, specify ` +
@@ -89,9 +89,9 @@ const functionsOf = ({ operations }: Recording): string[] => [
 ];
 
 /** Returns the models that have every function of a history. */
-function modelsWithFunctions(recording: Recording): Judge[] {
+function modelsWithFunctions(recording: Recording): Checker[] {
   const functions = functionsOf(recording);
-  return judges.filter(({ schema }) => {
+  return checkers.filter(({ schema }) => {
     if (typeof schema === "string") return false;
     const known = namesOf(schema);
     return functions.length > 0 && functions.every((f) => known.has(fold(f)));
@@ -102,18 +102,18 @@ function modelsWithFunctions(recording: Recording): Judge[] {
  * Returns the model that has a history's functions, unless another one also has
  * them and accepts the shapes of their values.
  */
-function onlyFittingModel(recording: Recording): Judge | undefined {
+function onlyFittingModel(recording: Recording): Checker | undefined {
   const candidates = modelsWithFunctions(recording);
   const fitting = candidates.length === 1
     ? candidates
-    : candidates.filter((judge) => accepts(judge, recording));
+    : candidates.filter((checker) => accepts(checker, recording));
   return fitting.length === 1 ? fitting[0] : undefined;
 }
 
 /** A refusal that a `--map` entry could resolve does not rule out a model. */
-function accepts(judge: Judge, recording: Recording): boolean {
+function accepts(checker: Checker, recording: Recording): boolean {
   try {
-    normalizeFor(recording, judge);
+    normalizeFor(recording, checker);
     return true;
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;

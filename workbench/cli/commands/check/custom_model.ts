@@ -6,13 +6,13 @@
  * @module
  */
 import { pathToFileURL } from "node:url";
-import { type Judge, looksKeyed } from "@glomers/checkers/pipeline";
+import { type Checker, looksKeyed } from "@glomers/checkers/pipeline";
 import { checkLinearizability, type Model } from "@glomers/checkers/workloads";
 import { RunError } from "@glomers/cluster/errors";
 import { Choices, objectsWith } from "@glomers/cluster/options";
 
 /** The models that `--model` has loaded from files. */
-export const customModels = new Choices<Judge, Model<unknown>>({}, {
+export const customModels = new Choices<Checker, Model<unknown>>({}, {
   flag: "model",
   kind: "model",
   example: "`export default { name, init, step(state, call) }`, see " +
@@ -30,7 +30,7 @@ export const customModels = new Choices<Judge, Model<unknown>>({}, {
 /**
  * Creates a linearizability checker for a model that was loaded from a file.
  */
-function linearizabilityCheck(model: Model<unknown>, path: string): Judge {
+function linearizabilityCheck(model: Model<unknown>, path: string): Checker {
   const hasPartition = model.partition !== undefined;
   return {
     name: model.name,

@@ -35,16 +35,16 @@ export async function dryRun(options: CheckOptions): Promise<number> {
     const source = await readSource(paths, options);
     const { recording } = source.contents;
     const notes: string[] = [];
-    const judge = options.judge ?? await findModel(source, notes);
-    if (judge === undefined) {
+    const checker = options.checker ?? await findModel(source, notes);
+    if (checker === undefined) {
       notes.push(`No model was applied: ${whyNoModel(source)}`);
     }
     const normalized = source.explaining(
-      () => judge ? normalizeFor(recording, judge) : eventsOf(recording),
+      () => checker ? normalizeFor(recording, checker) : eventsOf(recording),
     );
     const inspection = {
       history: source.name,
-      model: judge?.name,
+      model: checker?.name,
       ...inspectionOf(recording, normalized),
       notes: [...normalized.notes, ...notes].map((note) =>
         withFileLines(note, recording.file.parts)

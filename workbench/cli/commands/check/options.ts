@@ -17,8 +17,8 @@ import { resolve } from "node:path";
 import { Arguments, type Command } from "@glomers/flags/command";
 import { formats, textLines } from "@glomers/checkers/files";
 import {
-  type Judge,
-  judges,
+  type Checker,
+  checkers,
   knownModel,
   Mapping,
   type ModelOptions,
@@ -33,7 +33,11 @@ import {
 } from "@glomers/cluster/options";
 import { workloadSpecs } from "@glomers/cluster/workloads";
 import { customModels } from "./custom_model.ts";
-import { judgeNamed, judgeOfWorkload, modelNames } from "./workload_models.ts";
+import {
+  checkerNamed,
+  checkerOfWorkload,
+  modelNames,
+} from "./workload_models.ts";
 
 const mapFlag: Flag<readonly string[]> = {
   value: "ENTRY",
@@ -118,7 +122,7 @@ export interface CheckOptions extends ReportOptions {
    */
   readonly names: readonly string[];
   /** The model to check against, or undefined to infer it from the history. */
-  readonly judge: Judge | undefined;
+  readonly checker: Checker | undefined;
   readonly format: string | undefined;
   /** The entries of `--map`. */
   readonly map: readonly string[];
@@ -141,18 +145,18 @@ export interface CheckOptions extends ReportOptions {
    * @throws {UsageError} if the command line includes a flag that only other
    * models accept
    */
-  valuesFor(judge: Judge, known?: ModelOptions): ModelOptions;
+  valuesFor(checker: Checker, known?: ModelOptions): ModelOptions;
 }
 
 /** The model-specific flags, by name. */
 export const modelFlags: Flags = Object.assign(
   {},
-  ...judges.map(({ flags }) => flags ?? {}),
+  ...checkers.map(({ flags }) => flags ?? {}),
 );
 
 /** Lists the models that accept a flag. */
 export const ownersOf = (flag: string): string =>
-  judges.filter(({ flags = {} }) => Object.hasOwn(flags, flag))
+  checkers.filter(({ flags = {} }) => Object.hasOwn(flags, flag))
     .map(({ name }) => name).join(", ");
 
 /**
@@ -187,14 +191,14 @@ export function parseCheckOptions(args: readonly string[]): CheckOptions {
   if (workload !== undefined && model !== undefined) {
     throw new UsageError("-w and --model cannot be used together; choose one");
   }
-  const judge = workload !== undefined
+  const checker = workload !== undefined
     ? workloadNamed(workload)
     : model !== undefined
     ? modelNamed(model)
     : undefined;
   const given = new Arguments(args, {
     ...checkSyntax,
-    hidden: { ...modelFlags, ...judge?.flags },
+    hidden: { ...modelFlags, ...checker?.flags },
   });
   const { format, ...output } = given.values(checkFlags);
   if (given.words.length === 0) {
@@ -202,16 +206,16 @@ export function parseCheckOptions(args: readonly string[]): CheckOptions {
       "check requires history files or run folders, or - to read stdin",
     );
   }
-  if (judge !== undefined) refuseForeignFlags(given, judge);
+  if (checker !== undefined) refuseForeignFlags(given, checker);
   return {
     names: given.words,
-    judge,
+    checker,
     format,
     ...output,
     has: (flag) => given.has(flag),
-    valuesFor(judge, known = {}) {
-      refuseForeignFlags(given, judge);
-      const { flags = {} } = judge;
+    valuesFor(checker, known = {}) {
+      refuseForeignFlags(given, checker);
+      const { flags = {} } = checker;
       const asked = Object.entries(flags).filter(([name]) => given.has(name));
       return {
         ...given.values(flags),
@@ -228,7 +232,7 @@ export function parseCheckOptions(args: readonly string[]): CheckOptions {
  */
 function refuseForeignFlags(
   given: Arguments,
-  { name, flags = {} }: Judge,
+  { name, flags = {} }: Checker,
 ): void {
   const foreign = Object.keys(modelFlags).find((flag) =>
     given.has(flag) && !Object.hasOwn(flags, flag)
@@ -248,8 +252,8 @@ function refuseForeignFlags(
  *
  * @throws {UsageError} if the workload does not exist
  */
-export function workloadNamed(name: string): Judge {
-  const found = judgeOfWorkload(isModulePath(name) ? resolve(name) : name);
+export function workloadNamed(name: string): Checker {
+  const found = checkerOfWorkload(isModulePath(name) ? resolve(name) : name);
   if (found !== undefined) return found;
   throw new UsageError(
     `unknown workload ${name}; use one of ` +
@@ -262,10 +266,10 @@ export function workloadNamed(name: string): Judge {
 }
 
 /** @throws {UsageError} if the model does not exist */
-function modelNamed(name: string): Judge {
+function modelNamed(name: string): Checker {
   const found = isModulePath(name)
     ? customModels.find(resolve(name))
-    : judgeNamed(name);
+    : checkerNamed(name);
   if (found !== undefined) return found;
   throw new UsageError(
     `unknown model ${name}; use one of ${modelNames().join(", ")}, or ` +

@@ -5,7 +5,7 @@
  * @module
  */
 import { type History } from "@glomers/checkers/history";
-import { type Judge, type ModelOptions } from "@glomers/checkers/pipeline";
+import { type Checker, type ModelOptions } from "@glomers/checkers/pipeline";
 import { plain } from "@glomers/checkers/findings";
 
 /**
@@ -22,11 +22,11 @@ const STRICT = "strict-serializable";
  */
 export function realTimeNotes(
   history: History,
-  judge: Judge,
+  checker: Checker,
   options: ModelOptions,
 ): string[] {
   const { consistencyModels: models } = options;
-  if (!Array.isArray(models) || judge.needsRealTime?.(options) !== false) {
+  if (!Array.isArray(models) || checker.needsRealTime?.(options) !== false) {
     return [];
   }
   const allowed =
@@ -34,7 +34,7 @@ export function realTimeNotes(
     "so a transaction may be ordered before one that ended before it began.";
   const flag = `--consistency-models ${STRICT}`;
   if (history.length > MAX_EVENTS) return [`${allowed} ${flag} forbids that.`];
-  const { stories = [] } = judge.check(history, {
+  const { stories = [] } = checker.check(history, {
     ...options,
     consistencyModels: [STRICT],
   });

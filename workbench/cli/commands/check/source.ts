@@ -25,10 +25,10 @@ import { calledAs } from "@glomers/flags/command";
 import { loadConverter } from "./converter.ts";
 import { counted } from "@glomers/checkers/findings";
 import {
+  type Checker,
   eventsOf,
   interpret,
   type Interpretation,
-  type Judge,
   readStandard,
   type Recording,
   type StandardHistory,
@@ -81,7 +81,7 @@ export interface SourceOptions extends Interpretation {
   /** The name of a format, or undefined to detect it. */
   readonly format: string | undefined;
   /** The model, if it is known before the file is read. */
-  readonly judge?: Judge | undefined;
+  readonly checker?: Checker | undefined;
   /** The path of a converter. */
   readonly convert?: string | undefined;
 }
@@ -187,10 +187,10 @@ async function readFiles(
   paths: readonly string[],
   options: SourceOptions,
 ): Promise<Source> {
-  const { format, judge, map, strict, isVerbatim, convert } = options;
+  const { format, checker, map, strict, isVerbatim, convert } = options;
   const mayBeStandard = map.length === 0 && !strict && !isVerbatim &&
     convert === undefined && paths.length === 1 &&
-    (judge === undefined || judge.checkCompact !== undefined);
+    (checker === undefined || checker.checkCompact !== undefined);
   const file: Parsed = mayBeStandard
     ? await parsing(paths[0], (chunks) => readStandard(chunks, format))
     : await readGeneral(paths, options);

@@ -4,7 +4,7 @@
  * @module
  */
 import { formatFlagRows, formatHelpRow } from "@glomers/flags/command";
-import { judges } from "@glomers/checkers/pipeline";
+import { checkers } from "@glomers/checkers/pipeline";
 import { modelFlags, ownersOf } from "./options.ts";
 
 /** Formats the models and their flags for the help. */
@@ -15,7 +15,7 @@ export function usageOfModels(): string {
   return [
     "Models:",
     "",
-    ...judges.map(({ name, about }) => formatHelpRow(`  ${name}`, about)),
+    ...checkers.map(({ name, about }) => formatHelpRow(`  ${name}`, about)),
     "",
     "Flags of models:",
     "",

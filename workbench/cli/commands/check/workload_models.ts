@@ -11,8 +11,8 @@ import {
 } from "@glomers/cluster/workloads";
 import {
   casRegisterSchema,
-  type Judge,
-  judges,
+  type Checker,
+  checkers,
   knownModel,
   listAppendSchema,
   rwRegisterSchema,
@@ -20,9 +20,9 @@ import {
 } from "@glomers/checkers/pipeline";
 
 /** Returns the checks of a workload, given its name or file. */
-export function judgeOfWorkload(name: string): Judge | undefined {
+export function checkerOfWorkload(name: string): Checker | undefined {
   const found = knownWorkload(name);
-  return found && judgeOf(found);
+  return found && checkerOf(found);
 }
 
 /**
@@ -39,24 +39,24 @@ const schemaOf: Readonly<Record<string, Schema>> = {
  * Returns the checks for an external history, given the name of a model or
  * workload.
  */
-export function judgeNamed(name: string): Judge | undefined {
+export function checkerNamed(name: string): Checker | undefined {
   const known = knownModel(name);
   if (known !== undefined) return known;
-  const judge = judgeOfWorkload(name);
+  const checker = checkerOfWorkload(name);
   const schema = Object.hasOwn(schemaOf, name) ? schemaOf[name] : undefined;
-  return judge && schema ? { ...judge, schema } : judge;
+  return checker && schema ? { ...checker, schema } : checker;
 }
 
 /** Returns the names of all models and workloads, without aliases. */
 export const modelNames = (): string[] => [
   ...new Set([
-    ...judges.map(({ name }) => name),
+    ...checkers.map(({ name }) => name),
     ...Object.keys(workloadSpecs),
   ]),
 ];
 
 /** Wraps a workload's checker as a model. */
-function judgeOf(workload: Workload): Judge {
+function checkerOf(workload: Workload): Checker {
   const { name, checked, flags = {} } = workload;
   const specFor = (own: Readonly<Record<string, unknown>>) =>
     workload.create({

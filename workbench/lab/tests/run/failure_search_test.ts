@@ -41,7 +41,7 @@ const unknown: Verdict = { ...valid, valid: "unknown", kinds: ["empty"] };
 const numberOf = ({ seed }: SimulatedRun) => Number(seed.split("/").at(-1));
 
 /**
- * A pool whose runs finish immediately if it has a `judge`, or else when the
+ * A pool whose runs finish immediately if it has a `verdictFor`, or else when the
  * test resolves them.
  */
 class FakePool implements SeedRunnerPool {
@@ -51,20 +51,20 @@ class FakePool implements SeedRunnerPool {
   readonly waiting = new Map<number, (verdict: Verdict) => void>();
   isClosed = false;
 
-  constructor(private readonly judge?: (job: SeedJob) => Verdict) {}
+  constructor(private readonly verdictFor?: (job: SeedJob) => Verdict) {}
 
   run(job: SeedJob): Promise<Verdict> {
     this.jobs.push(job);
     const { promise, resolve, reject } = Promise.withResolvers<Verdict>();
     this.#ends.push(() => reject(new Error("closed")));
-    if (this.judge === undefined) {
+    if (this.verdictFor === undefined) {
       this.waiting.set(numberOf(job.run), (verdict) => {
         this.waiting.delete(numberOf(job.run));
         resolve(verdict);
       });
     } else {
       try {
-        resolve(this.judge(job));
+        resolve(this.verdictFor(job));
       } catch (error) {
         reject(error);
       }

@@ -153,9 +153,9 @@ Deno.test("fuzzer: a seed selects the same runs for any number of workers", asyn
 });
 
 /** A runner whose verdicts depend on the number in the seed. */
-const scripted = (judge: (number: number) => Promise<Verdict>) => ({
+const scripted = (verdictFor: (number: number) => Promise<Verdict>) => ({
   size: 4,
-  run: ({ run }: SeedJob) => judge(Number(run.seed.split("/").at(-1))),
+  run: ({ run }: SeedJob) => verdictFor(Number(run.seed.split("/").at(-1))),
 });
 const valid: Verdict = { ...abortedVerdict(""), valid: true };
 

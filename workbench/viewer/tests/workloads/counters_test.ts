@@ -99,7 +99,7 @@ function counterRun(
   };
 }
 
-const judged = (run: RunDocument) =>
+const readVerdicts = (run: RunDocument) =>
   readsOfSums(run).map(({ sum, lowest, highest, verdict }) => [
     sum,
     lowest,
@@ -115,7 +115,7 @@ Deno.test("sums: concurrent adds of either sign widen the possible range", () =>
     ["read", 1, 4, 5],
     ["read", 9, 6, 7],
   );
-  assert.deepEqual(judged(run), [
+  assert.deepEqual(readVerdicts(run), [
     [1, 1, 8, "possible"],
     [9, 1, 8, "wrong"],
   ]);
@@ -127,7 +127,7 @@ Deno.test("sums: a read that misses an acknowledged add is stale, or wrong if it
     ["read", 0, 2, 3],
     ["read", 0, 4, 5, "final"],
   );
-  assert.deepEqual(judged(run), [
+  assert.deepEqual(readVerdicts(run), [
     [0, 5, 5, "behind"],
     [0, 5, 5, "wrong"],
   ]);
@@ -142,7 +142,7 @@ Deno.test("sums: failed adds never count, and indeterminate adds may count", () 
     ["read", 5, 6, 7, "final"],
     ["read", null, 8, 9],
   );
-  assert.deepEqual(judged(run), [
+  assert.deepEqual(readVerdicts(run), [
     [3, 0, 3, "possible"],
     [5, 0, 3, "wrong"],
     [undefined, 0, 3, "wrong"],

@@ -10,12 +10,12 @@ import { canonicalJson } from "../util/json.ts";
 import { byKey, looksKeyed } from "../util/keyed.ts";
 import { valueOf } from "../linearizability/calls.ts";
 import { fenceIn } from "../linearizability/models/mutex.ts";
-import { type Doubt } from "../normalize/assumptions.ts";
+import { type Ambiguity } from "../normalize/assumptions.ts";
 import { asFlags } from "../normalize/mapping.ts";
 import { type CheckResult, combine } from "../result.ts";
 import { keyOf, setElements } from "../sets/set_elements.ts";
 import { counted, eventName } from "../findings/words.ts";
-import { type Judge } from "./definition.ts";
+import { type Checker } from "./definition.ts";
 import { unknownResult } from "./unknown_result.ts";
 
 /** A kind of operation that a checker skips. */
@@ -34,13 +34,13 @@ export interface Gap {
  * any operation.
  */
 export function withGaps<F extends Flags>(
-  judge: Judge<F>,
+  checker: Checker<F>,
   ...gaps: readonly Gap[]
-): Judge<F> {
+): Checker<F> {
   return {
-    ...judge,
+    ...checker,
     check(history, options) {
-      const result = judge.check(history, options);
+      const result = checker.check(history, options);
       if (result.valid !== true) return result;
       for (const gap of gaps) {
         const skipped = gap.find(history);
@@ -48,7 +48,7 @@ export function withGaps<F extends Flags>(
         const headline = `${
           counted(skipped.length, "completed operation")
         } could not be judged`;
-        const text = `${judge.name}: ${headline}. The first is ` +
+        const text = `${checker.name}: ${headline}. The first is ` +
           `${eventName(skipped[0])}, which ${gap.reason}.`;
         const unknown = unknownResult("unjudged-operation", headline, text, [
           skipped[0].index,
@@ -61,7 +61,7 @@ export function withGaps<F extends Flags>(
 }
 
 /** Returns the verdict for results or errors that the model cannot check. */
-export function uncheckedResult(unchecked: readonly Doubt[]): CheckResult {
+export function uncheckedResult(unchecked: readonly Ambiguity[]): CheckResult {
   const flags = asFlags(...unchecked.map(({ entry }) => entry));
   return unknownResult(
     "unjudged-operation",

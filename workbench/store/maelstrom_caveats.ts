@@ -40,7 +40,7 @@ export class UnreadNodes {
   }
 
   /** One sentence for each node whose output Maelstrom no longer read. */
-  get doubts(): string[] {
+  get caveats(): string[] {
     return [...this.#destinations].map(([node, dest]) =>
       `Maelstrom stopped reading the output of ${node}, which sent a message ` +
       `to ${dest} that Maelstrom rejected ("Invalid dest"). The node appeared ` +

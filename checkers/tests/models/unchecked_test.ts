@@ -1,5 +1,5 @@
 /**
- * Tests that the verdict is unknown if a completed operation cannot be judged.
+ * Tests that the verdict is unknown if a completed operation cannot be checked.
  */
 import assert from "node:assert/strict";
 import { check, type Validity } from "../../mod.ts";
