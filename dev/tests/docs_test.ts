@@ -33,6 +33,7 @@ import { parseMutantsOptions } from "../tools/mutants.ts";
 import { parseScenariosOptions } from "../tools/scenarios.ts";
 import { parseSoakOptions } from "../tools/soak.ts";
 import { acceptedNames, Arguments } from "@glomers/flags/command";
+import { TRIES_ALL } from "@glomers/test-support";
 import { allSyntaxes } from "./command_syntaxes.ts";
 import { workloadFlags } from "@glomers/cluster/options";
 import { createServices } from "@glomers/cluster/simulation";
