@@ -98,7 +98,7 @@ export interface RunOptions {
   /**
    * Scripted faults, which are injected in addition to those of the nemeses.
    */
-  readonly scriptOfFaults: FaultScript | undefined;
+  readonly faultScript: FaultScript | undefined;
   /**
    * The steps of a schedule, which replace the random requests and latencies.
    * See `schedule_steps.ts`.
@@ -136,4 +136,16 @@ export function nodeEnvironment(
     const separator = entry.indexOf("=");
     return [entry.slice(0, separator), entry.slice(separator + 1)];
   }));
+}
+
+/**
+ * Returns options with the field names that all releases use in stored runs and
+ * in the result files of shards.
+ */
+export function withStoredNames(options: object): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(options).map((
+      [name, value],
+    ) => [name === "faultScript" ? "scriptOfFaults" : name, value]),
+  );
 }

@@ -78,9 +78,10 @@ const helpFlag: Flags = { help: { ...toggle("print this help"), short: "h" } };
 /** Maps each accepted name, including aliases, to the flag's key in the table. */
 export function acceptedNames(flags: Flags): Map<string, string> {
   const names = new Map<string, string>();
-  for (const [name, { alias }] of Object.entries(flags)) {
+  for (const [name, { alias, formerName }] of Object.entries(flags)) {
     if (alias !== undefined) names.set(alias, name);
     names.set(name, name);
+    if (formerName !== undefined) names.set(formerName, name);
   }
   return names;
 }
@@ -272,9 +273,11 @@ const formatFlag = (name: string, { alias, short, value }: Flag<unknown>) =>
   `${short === undefined ? "" : `-${short}, `}--${alias ?? name}` +
   (value === undefined ? "" : ` ${value}`);
 
-/** Returns a flag's description, with its original name if it has an alias. */
-const helpOf = (name: string, { alias, help }: Flag<unknown>) =>
-  alias === undefined ? help : `${help}; also accepted as \`--${name}\``;
+/** Returns a flag's description, with its original name if it was renamed. */
+function helpOf(name: string, { alias, formerName, help }: Flag<unknown>) {
+  const original = alias === undefined ? formerName : name;
+  return original ? `${help}; also accepted as \`--${original}\`` : help;
+}
 
 const defaultOf = (flag: Flag<unknown>) =>
   flag.defaultText ??

@@ -174,10 +174,10 @@ export class Shrinker {
 
   /** Removes unnecessary steps from the fault script. */
   async #shrinkSteps(isSmall?: (verdict: Verdict) => boolean): Promise<void> {
-    const { scriptOfFaults: script } = this.smallest.run;
+    const { faultScript: script } = this.smallest.run;
     if (script === undefined) return;
     await this.#shrinkList(script.steps, (steps) => ({
-      scriptOfFaults: steps.length === 0 ? undefined : { ...script, steps },
+      faultScript: steps.length === 0 ? undefined : { ...script, steps },
     }), isSmall);
   }
 

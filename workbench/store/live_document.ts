@@ -33,7 +33,8 @@ import {
 import { slowestStory } from "@glomers/analysis/queries";
 import { combine, type History, type Op } from "@glomers/checkers/history";
 import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
-import { type RunOptions } from "@glomers/cluster/options";
+import { type FaultScript } from "@glomers/cluster/faults";
+import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
 import { figuresOf, forgivenIn, type Measured } from "./figures.ts";
 
 /**
@@ -182,7 +183,7 @@ export function measured(
  * like command-line flags.
  */
 export function settingsOf(options: RunOptions): Setting[] {
-  return Object.entries(options).flatMap(([name, value]) =>
+  return Object.entries(withStoredNames(options)).flatMap(([name, value]) =>
     value === undefined || value === false ||
       (Array.isArray(value) && value.length === 0)
       ? []
@@ -191,7 +192,7 @@ export function settingsOf(options: RunOptions): Setting[] {
         value: typeof value === "string"
           ? value
           : name === "scriptOfFaults"
-          ? describeScript(options)
+          ? describeScript(value as FaultScript)
           : JSON.stringify(value),
       }]
   );
@@ -201,10 +202,8 @@ export function settingsOf(options: RunOptions): Setting[] {
  * Describes the fault script without listing its steps, which the report's
  * timeline already shows.
  */
-const describeScript = ({ scriptOfFaults: script }: RunOptions): string =>
-  script === undefined
-    ? ""
-    : `${script.file} (${counted(script.steps.length, "step")})`;
+const describeScript = ({ file, steps }: FaultScript): string =>
+  `${file} (${counted(steps.length, "step")})`;
 
 /**
  * Parses a line of a history. Integers too large for a JavaScript number become

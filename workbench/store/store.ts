@@ -39,7 +39,7 @@ import { stringifyJson } from "@glomers/checkers/util";
 import { FORMAT, REVEALED_LOGS } from "./stored_formats.ts";
 import { historyLines } from "./history_lines.ts";
 import { lockRun } from "./run_folder.ts";
-import { type RunOptions } from "@glomers/cluster/options";
+import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
 import { warn } from "@glomers/terminal";
 
 /** The size of the write buffer, in characters. */
@@ -202,7 +202,7 @@ export class Store {
         ? jsonLinesOf(history)
         : historyLines(history),
     );
-    this.#write("test.json", json(options));
+    this.#write("test.json", json(withStoredNames(options)));
     this.#write("results.json", json(abridge(results)));
     this.#release();
   }

@@ -36,7 +36,7 @@ export async function diagnosed(
 ): Promise<Diagnosed> {
   const options = {
     ...parseSimulateOptions(["--program", "-", ...flags.split(" ")]),
-    ...faults && { scriptOfFaults: { file: "faults.jsonl", steps: faults } },
+    ...faults && { faultScript: { file: "faults.jsonl", steps: faults } },
   };
   const document = new LiveDocument();
   const events: JournalEvent[] = [];

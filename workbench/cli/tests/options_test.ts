@@ -52,7 +52,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     diskSize: "unbounded",
     keepOps: undefined,
     keepFaults: undefined,
-    scriptOfFaults: undefined,
+    faultScript: undefined,
     schedule: undefined,
     journalHash: undefined,
     json: false,
@@ -350,7 +350,7 @@ Deno.test("options: a fault script is read, and the replay command names its fil
       '{"do":"kill","at":1500,"node":"n1"}\n{"at":1,"do":"drop","message":7}\n',
     );
     const run = parse(`--script-of-faults ${file}`);
-    assert.deepEqual(run.scriptOfFaults, {
+    assert.deepEqual(run.faultScript, {
       file,
       steps: [
         { at: 1500, do: "kill", node: "n1" },

@@ -37,5 +37,6 @@ export {
   DATA_FOLDER,
   type RunOptions,
   type SimulatedRun,
+  withStoredNames,
 } from "../run_options.ts";
 export { isModulePath, objectsWith } from "../user_file.ts";

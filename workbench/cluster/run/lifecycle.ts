@@ -232,7 +232,7 @@ export async function executeRun(
   const faultRandom = random.fork("nemesis");
   let cycles: readonly FaultCycle[] = [];
   const scriptRunner = new FaultScriptRunner(
-    options.scriptOfFaults?.steps ?? [],
+    options.faultScript?.steps ?? [],
     cluster,
     network,
     random.fork("fault script"),
@@ -390,8 +390,8 @@ async function load(
     new Promise<void>((resolve) => scheduler.after(ms, resolve));
   if (idle > 0) await sleep(idle);
   let timeLimit = options.timeLimit * 1000;
-  const { recoversWithin, scriptOfFaults } = options;
-  if (recoversWithin !== undefined && (cycles.length > 0 || scriptOfFaults)) {
+  const { recoversWithin, faultScript } = options;
+  if (recoversWithin !== undefined && (cycles.length > 0 || faultScript)) {
     scheduler.after(timeLimit, endFaults);
     // A client may need a full timeout before it sends its next request.
     timeLimit += recoversWithin * 1000 + CLIENT_TIMEOUT;

@@ -448,8 +448,8 @@ export const virtualTimeFlags = {
     help: "inject only the faults with these indices, such as `0,2` or `none`",
     defaultText: "all",
   }),
-  "script-of-faults": optional<FaultScript>({
-    alias: "fault-script",
+  "fault-script": optional<FaultScript>({
+    formerName: "script-of-faults",
     value: "FILE",
     help: "inject the faults in this file, one per line, such as " +
       '`{"at":1500,"do":"kill","node":"n1"}`',
@@ -540,9 +540,9 @@ export function runOptions(given: Arguments): RunOptions {
   if (settings.wipe && !settings.disk) {
     throw new UsageError("--wipe-on-kill requires --disk");
   }
-  const { scriptOfFaults } = settings;
-  if (scriptOfFaults !== undefined) {
-    const { file, steps } = scriptOfFaults;
+  const { faultScript } = settings;
+  if (faultScript !== undefined) {
+    const { file, steps } = faultScript;
     withScriptName(displayPath(file), () => checkNodes(steps, nodeIds));
   }
   const known = knownWorkload(settings.workload);

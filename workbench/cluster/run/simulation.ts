@@ -232,7 +232,7 @@ async function runCluster(
         args: nodeArguments(options),
         random: random.fork(id),
         clockSkew: options.clockSkew,
-        jumps: jumpsOf(options.scriptOfFaults?.steps ?? [], id),
+        jumps: jumpsOf(options.faultScript?.steps ?? [], id),
         log: (text: string) => {
           log?.(id, text);
           // An untyped program may log any value.

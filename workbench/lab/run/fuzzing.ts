@@ -54,10 +54,10 @@ export async function fuzz(
     if (search.isOver) return;
     const { adversary, ...rest } = verdict;
     const steps = adversary?.steps ?? [];
-    const scriptOfFaults = steps.length > 0
+    const faultScript = steps.length > 0
       ? { file: STEPS_FILE, steps }
       : undefined;
-    search.addFuzzed({ ...job.run, scriptOfFaults }, rest);
+    search.addFuzzed({ ...job.run, faultScript }, rest);
     onRun();
   }
 }

@@ -56,7 +56,7 @@ export const STEPS_FILE = "faults.jsonl";
 export const runOf = ({ run, steps }: Plan): SimulatedRun =>
   steps.length === 0
     ? run
-    : { ...run, scriptOfFaults: { file: STEPS_FILE, steps } };
+    : { ...run, faultScript: { file: STEPS_FILE, steps } };
 
 /**
  * Returns the plan for a run that was derived from `plan`, for example by
@@ -65,8 +65,8 @@ export const runOf = ({ run, steps }: Plan): SimulatedRun =>
  */
 export const planFor = (plan: Plan, run: SimulatedRun): Plan => ({
   ...plan,
-  run: { ...run, scriptOfFaults: undefined, journalHash: undefined },
-  steps: run.scriptOfFaults?.steps ?? [],
+  run: { ...run, faultScript: undefined, journalHash: undefined },
+  steps: run.faultScript?.steps ?? [],
   view: "play",
 });
 

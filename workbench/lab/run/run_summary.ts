@@ -98,7 +98,7 @@ export function describeFaultSettings(run: SimulatedRun): string {
   const parts = [
     ...nemesis.length > 0 ? [describeFaultKinds(nemesis)] : [],
     ...describeConstantFaults(run),
-    ...run.scriptOfFaults ? ["scripted faults"] : [],
+    ...run.faultScript ? ["scripted faults"] : [],
   ];
   return parts.length === 0 ? "no faults" : parts.join(", ");
 }

@@ -42,13 +42,13 @@ export interface Size {
 }
 
 export function sizeOf({ run, verdict }: Failure): Size {
-  const { nodeIds, timeLimit, keepOps, keepFaults, scriptOfFaults } = run;
+  const { nodeIds, timeLimit, keepOps, keepFaults, faultScript } = run;
   return {
     nodes: nodeIds.length,
     time: timeLimit,
     operations: keepOps?.length ?? verdict.mainOperations,
     faults: keepFaults?.length ?? verdict.faults,
-    steps: scriptOfFaults?.steps.length ?? 0,
+    steps: faultScript?.steps.length ?? 0,
   };
 }
 
@@ -104,7 +104,7 @@ export function describeShrinkStep(
     [differs("rate"), `${after.rate} requests per second`],
     [differs("keepOps"), "fewer requests"],
     [differs("keepFaults"), "fewer faults"],
-    [differs("scriptOfFaults"), "fewer manual faults"],
+    [differs("faultScript"), "fewer manual faults"],
   ];
   return changes.flatMap(([applies, label]) => applies ? [label] : []).join(
     "; ",

@@ -36,7 +36,7 @@ export function withWorstCase<Run extends RunOptions>(run: Run): Run {
     seed: SEED,
     nemesis: nemesis.filter((name) => name !== "partition"),
     timeLimit: WARM_UP / 1000 + timeLimit,
-    scriptOfFaults: { file: "faults.jsonl", steps },
+    faultScript: { file: "faults.jsonl", steps },
   };
 }
 

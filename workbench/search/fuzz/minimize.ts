@@ -132,7 +132,7 @@ export const operationsIn = ({ mainOperations, operations }: Verdict): number =>
 export function withScript({ run, verdict }: Failure): SimulatedRun {
   return {
     ...run,
-    scriptOfFaults: { file: "", steps: verdict.adversary?.steps ?? [] },
+    faultScript: { file: "", steps: verdict.adversary?.steps ?? [] },
   };
 }
 
@@ -194,7 +194,7 @@ export async function minimize(
 function tidy({ run, verdict }: Failure): SimulatedRun {
   const { mainOperations } = verdict;
   const skippedSteps = verdict.script?.skippedSteps ?? [];
-  const script = run.scriptOfFaults;
+  const script = run.faultScript;
   const steps =
     script?.steps.filter((_, index) => !skippedSteps.includes(index)) ?? [];
   // Even an empty script makes a run continue until the recovery deadline.
@@ -202,7 +202,7 @@ function tidy({ run, verdict }: Failure): SimulatedRun {
   const keepOps = run.keepOps?.filter((index) => index < mainOperations);
   return {
     ...run,
-    scriptOfFaults: script && needsScript ? { ...script, steps } : undefined,
+    faultScript: script && needsScript ? { ...script, steps } : undefined,
     keepOps: keepOps?.length === mainOperations ? undefined : keepOps,
     ...run.nemesis.length === 0 && {
       nemesisInterval: maelstromRunFlags["nemesis-interval"].default,

@@ -266,7 +266,7 @@ export function drawJob(
     availability: checksLiveness ? base.availability : undefined,
     args: draw.nodeArguments(),
     // The adversary's steps take the place of this script.
-    scriptOfFaults: { file: "", steps: [] },
+    faultScript: { file: "", steps: [] },
   };
   const mayDelay = !fixed.includes("latency") && !checksLiveness;
   // The adversary may use the part of each claim that random faults leave unused.

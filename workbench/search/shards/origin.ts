@@ -60,7 +60,7 @@ function inputPaths(run: SimulatedRun): string[] {
     run.workload,
     run.latencyDist,
     run.nemesis,
-    run.scriptOfFaults?.file,
+    run.faultScript?.file,
     run.own,
   ]).filter((text) => isAbsolute(text) && existsSync(text));
 }

@@ -51,7 +51,7 @@ for (const [program, flags] of runs) {
     try {
       const options = {
         ...parseTestOptions(["--bin", "-", ...flags.split(" ")]),
-        scriptOfFaults: { file: "faults.jsonl", steps },
+        faultScript: { file: "faults.jsonl", steps },
       };
       const document = new LiveDocument();
       const { onMessage, onLogRecord } = document;
@@ -67,6 +67,8 @@ for (const [program, flags] of runs) {
       const { date: _, files: __, ...stored } = await readStoredRun(folder, {
         command: "again",
       });
+      const file = JSON.parse(Deno.readTextFileSync(`${folder}/test.json`));
+      assert.deepEqual(file.scriptOfFaults, options.faultScript);
       const asJson = (value: object) => JSON.parse(JSON.stringify(value));
       assert.deepEqual(asJson(live), asJson(stored));
       assert.equal(live.logs !== undefined, program === kafka);

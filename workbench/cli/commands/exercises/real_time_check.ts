@@ -56,7 +56,7 @@ async function runOnce(
     parseTestOptions([...flags.split(" "), "--bin", program]),
   );
   say(`Running in real time for about ${options.timeLimit} s with ${flags}`);
-  if (options.scriptOfFaults) {
+  if (options.faultScript) {
     say("A script of long partitions replaces the random ones.");
   }
   const result = await runWithProgress(options, settings.signal);
@@ -71,11 +71,11 @@ async function runOnce(
 
 /** Saves a run's fault script with its results, so that it can be replayed. */
 function withSavedScript(options: TestOptions, storePath: string): TestOptions {
-  const script = options.scriptOfFaults;
+  const script = options.faultScript;
   if (script === undefined || storePath === "") return options;
   const file = resolve(storePath, script.file);
   writeFileSync(file, formatFaultScript(script.steps));
-  return { ...options, scriptOfFaults: { ...script, file } };
+  return { ...options, faultScript: { ...script, file } };
 }
 
 function figuresOf({ net, latencies, workload }: TestResult): Figures {

@@ -19,7 +19,7 @@ export function formatFaults(
   { run, verdict }: Failure,
   isVerbose: boolean,
 ): string[] {
-  const steps = run.scriptOfFaults?.steps ?? [];
+  const steps = run.faultScript?.steps ?? [];
   const shown = isVerbose ? steps : steps.slice(0, SHOWN_STEPS);
   const lines = shown.map((step) =>
     formatStep(step, verdict.script?.messages ?? [])

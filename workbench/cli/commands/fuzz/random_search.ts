@@ -136,7 +136,7 @@ async function showFailure(
     elapsed,
   );
   progress.erase();
-  const steps = smallest.run.scriptOfFaults?.steps ?? [];
+  const steps = smallest.run.faultScript?.steps ?? [];
   const before = {
     operations: operationsIn(verdict),
     steps: verdict.adversary.steps.length,

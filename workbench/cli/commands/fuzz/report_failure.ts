@@ -57,7 +57,7 @@ export async function reportFailure(
     ...fields,
     hint: undefined,
     replay,
-    faultScript: run.scriptOfFaults,
+    faultScript: run.faultScript,
   };
   if (!reproduced) {
     const warning = run.isExecutable ? REPLAY_DIFFERS : NOT_DETERMINISTIC;
@@ -128,8 +128,8 @@ function saveScript(
   run: SimulatedRun,
   store: Store,
 ): { run: SimulatedRun; advice?: string } {
-  if (run.scriptOfFaults === undefined) return { run };
-  const { steps } = run.scriptOfFaults;
+  if (run.faultScript === undefined) return { run };
+  const { steps } = run.faultScript;
   const script = formatFaultScript(steps);
   const file = store.path === ""
     ? `./${SCRIPT_FILE}`
@@ -138,7 +138,7 @@ function saveScript(
   writer.write(script);
   writer.close();
   return {
-    run: { ...run, scriptOfFaults: { file, steps } },
+    run: { ...run, faultScript: { file, steps } },
     advice: store.path === ""
       ? `Before replaying, save this fault script as ${
         displayPath(file)

@@ -64,12 +64,12 @@ function testCommand(options: SimulateOptions, bin: string): string {
  * host, so the command omits the flags that refer to one particular run.
  */
 function tracedCommand(options: SimulateOptions, program: string): string {
-  const { clockSkew, scriptOfFaults, seeds } = options;
+  const { clockSkew, faultScript, seeds } = options;
   return simulateCommandFor({
     ...options,
     ...virtualTimeDefaults(),
     clockSkew,
-    scriptOfFaults,
+    faultScript,
     program,
     isExecutable: true,
   }, [

@@ -78,7 +78,7 @@ export const NO_POWER_FAILURES: string =
 /** Returns whether a run may kill a node that keeps its disk. */
 function killsNodesWithDisks(run: SimulatedRun): boolean {
   const hasKills = run.nemesis.includes("kill") ||
-    (run.scriptOfFaults?.steps ?? []).some((step) => step.do === "kill");
+    (run.faultScript?.steps ?? []).some((step) => step.do === "kill");
   return run.disk && !run.wipe && hasKills;
 }
 

@@ -9,7 +9,7 @@ import {
   type Finding,
   findingToJson,
 } from "@glomers/checkers/findings";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import { type SimulatedRun, withStoredNames } from "@glomers/cluster/options";
 import { say } from "@glomers/terminal";
 import { describeSeed, isRepeatable } from "@glomers/search/pool";
 import { type SeedJob, type SeedRunner, type Verdict } from "@glomers/search";
@@ -62,7 +62,7 @@ export async function search(
     base,
     seeds,
     keepGoing,
-    run: { ...run, program: relative("", run.program) },
+    run: { ...withStoredNames(run), program: relative("", run.program) },
     rows: [],
     columns: [],
   }, shard);

@@ -44,9 +44,9 @@ export async function shrink(
     await isRepeatable(run, verdict, pool);
   const shrinker = new Shrinker(ignoringLimits(pool), { run, verdict });
   await shrinker.shrink();
-  const original = run.scriptOfFaults;
+  const original = run.faultScript;
   const smallest = withRenamedScript(shrinker.smallest, original);
-  const script = smallest.run.scriptOfFaults;
+  const script = smallest.run.faultScript;
   const { trace = "" } = await unknownAtLimit(
     pool.run({ run: smallest.run, want: "trace" }),
   );
@@ -110,10 +110,10 @@ function withRenamedScript(
   { run, verdict }: Failure,
   before: FaultScript | undefined,
 ): Failure {
-  const { scriptOfFaults: script } = run;
+  const { faultScript: script } = run;
   const isSame = script === undefined ||
     script.steps.length === before?.steps.length;
   if (isSame) return { run, verdict };
   const file = script.file.replace(/(\.\w+)?$/, ".shrunk$1");
-  return { run: { ...run, scriptOfFaults: { ...script, file } }, verdict };
+  return { run: { ...run, faultScript: { ...script, file } }, verdict };
 }

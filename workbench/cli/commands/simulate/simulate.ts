@@ -140,7 +140,7 @@ async function runSeeds(
   });
   // A shrunk run may have no successful write, whatever the node implements.
   const isReduced =
-    (options.keepOps ?? options.scriptOfFaults ?? options.schedule) !==
+    (options.keepOps ?? options.faultScript ?? options.schedule) !==
       undefined;
   const advise = (verdict: Verdict) =>
     isReduced

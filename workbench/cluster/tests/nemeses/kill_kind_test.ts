@@ -87,7 +87,7 @@ Deno.test("kill kinds: a scripted kill is a power failure unless it states anoth
   const steps = parseFaultScript(text);
   assert.equal(formatFaultScript(steps), text);
   const { intact, kills } = await run("--p-crash 1", {
-    scriptOfFaults: { file: "faults.jsonl", steps },
+    faultScript: { file: "faults.jsonl", steps },
   });
   assert.deepEqual(intact, [true, false, false]);
   assert.deepEqual(kills.map(({ kind }) => kind), [

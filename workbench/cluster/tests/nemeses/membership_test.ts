@@ -406,7 +406,7 @@ Deno.test("membership: a fault script removes a node, which is added back when t
   );
   const { valid, history } = await simulate({
     ...options,
-    scriptOfFaults: { file: "", steps },
+    faultScript: { file: "", steps },
   }, rightRegisters);
   assert.equal(valid, true);
   const acknowledged = requests(history).filter(({ ended }) => ended === "ok");

@@ -317,7 +317,7 @@ async function perform(
   const result = await simulate(
     {
       ...run,
-      scriptOfFaults: steps.length === 0 ? undefined : { file: "", steps },
+      faultScript: steps.length === 0 ? undefined : { file: "", steps },
     },
     program,
     {
@@ -475,7 +475,7 @@ Deno.test("fault script: steps for unknown nodes are skipped and reported", asyn
     { at: 300, do: "skew", node: "n7", by: 100 },
   ];
   const { valid, notes } = await simulate(
-    { ...run, scriptOfFaults: { file: "", steps } },
+    { ...run, faultScript: { file: "", steps } },
     program,
   );
   assert.equal(valid, true);

@@ -124,7 +124,7 @@ function HuntForm(
   const [wantsFuzzing, setWantsFuzzing] = useState(false);
   const isOver = search?.isOver ?? true;
   const path = programOf(plan.run);
-  const steps = run.scriptOfFaults?.steps ?? [];
+  const steps = run.faultScript?.steps ?? [];
   // The fuzzer injects its own faults, so it cannot keep the user's.
   const canFuzz = steps.length === 0;
   const isFuzzing = wantsFuzzing && canFuzz;

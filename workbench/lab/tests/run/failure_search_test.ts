@@ -223,7 +223,7 @@ Deno.test("hunt: recognizes its own runs and no others", async () => {
     { seed: "s/1/1" },
     { seed: "t/1" },
     { latency: 7 },
-    { scriptOfFaults: undefined },
+    { faultScript: undefined },
   ];
   for (const other of others) {
     const run = { ...runOf(opened), ...other };
@@ -305,7 +305,7 @@ Deno.test("hunt: fuzzing stops at a failure that the lab can open and repeat", a
   const opened = runOf(planFor(plan, search.seedOf(search.done - 1)));
   assert.equal(search.indexOf(opened), search.done - 1);
   assert.deepEqual(opened.nodeIds, run.nodeIds);
-  assert.ok(opened.scriptOfFaults?.steps.some((step) => step.do === "cut"));
+  assert.ok(opened.faultScript?.steps.some((step) => step.do === "cut"));
   assert.deepEqual(
     (await runner.run({ run: opened })).kinds,
     search.verdicts[search.done - 1]?.kinds,

@@ -20,11 +20,11 @@ async function* worstCases(
 ): AsyncGenerator<Simulation> {
   const run = withWorstCase(stageRun(stage, "node.ts", "1"));
   assert.deepEqual(run.nemesis, []);
-  const { file, steps } = run.scriptOfFaults!;
+  const { file, steps } = run.faultScript!;
   for (const start of START_TIMES) {
     const earlier = steps.map((step) => ({ ...step, at: step.at - start }));
     yield await simulate(
-      { ...run, scriptOfFaults: { file, steps: earlier } },
+      { ...run, faultScript: { file, steps: earlier } },
       program,
     );
   }

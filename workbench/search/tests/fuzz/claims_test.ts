@@ -144,7 +144,7 @@ Deno.test("fuzz claims: simulate accepts the flags of every drawn run", () => {
   const flags =
     "-w txn-list-append --disk --wipe --nemesis one-way --p-loss 0.1 --vary a=1..9";
   for (const job of jobsOf(flags, 100)) {
-    const run = { ...job.run, scriptOfFaults: undefined };
+    const run = { ...job.run, faultScript: undefined };
     assert.deepEqual(parseRun(wordsFor(run)), run);
   }
 });

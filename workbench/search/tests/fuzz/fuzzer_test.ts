@@ -66,7 +66,7 @@ for (const [name, program, flags] of subjects) {
         formatFaultScript(live.adversary?.steps ?? []),
         run.nodeIds,
       );
-      const scripted = { ...run, scriptOfFaults: { file: "", steps: script } };
+      const scripted = { ...run, faultScript: { file: "", steps: script } };
       const replay = await simulate(scripted, program, { keepJournal: true });
       assert.deepEqual(
         [...replay.journal.lines()],
@@ -134,7 +134,7 @@ Deno.test("fuzzer: a failure shrinks to a short script and keeps the fixed setti
   assert.equal(run.nodeIds.length, 2);
   assert.equal(run.diskLatency, 0.3);
   assert.ok(operations <= 4 && operations < verdict.mainOperations);
-  assert.ok((run.scriptOfFaults?.steps.length ?? 0) <= 4);
+  assert.ok((run.faultScript?.steps.length ?? 0) <= 4);
   const replay = await runner.run({ run });
   assert.deepEqual(replay.kinds, ["duplicated"]);
   assert.deepEqual(replay.script?.skippedSteps ?? [], []);

@@ -28,7 +28,7 @@ Deno.test("fuzz regressions: a killed node does not learn the elements that are 
     ...flags.split(" "),
   ]);
   const result = await simulate(
-    { ...run, scriptOfFaults: { file: "", steps } },
+    { ...run, faultScript: { file: "", steps } },
     gSet,
   );
   assert.equal(result.valid, true, result.explanation.join("\n"));
