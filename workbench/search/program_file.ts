@@ -16,11 +16,11 @@ import {
   type Namespace,
   simulatedLibrary,
 } from "@glomers/cluster/loader";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import { RunError } from "@glomers/cluster/errors";
 import { importInTime } from "@glomers/cluster/user-modules";
 
-/** This module is two folders below the root, in a clone and in the package. */
-const LIBRARY_FOLDER = fileURLToPath(new URL("../../lib/", import.meta.url));
+const LIBRARY_FOLDER = `${INSTALLATION}lib/`;
 
 /** Matches the files that only the runtime can load. */
 const NOT_SOURCE = /\/node_modules\/|\.(?:wasm|node)$/;

@@ -6,7 +6,7 @@
 import { reported, textDraft } from "@glomers/checkers/findings";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { linesOf, parseJson } from "@glomers/checkers/util";
@@ -15,6 +15,7 @@ import {
   logLimitAt,
   MAX_PAGES_PER_MODULE,
 } from "@glomers/cluster/simulation";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import { RunError, UnsupportedError } from "@glomers/cluster/errors";
 import { signalGroup, Watchdog } from "@glomers/cluster/system";
 import { afterCpuTime } from "./cpu_time.ts";
@@ -100,6 +101,7 @@ export class SeedPool implements SeedRunner {
   readonly #processes = new Set<SeedProcess>();
   readonly #watchdog: Watchdog;
   readonly #worker: string;
+  readonly #config: string;
   readonly #files: Promise<readonly string[]>;
   /** The `TMPDIR` of workers that trace executables. */
   readonly #temporaryFolder: string | undefined;
@@ -112,13 +114,11 @@ export class SeedPool implements SeedRunner {
     this.#worker = project === undefined
       ? siblingModule("seed_worker")
       : join(project, "workbench/search/seed_worker.ts");
-    const config = join(
-      project ?? fileURLToPath(new URL("../..", import.meta.url)),
-      "deno.json",
-    );
-    this.#files = Promise.all(
-      options.programs.map((program) => filesOf(program, config)),
-    ).then((files) => [...new Set(files.flat())]);
+    this.#config = join(project ?? INSTALLATION, "deno.json");
+    this.#files = Promise.all([
+      cachePackages(this.#worker),
+      ...options.programs.map((program) => filesOf(program, this.#config)),
+    ]).then(([, ...files]) => [...new Set(files.flat())]);
     this.#temporaryFolder = options.tracesExecutables
       ? makeTemporaryFolder()
       : undefined;
@@ -205,7 +205,10 @@ export class SeedPool implements SeedRunner {
     ];
     return new SeedProcess(
       this.#worker,
-      this.options.tracesExecutables ? ["--allow-all"] : permissions,
+      [
+        ...configFlags(this.#config),
+        ...this.options.tracesExecutables ? ["--allow-all"] : permissions,
+      ],
       this.options,
       this.#watchdog,
       this.#temporaryFolder,
@@ -272,12 +275,41 @@ function makeTemporaryFolder(): string {
 }
 
 /**
- * Returns the path of a module in this folder. In the npm package, modules have
- * the extension `.js` instead of `.ts`.
+ * Returns the path of a module in this folder. In a bundle, modules have the
+ * extension `.js` instead of `.ts`.
  */
 function siblingModule(name: string): string {
   const source = fileURLToPath(new URL(`./${name}.ts`, import.meta.url));
   return existsSync(source) ? source : source.replace(/ts$/, "js");
+}
+
+/** Selects a clone's configuration. The npm package has none. */
+const configFlags = (config: string): string[] =>
+  existsSync(config) ? ["--config", config] : [];
+
+/** The download of the packages of each worker module that has been used. */
+const downloads = new Map<string, Promise<unknown>>();
+
+/**
+ * Downloads the npm packages that a worker imports, because the worker itself
+ * may not. A bundled worker already contains them.
+ *
+ * @throws {RunError} if the download fails
+ */
+function cachePackages(worker: string): Promise<unknown> | undefined {
+  if (!worker.endsWith(".ts")) return undefined;
+  return downloads.getOrInsertComputed(worker, async () => {
+    const { success, stderr } = await new Deno.Command(Deno.execPath(), {
+      args: ["cache", "--quiet", "--frozen", worker],
+      cwd: dirname(worker),
+    }).output();
+    if (success) return;
+    downloads.delete(worker);
+    throw new RunError(
+      "Cannot load the simulator. On first use, Deno downloads a few " +
+        `packages from npm. Deno reported: ${new TextDecoder().decode(stderr)}`,
+    );
+  });
 }
 
 /**
@@ -291,7 +323,7 @@ async function filesOf(module: string, config: string): Promise<string[]> {
       "--quiet",
       "--json",
       "--no-lock",
-      ...(existsSync(config) ? ["--config", config] : []),
+      ...configFlags(config),
       pathToFileURL(module).href,
     ],
     stderr: "null",
@@ -323,7 +355,7 @@ class SeedProcess {
 
   constructor(
     module: string,
-    permissions: readonly string[],
+    flags: readonly string[],
     private readonly options: SeedPoolOptions,
     watchdog: Watchdog,
     temporaryFolder: string | undefined,
@@ -333,7 +365,7 @@ class SeedProcess {
         "run",
         "--no-prompt",
         "--cached-only", // never download during a run
-        ...permissions,
+        ...flags,
         `--v8-flags=--max-old-space-size=${MAX_HEAP},` +
         (options.savesMemory
           ? `--heap-growing-percent=${FRUGAL_HEAP_GROWTH},`

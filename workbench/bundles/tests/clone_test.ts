@@ -52,3 +52,20 @@ Deno.test("the cache never changes the result of check", {
     });
   }
 });
+
+Deno.test("simulate works from source with an empty package cache", {
+  ignore: !TRIES_ALL,
+}, async () => {
+  using folder = folderWith({});
+  const { code, text } = await shell(
+    `project=$(dirname "$GLOMERS")
+    export DENO_DIR="$PWD/cache" GLOMERS_NO_BUNDLE=1
+    "$project/run.sh" workbench simulate -w echo --program "$project/echo.ts" \\
+      --seeds 1 &&
+    ls cache/npm/*`,
+    folder.path,
+  );
+  assert.equal(code, 0, text);
+  assert.match(text, /^acorn$/m);
+  assert.doesNotMatch(text, /^(typescript|echarts|playwright-core)$/m);
+});
