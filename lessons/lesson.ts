@@ -20,7 +20,7 @@ export interface Lesson {
   readonly summary: string;
   /** The trade-off that the solution makes, especially during a partition. */
   readonly tradeOff: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly LessonStep[];
   /** The exercise that follows the last step. */
   readonly exercise: Exercise;
 }
@@ -33,7 +33,7 @@ export interface Exercise {
   readonly challenge: string;
 }
 
-export interface Step {
+export interface LessonStep {
   /** The base name of the step's files, such as `1_tell_all`. */
   readonly id: string;
   readonly title: string;
@@ -114,7 +114,7 @@ export const seedOf = (claim: Claim): string =>
   "fails" in claim ? claim.seed : `${claim.seed}/1`;
 
 /** Returns the arguments for `simulate` that reproduce a claim's run. */
-export const claimArguments = (step: Step, claim: Claim): string[] => [
+export const claimArguments = (step: LessonStep, claim: Claim): string[] => [
   "--program",
   claim.program ?? step.program,
   "--seed",
@@ -129,8 +129,9 @@ export const claimArguments = (step: Step, claim: Claim): string[] => [
  */
 export const stepsIn = (
   folder: string,
-  steps: readonly (Omit<Step, "program" | "text"> & Partial<Step>)[],
-): Step[] =>
+  steps:
+    readonly (Omit<LessonStep, "program" | "text"> & Partial<LessonStep>)[],
+): LessonStep[] =>
   steps.map((step) => ({
     program: `lessons/${folder}/${step.id}.ts`,
     text: `lessons/${folder}/${step.id}.md`,

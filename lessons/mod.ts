@@ -8,8 +8,8 @@ export {
   claimArguments,
   type Figures,
   type Lesson,
+  type LessonStep,
   seedOf,
-  type Step,
 } from "./lesson.ts";
 export { lessons } from "./lessons.ts";
 export { raft } from "./raft/lesson.ts";

@@ -46,7 +46,7 @@ export type RelName = keyof typeof Rel;
  * An edge of a cycle. A graph edge may have several labels, and `rel` is the
  * label that this cycle relies on.
  */
-export interface Step {
+export interface CycleEdge {
   readonly from: number;
   readonly to: number;
   readonly rel: RelName;
@@ -55,7 +55,7 @@ export interface Step {
 /** A cycle, in which each step begins where the previous step ends. */
 export interface Cycle {
   readonly type: string;
-  readonly steps: readonly Step[];
+  readonly steps: readonly CycleEdge[];
 }
 
 const { ww, wr, rw, process, realtime } = Rel;
@@ -129,10 +129,10 @@ export const toKeyRealtimeType = (type: string): string =>
 /**
  * Merges consecutive real-time steps, because real-time order is transitive.
  */
-function collapseRealtime(steps: readonly Step[]): Step[] {
+function collapseRealtime(steps: readonly CycleEdge[]): CycleEdge[] {
   const first = steps.findIndex(({ rel }) => rel !== "realtime");
   const rotated = [...steps.slice(first), ...steps.slice(0, first)];
-  const result: Step[] = [];
+  const result: CycleEdge[] = [];
   for (const step of rotated) {
     const before = result.at(-1);
     if (step.rel === "realtime" && before?.rel === "realtime") {
@@ -175,7 +175,7 @@ class ComponentSearch {
     return !this.#redundant.has(type);
   }
 
-  #add(steps: readonly Step[] | undefined, type?: string): void {
+  #add(steps: readonly CycleEdge[] | undefined, type?: string): void {
     if (steps === undefined) return;
     this.#found.push({ type: type ?? classify(steps), steps });
     this.#redundant = impliedBy(this.#found.map(({ type }) => type));
@@ -206,10 +206,10 @@ class ComponentSearch {
     allowed: number,
     needed: number,
     without: number,
-  ): Step[] | undefined {
+  ): CycleEdge[] | undefined {
     const { size, start, to, mask } = this.graph;
     const { of } = components(this.graph, allowed);
-    let best: Step[] | undefined;
+    let best: CycleEdge[] | undefined;
     let tries = 0;
     for (let v = 0; v < size; v++) {
       for (let e = start[v]; e < start[v + 1]; e++) {
@@ -228,7 +228,11 @@ class ComponentSearch {
   }
 
   /** Finds a shortest path by breadth-first search. */
-  #path(from: number, target: number, allowed: number): Step[] | undefined {
+  #path(
+    from: number,
+    target: number,
+    allowed: number,
+  ): CycleEdge[] | undefined {
     const { size, start, to, mask } = this.graph;
     const cameBy = new Int32Array(size).fill(-1);
     const cameFrom = new Int32Array(size).fill(-1);
@@ -246,7 +250,7 @@ class ComponentSearch {
       }
     }
     if (cameFrom[target] < 0) return undefined;
-    const path: Step[] = [];
+    const path: CycleEdge[] = [];
     for (let v = target; v !== from; v = cameFrom[v]) {
       path.push({
         from: cameFrom[v],
@@ -265,7 +269,7 @@ class ComponentSearch {
    * Comparing the numbers of u and v therefore rules out most rw edges without
    * a search.
    */
-  #single(others: number): Step[] | undefined {
+  #single(others: number): CycleEdge[] | undefined {
     const { size, start, to, mask } = this.graph;
     const { of } = components(this.graph, others);
     // Index the readers by the transaction that overwrote what they read.
@@ -281,7 +285,7 @@ class ComponentSearch {
     const isReader = new Int32Array(size).fill(-1);
     const queue = new Int32Array(size);
     let visitedEdges = 0;
-    let best: Step[] | undefined;
+    let best: CycleEdge[] | undefined;
     let tries = 0;
     for (let v = 0; v < size; v++) {
       const first = backward.start[v];
@@ -330,7 +334,7 @@ class ComponentSearch {
    * edges lead to the odd copy, which has no outgoing rw edges. All other
    * incoming edges lead to the even copy.
    */
-  #nonadjacent(others: number): Step[] | undefined {
+  #nonadjacent(others: number): CycleEdge[] | undefined {
     const { size, start, to, mask } = this.graph;
     const edges = new EdgeList();
     for (let u = 0; u < size; u++) {
@@ -355,7 +359,7 @@ class ComponentSearch {
         if (v % 2 === 0 || of[u] !== of[v]) continue;
         const path = within.#path(v, u, others | rw);
         if (path === undefined) continue;
-        const first: Step = { from: u, to: v, rel: "rw" };
+        const first: CycleEdge = { from: u, to: v, rel: "rw" };
         const walk = [first, ...path].map(({ from, to, rel }) => ({
           from: from >> 1,
           to: to >> 1,
@@ -374,7 +378,7 @@ class ComponentSearch {
  * Extracts a simple cycle from a closed walk. The cycle must have at least one
  * rw edge and no two adjacent rw edges.
  */
-function simpleCycle(walk: readonly Step[]): Step[] | undefined {
+function simpleCycle(walk: readonly CycleEdge[]): CycleEdge[] | undefined {
   const position = new Map<number, number>();
   for (let j = 0; j < walk.length; j++) {
     const i = position.get(walk[j].from);
@@ -390,7 +394,7 @@ function simpleCycle(walk: readonly Step[]): Step[] | undefined {
 }
 
 /** Returns the anomaly type of a cycle, based on its edges. */
-export function classify(steps: readonly Step[]): string {
+export function classify(steps: readonly CycleEdge[]): string {
   const rels = steps.map(({ rel }) => rel);
   const count = rels.filter((rel) => rel === "rw").length;
   const isAdjacent = rels.some((rel, i) =>

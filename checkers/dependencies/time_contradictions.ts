@@ -7,7 +7,7 @@
  * @module
  */
 import { type Op } from "../history.ts";
-import { classify, type Cycle, nameOf, Rel, type Step } from "./cycles.ts";
+import { classify, type Cycle, type CycleEdge, nameOf, Rel } from "./cycles.ts";
 import { type EdgeList } from "./graph.ts";
 
 const TIME_LABELS = Rel.process | Rel.realtime;
@@ -36,7 +36,7 @@ export function findTimeContradictions(
       ops[to].index < invocations[from].index;
     const isOrdered = isRealtime || ops[to].process === ops[from].process;
     if (!isEarlier || !isOrdered) return;
-    const steps: Step[] = [
+    const steps: CycleEdge[] = [
       { from, to, rel: nameOf(mask) },
       { from: to, to: from, rel: isRealtime ? "realtime" : "process" },
     ];

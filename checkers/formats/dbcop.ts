@@ -10,7 +10,7 @@
  */
 import { concatBytes } from "./bytes.ts";
 import { type BinaryFormat, HistoryError } from "./format.ts";
-import { type Step, Transactions } from "./transactions.ts";
+import { type ReadOrWrite, Transactions } from "./transactions.ts";
 
 export const dbcop: BinaryFormat = {
   name: "dbcop",
@@ -107,9 +107,9 @@ function read(bytes: Uint8Array, transactions: Transactions): void {
   const sessions = count();
   for (let session = 0; session < sessions; session++) {
     for (let left = count(); left > 0; left--) {
-      const steps: Step[] = [];
+      const steps: ReadOrWrite[] = [];
       for (let events = count(); events > 0; events--) {
-        const step: Step = [flag() ? "w" : "r", integer(), integer()];
+        const step: ReadOrWrite = [flag() ? "w" : "r", integer(), integer()];
         if (flag()) steps.push(step);
       }
       // A transaction whose commit failed may still have taken effect.

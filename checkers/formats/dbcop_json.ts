@@ -15,7 +15,7 @@ import {
   throwTooLong,
 } from "./format.ts";
 import { parseValue } from "./json/json_text.ts";
-import { type Step, Transactions } from "./transactions.ts";
+import { type ReadOrWrite, Transactions } from "./transactions.ts";
 
 export const dbcopJson: TextFormat = {
   name: "dbcop-json",
@@ -90,7 +90,7 @@ function listIn(value: unknown, name: string): readonly unknown[] {
  * Parses an event such as `{"Read": {"variable": 1, "version": 5}}` or `["r",
  * 1, 5]`.
  */
-function stepIn(event: unknown, where: string): Step {
+function stepIn(event: unknown, where: string): ReadOrWrite {
   const [f, variable, version] = Array.isArray(event) ? event : partsOf(event);
   if (isInteger(variable)) {
     if (f === "w" && isInteger(version)) return ["w", variable, version];

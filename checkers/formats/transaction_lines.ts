@@ -18,7 +18,7 @@ import {
   type Reader,
   type TextFormat,
 } from "./format.ts";
-import { type Step, Transactions } from "./transactions.ts";
+import { type ReadOrWrite, Transactions } from "./transactions.ts";
 
 export const transactionLines: TextFormat = {
   name: "transaction-lines",
@@ -69,7 +69,7 @@ class TransactionLines implements Reader {
     }
     const [, f, key, value, session, id] = match;
     const kind = f === "r" ? "r" : "w";
-    const step: Step = [kind, integer(key), integer(value)];
+    const step: ReadOrWrite = [kind, integer(key), integer(value)];
     const process = Number(session);
     const transactions = this.#transactions;
     if (id !== "-1") return transactions.add(process, integer(id), step, line);

@@ -8,14 +8,14 @@ import { type OpType } from "../history.ts";
 import { type Emit, type Fields, HistoryError } from "./format.ts";
 
 /** A read or a write within a transaction. */
-export type Step = [f: "r" | "w", key: Key, value: Key | null];
+export type ReadOrWrite = [f: "r" | "w", key: Key, value: Key | null];
 
 type Key = number | bigint;
 
 interface Transaction {
   readonly process: number;
   readonly type: OpType;
-  readonly steps: Step[];
+  readonly steps: ReadOrWrite[];
   readonly line: number;
 }
 
@@ -56,7 +56,7 @@ export class Transactions {
   add(
     process: number,
     id: Key | undefined,
-    step: Step,
+    step: ReadOrWrite,
     line: number,
   ): void {
     const known = id === undefined ? undefined : this.#byId.get(id);
@@ -78,7 +78,7 @@ export class Transactions {
   begin(
     process: number,
     type: OpType,
-    steps: Step[],
+    steps: ReadOrWrite[],
     line: number,
   ): Transaction {
     const begun = { process, type, steps, line };
@@ -100,7 +100,7 @@ export class Transactions {
       index++;
     };
     for (const { process, type, steps, line } of this.#transactions) {
-      const requested = steps.map((step): Step =>
+      const requested = steps.map((step): ReadOrWrite =>
         step[0] === "r" ? ["r", step[1], null] : step
       );
       for (const step of steps) {

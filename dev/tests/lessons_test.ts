@@ -9,8 +9,8 @@ import {
   type Figures,
   type Lesson,
   lessons,
+  type LessonStep,
   seedOf,
-  type Step,
 } from "@glomers/maelstrom/lessons";
 import { type Program } from "@glomers/maelstrom";
 import { parseSimulateOptions } from "@glomers/cli/commands";
@@ -24,10 +24,11 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 const read = (path: string) => readFileSync(root + path, "utf8");
 
 const steps = lessons.flatMap((lesson) =>
-  lesson.steps.map((step): [Lesson, Step] => [lesson, step])
+  lesson.steps.map((step): [Lesson, LessonStep] => [lesson, step])
 );
 /** Checks that a step's program is not a solution, which has its own tests. */
-const hasLessonProgram = ({ program }: Step) => program.startsWith("lessons/");
+const hasLessonProgram = ({ program }: LessonStep) =>
+  program.startsWith("lessons/");
 
 function figuresOf({ net, latencies, workload }: TestResult): Figures {
   const times = workload.stableLatencies ?? latencies;
@@ -52,7 +53,7 @@ function compare(
   }
 }
 
-async function verifyClaim(step: Step, claim: Claim): Promise<void> {
+async function verifyClaim(step: LessonStep, claim: Claim): Promise<void> {
   const { default: program }: { default: Program } = await import(
     `file://${root}${claim.program ?? step.program}`
   );
@@ -198,11 +199,11 @@ const linksIn = (markdown: string): Link[] =>
     .map(([, label, target]) => ({ label, target }));
 
 /** Resolves the target of a link on a step's page to an absolute path. */
-const pathOf = (step: Step, target: string): string =>
+const pathOf = (step: LessonStep, target: string): string =>
   join(root, dirname(step.text), target.replace(/#.*/, ""));
 
 /** Throws unless the link works both on GitHub and in the lab. */
-function checkLink(step: Step, { label, target }: Link): void {
+function checkLink(step: LessonStep, { label, target }: Link): void {
   if (target.startsWith("https:")) return;
   if (target === "#command-line") {
     assert.match(label, /^`--.*`$/s);

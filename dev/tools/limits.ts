@@ -173,7 +173,7 @@ const COMMON = "--nemesis-interval 4 --time-limit 20";
 interface Cell {
   readonly subject: Baseline;
   readonly withFaults: boolean;
-  readonly dial: Parameter;
+  readonly parameter: Parameter;
   readonly value: number;
 }
 
@@ -197,7 +197,7 @@ interface Count {
 }
 
 function runOf(cell: Cell): SimulatedRun {
-  const { subject, withFaults, dial, value } = cell;
+  const { subject, withFaults, parameter, value } = cell;
   const { flags, nodes, rate, faults, nodeArguments = [] } = subject;
   return parseRun([
     ...[flags, COMMON].join(" ").split(" "),
@@ -206,15 +206,19 @@ function runOf(cell: Cell): SimulatedRun {
     `${nodes}`,
     "--rate",
     `${rate}`,
-    ...dial.flags(value).split(" "),
+    ...parameter.flags(value).split(" "),
     ...(withFaults ? ["--nemesis", faults.join(",")] : []),
     ...(nodeArguments.length > 0 ? ["--", ...nodeArguments] : []),
   ]);
 }
 
 /** Estimates a run's cost relative to a run at the baseline load and size. */
-const costOf = ({ dial, value }: Cell): number =>
-  dial.name === "Load" ? value / 100 : dial.name === "Size" ? value / 10 : 1;
+const costOf = ({ parameter, value }: Cell): number =>
+  parameter.name === "Load"
+    ? value / 100
+    : parameter.name === "Size"
+    ? value / 10
+    : 1;
 
 /**
  * The highest relative cost (see `costOf`) at which a cell is run with
@@ -271,10 +275,10 @@ function markdown(
     [false, true].map((withFaults) => [
       `\`${subject.name}\``,
       withFaults ? subject.faults.join(", ") : "none",
-      ...parameters.map((dial) =>
+      ...parameters.map((parameter) =>
         formatLimit(
           subjectCells.filter((cell) =>
-            cell.dial === dial && cell.withFaults === withFaults
+            cell.parameter === parameter && cell.withFaults === withFaults
           ),
           counts,
           held,
@@ -285,12 +289,12 @@ function markdown(
   const header = ["solution", "faults", ...parameters.map(({ name }) => name)];
   const table = [header, header.map(() => "---"), ...rows]
     .map((row) => `| ${row.join(" | ")} |`).join("\n");
-  const failures = parameters.flatMap((dial) =>
-    cells.filter((cell) => cell.dial === dial).flatMap((cell) => {
+  const failures = parameters.flatMap((parameter) =>
+    cells.filter((cell) => cell.parameter === parameter).flatMap((cell) => {
       const example = counts.get(cell)?.example;
       if (example === undefined) return [];
       const { subject, value } = cell;
-      const where = `${subject.name}, ${dial.name.toLowerCase()} ${value}`;
+      const where = `${subject.name}, ${parameter.name.toLowerCase()} ${value}`;
       return [`# ${where}: ${example.kinds.join(", ")}\n${example.command}`];
     }).slice(0, 1)
   );
@@ -330,12 +334,12 @@ async function limits(
   chosen: readonly Baseline[],
   pool: SeedPool,
 ): Promise<void> {
-  const rows = parameters.flatMap((dial) =>
+  const rows = parameters.flatMap((parameter) =>
     chosen.flatMap((subject) =>
       [false, true].map((withFaults) =>
-        dial.values.filter((value) =>
-          dial.name !== "Load" || value <= (subject.maxRate ?? Infinity)
-        ).map((value): Cell => ({ subject, withFaults, dial, value }))
+        parameter.values.filter((value) =>
+          parameter.name !== "Load" || value <= (subject.maxRate ?? Infinity)
+        ).map((value): Cell => ({ subject, withFaults, parameter, value }))
       )
     )
   );
@@ -382,9 +386,9 @@ async function limits(
         isClean(await run(row[index], CONFIRMING_SEEDS)),
     );
     for (const cell of row.slice(0, count)) held.add(cell);
-    const [{ subject, withFaults, dial }] = row;
+    const [{ subject, withFaults, parameter }] = row;
     console.error(
-      `${i + 1}/${rows.length} ${dial.name}, ${subject.name}${
+      `${i + 1}/${rows.length} ${parameter.name}, ${subject.name}${
         withFaults ? ", faults" : ""
       }: ${count > 0 ? `passes up to ${row[count - 1].value}` : "fails"}`,
     );

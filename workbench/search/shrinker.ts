@@ -18,7 +18,7 @@ const DEFAULT_ATTEMPTS = 24;
 type Change = Partial<SimulatedRun>;
 
 /** A failing run and its verdict. */
-export interface Failure {
+export interface FailingRun {
   readonly run: SimulatedRun;
   readonly verdict: Verdict;
 }
@@ -47,9 +47,9 @@ export class Shrinker {
 
   constructor(
     private readonly seeds: Seeds,
-    public smallest: Failure,
+    public smallest: FailingRun,
     /** Called whenever a smaller failing run is found. */
-    private readonly found: (smaller: Failure) => void = () => {},
+    private readonly found: (smaller: FailingRun) => void = () => {},
     /** The number of seeds with which each reduced setting is tried. */
     private readonly attempts: number = DEFAULT_ATTEMPTS,
   ) {

@@ -5,9 +5,9 @@
  * @module
  */
 import {
+  type ExcusedLosses,
   type Figure,
   type FigureId,
-  type Forgiven,
   type Standard,
 } from "@glomers/analysis";
 import {
@@ -89,11 +89,11 @@ export function figuresOf(
  * counting only losses that the checker allowed. Returns undefined if there
  * were no such losses.
  */
-export const forgivenIn = (
+export const excusedLossesIn = (
   { forgivenCount: count, attemptCount: of }: Readonly<
     Record<string, unknown>
   > = {},
-): Forgiven | undefined =>
+): ExcusedLosses | undefined =>
   typeof count === "number" && typeof of === "number" && count > 0
     ? { count, of }
     : undefined;

@@ -35,7 +35,7 @@ import { combine, type History, type Op } from "@glomers/checkers/history";
 import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
 import { type FaultScript } from "@glomers/cluster/faults";
 import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
-import { figuresOf, forgivenIn, type Measured } from "./figures.ts";
+import { excusedLossesIn, figuresOf, type Measured } from "./figures.ts";
 
 /**
  * Collects a run's messages and builds the document (the data for the run's
@@ -128,7 +128,7 @@ export class LiveDocument {
       logged: result.logged,
       evidence,
       notes: result.notes,
-      forgiven: forgivenIn(workload.details),
+      forgiven: excusedLossesIn(workload.details),
       figures: figuresOf(measured(result), options),
       settings: settingsOf(options),
       nodes: options.nodeIds,

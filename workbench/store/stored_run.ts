@@ -37,7 +37,7 @@ import {
 import { type RunOptions } from "@glomers/cluster/options";
 import { type Author, authorOf, dateOf, filesOf } from "./run_folder.ts";
 import { readJepsenRun } from "./jepsen_run.ts";
-import { figuresOf, forgivenIn } from "./figures.ts";
+import { excusedLossesIn, figuresOf } from "./figures.ts";
 import { measured, parseOp, parseStored, settingsOf } from "./live_document.ts";
 
 /**
@@ -141,7 +141,7 @@ async function readRun(
     logged: result.logged,
     evidence: result.evidence,
     notes,
-    forgiven: forgivenIn(result.workload),
+    forgiven: excusedLossesIn(result.workload),
     figures: figuresOf(measured(result), options),
     settings: settingsOf(options),
     command: context.command,

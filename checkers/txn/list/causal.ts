@@ -20,7 +20,7 @@
  */
 import { stringifyJson } from "../../util/json.ts";
 import { type Anomalies, Status } from "../../findings/anomalies.ts";
-import { Rel, type Step } from "../../dependencies/cycles.ts";
+import { type CycleEdge, Rel } from "../../dependencies/cycles.ts";
 import { EdgeList, Graph } from "../../dependencies/graph.ts";
 import { addProcessOrder } from "../../dependencies/time_order.ts";
 import { describe, type Reason } from "../../dependencies/explain_cycles.ts";
@@ -278,7 +278,10 @@ class Search {
     const type = usesSessionOrder
       ? "causality-violation-process"
       : "causality-violation";
-    const steps: Step[] = [{ from: t, to: path[0].from, rel: "rw" }, ...path];
+    const steps: CycleEdge[] = [
+      { from: t, to: path[0].from, rel: "rw" },
+      ...path,
+    ];
     this.anomalies.add(
       type,
       () =>
@@ -294,7 +297,7 @@ class Search {
    * Returns a shortest path to `target` from the writer of an append that
    * `target` missed.
    */
-  #path(target: number, k: number, length: number): Step[] {
+  #path(target: number, k: number, length: number): CycleEdge[] {
     const { lists } = this;
     const { count, start: starts, isWrite, key, version } = lists.txns;
     const isMissed = (t: number) => {
@@ -307,11 +310,11 @@ class Search {
     };
     const { start, to, mask } = this.#before;
     /** For each vertex, the step to the next transaction on the path. */
-    const next = new Map<number, Step>();
+    const next = new Map<number, CycleEdge>();
     const queue = [target];
     for (const v of queue) {
       if (v !== target && v < count && isMissed(v)) {
-        const path: Step[] = [];
+        const path: CycleEdge[] = [];
         for (let step = next.get(v); step; step = next.get(step.to)) {
           path.push({ ...step, from: path.at(-1)?.to ?? v });
           if (step.to === target) break;

@@ -8,9 +8,9 @@
  */
 import {
   classify,
+  type CycleEdge,
   Rel,
   type RelName,
-  type Step,
 } from "../../dependencies/cycles.ts";
 import {
   type Edge,
@@ -80,7 +80,7 @@ export function typeOfProof(proof: Proof): string {
   return `${kind}${suffix}`;
 }
 
-export function stepOf({ from, to, rel }: Edge): Step {
+export function stepOf({ from, to, rel }: Edge): CycleEdge {
   return { from, to, rel: nameOf(rel) };
 }
 

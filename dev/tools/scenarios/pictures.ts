@@ -16,9 +16,15 @@ import {
 /** The data to draw: the name and the measurements of each solution. */
 export type Drawn = readonly (readonly [name: string, measured: Measured])[];
 
-const ink = { text: "#24292f", quiet: "#6e7781", line: "#d8dee4" };
 const paper = "#ffffff";
-const colors = { main: "#0b5cad", other: "#c77700", wrong: "#cf222e" };
+const colors = {
+  text: "#24292f",
+  quiet: "#6e7781",
+  line: "#d8dee4",
+  main: "#0b5cad",
+  other: "#c77700",
+  wrong: "#cf222e",
+};
 const FONT = "system-ui, -apple-system, 'Segoe UI', Helvetica, sans-serif";
 /** The font sizes, in px. */
 const size = { title: 16, name: 12, small: 11 };
@@ -28,7 +34,7 @@ const WIDTH = 960;
 const render = (height: number, option: EChartsCoreOption): string =>
   svgOf({ width: WIDTH, height }, {
     backgroundColor: paper,
-    textStyle: { fontFamily: FONT, fontSize: size.small, color: ink.text },
+    textStyle: { fontFamily: FONT, fontSize: size.small, color: colors.text },
     ...option,
   }) + "\n";
 
@@ -49,7 +55,7 @@ const textElement = ({ text, x, y, color, fontSize, bold, align }: Label) => ({
   silent: true,
   style: {
     text,
-    fill: color ?? ink.text,
+    fill: color ?? colors.text,
     font: `${bold ? "600 " : ""}${fontSize ?? size.small}px ${FONT}`,
     textAlign: align ?? ("left" as const),
     textVerticalAlign: "middle" as const,
@@ -109,7 +115,7 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
   });
   const key = [
     ...lines,
-    { name: guide.name, color: ink.quiet, type: "solid" as const, width: 1 },
+    { name: guide.name, color: colors.quiet, type: "solid" as const, width: 1 },
   ];
   let at = LEFT;
   const keys = key.flatMap(({ name, color, type, width }) => {
@@ -121,7 +127,7 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
         silent: true,
         shape: { x1: start, y1: 82, x2: start + 22, y2: 82 },
         style: {
-          stroke: name === guide.name ? ink.line : color,
+          stroke: name === guide.name ? colors.line : color,
           lineWidth: name === guide.name ? 2 : width,
           lineDash: type === "dotted" ? [2, 3] : [],
         },
@@ -143,7 +149,7 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
         bold: true,
       }),
       ...keys,
-      textElement({ text: about, x: LEFT, y: 54, color: ink.quiet }),
+      textElement({ text: about, x: LEFT, y: 54, color: colors.quiet }),
       textElement({
         text: `○  ${markName}`,
         x: LEFT,
@@ -164,7 +170,7 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
             ? [textElement({
               text: x.name,
               x: left + PANEL.width,
-              color: ink.quiet,
+              color: colors.quiet,
               y: top + PANEL.height + 32,
               align: "right",
             })]
@@ -182,11 +188,11 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
       type: "log" as const,
       min: x.values[0],
       max: x.values.at(-1),
-      axisLine: { lineStyle: { color: ink.line } },
+      axisLine: { lineStyle: { color: colors.line } },
       axisTick: { show: false },
       splitLine: { show: false },
       axisLabel: {
-        color: ink.quiet,
+        color: colors.quiet,
         fontSize: size.small,
         customValues: [...x.shown],
         formatter: (value: number) => value.toLocaleString("en"),
@@ -198,14 +204,14 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
       min: y.min,
       max: y.max,
       axisLabel: {
-        color: ink.quiet,
+        color: colors.quiet,
         fontSize: size.small,
         show: gridIndex % COLUMNS === 0,
         formatter: y.show,
       },
       axisLine: { show: false },
       axisTick: { show: false },
-      splitLine: { lineStyle: { color: ink.line, width: 0.5 } },
+      splitLine: { lineStyle: { color: colors.line, width: 0.5 } },
     })),
     series: drawn.flatMap(([, measured], i) => {
       const axes = { xAxisIndex: i, yAxisIndex: i };
@@ -217,7 +223,7 @@ function drawPanels(drawn: Drawn, panels: Panels): string {
           ...axes,
           type: "line" as const,
           symbol: "none",
-          lineStyle: { color: ink.line, width: 2 },
+          lineStyle: { color: colors.line, width: 2 },
           data: pairs(x.values.map((value) => clamp(guide.at(value)))),
         },
         ...lines.map(({ color, type, width }, n) => ({
@@ -423,7 +429,7 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
         x: x + (width - 2) / 2,
         y: y + ROW / 2 - 1,
         align: "center",
-        color: isDark ? "#ffffff" : ink.text,
+        color: isDark ? "#ffffff" : colors.text,
       }),
     ];
   };
@@ -440,7 +446,7 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
         text: "percentage of operations answered, rounded down, with 5 nodes",
         x: 26,
         y: 58,
-        color: ink.quiet,
+        color: colors.quiet,
       }),
       textElement({
         text: "▢ outlined: at least one invalid run",
@@ -462,11 +468,11 @@ export function drawFaults(drawn: Drawn, grid: Grid): string {
             x: left(n, m) + (width - 2) / 2,
             y: 108,
             align: "center",
-            color: ink.quiet,
+            color: colors.quiet,
           })
         ),
       ]),
-      textElement({ text: "latency (ms)", x: 26, y: 108, color: ink.quiet }),
+      textElement({ text: "latency (ms)", x: 26, y: 108, color: colors.quiet }),
       ...drawn.flatMap(([name, measured], row) => [
         textElement({
           text: name,

@@ -8,9 +8,9 @@ import { operationPosition, operationPositions } from "./references.ts";
 import { type Finding } from "@glomers/checkers/findings";
 import {
   type Client,
+  type ExcusedLosses,
   type Fault,
   type Figure,
-  type Forgiven,
   type Messages,
   type Operation,
   ROUNDING,
@@ -47,7 +47,7 @@ import {
 export interface RunResults {
   readonly workload: string;
   readonly valid: Validity;
-  readonly forgiven?: Forgiven;
+  readonly forgiven?: ExcusedLosses;
   /** The findings as the checkers reported them, before causes are added. */
   readonly findings: readonly Finding[];
   /** The problems that were found in the nodes' logs. */

@@ -18,7 +18,7 @@ export interface RunDocument {
   readonly format: 1;
   readonly workload: string;
   readonly valid: Validity;
-  readonly forgiven?: Forgiven;
+  readonly forgiven?: ExcusedLosses;
   /**
    * The problems that were found, with their likely causes. Findings refer to
    * history indices, which `references.ts` converts to positions in this
@@ -277,7 +277,7 @@ export interface Messages {
 }
 
 /** The lost values that `--allow-loss-on-kill` excuses. */
-export interface Forgiven {
+export interface ExcusedLosses {
   /** The number of excused values, which is always positive. */
   readonly count: number;
   /** The total number of values. */

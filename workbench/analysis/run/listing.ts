@@ -5,7 +5,7 @@
  */
 import { type Sentence } from "@glomers/checkers/findings";
 import { type Validity } from "@glomers/checkers/history";
-import { type Forgiven } from "./document.ts";
+import { type ExcusedLosses } from "./document.ts";
 
 /** The summary of one run in the list. */
 export interface ListedRun {
@@ -21,7 +21,7 @@ export interface ListedRun {
   readonly date?: string;
   /** The verdict. If it is absent, {@linkcode told} explains why. */
   readonly valid?: Validity;
-  readonly forgiven?: Forgiven;
+  readonly forgiven?: ExcusedLosses;
   /**
    * The status of the stored run. `under way` means that the run is in
    * progress. `unread` means that the server has not read the run's files yet.

@@ -34,7 +34,7 @@ import { ExerciseList } from "./exercise/exercise_list.tsx";
 import { ExerciseScreen } from "./exercise/exercise_screen.tsx";
 import { Frame, type Screen } from "./frame.tsx";
 import { Hunt } from "./hunt/hunt.tsx";
-import { LessonList, LessonStep } from "./lesson/lesson.tsx";
+import { LessonList, LessonPage } from "./lesson/lesson.tsx";
 import { ProgramPanel } from "./editor/program.tsx";
 import { claimAddress, useProgress } from "./lesson/progress.ts";
 import { Start } from "./start.tsx";
@@ -257,7 +257,7 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
 }
 
 function Hunting({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
-  const { hunter, sourceOf, programs, openFound } = lab;
+  const { failureSearch, sourceOf, programs, openFound } = lab;
   const [isSettingsOpen, setSettingsOpen] = useState(false);
   const source = useMemo(() => sourceOf(plan), [
     plan.run.program,
@@ -276,7 +276,7 @@ function Hunting({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
   }
   return (
     <Hunt
-      hunter={hunter}
+      failureSearch={failureSearch}
       plan={plan}
       source={source}
       open={openFound}
@@ -336,7 +336,7 @@ function LessonSide({ lab, catalog, plan }: PlannedProps) {
   }, [isCurrent, lesson, shown]);
   if (found === undefined) return null;
   return (
-    <LessonStep
+    <LessonPage
       catalog={catalog}
       found={found}
       shown={shown}

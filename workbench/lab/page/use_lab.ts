@@ -16,12 +16,12 @@ import { Player } from "@glomers/viewer";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Catalog } from "../run/catalog.ts";
 import { type FaultAction } from "../run/fault_actions.ts";
-import { Hunter } from "../run/failure_search.ts";
+import { FailureSearch } from "../run/failure_search.ts";
 import { firstPlan, momentOfLesson, type Place } from "../run/routes.ts";
 import { type Plan, planFor, programOf, runOf, withStep } from "../run/plan.ts";
 import { justAfter, opensAt } from "../run/playback.ts";
 import {
-  type Failure,
+  type ErrorReport,
   JobFailed,
   type Outcome,
   type ProgramSource,
@@ -57,7 +57,7 @@ export interface Shown {
    */
   readonly series: number;
   readonly outcome?: Outcome;
-  readonly failure?: Failure;
+  readonly failure?: ErrorReport;
 }
 
 export interface Lab {
@@ -72,7 +72,7 @@ export interface Lab {
   /** The virtual time that the run in progress has reached, in seconds. */
   readonly progress: number | undefined;
   readonly player: Player;
-  readonly hunter: Hunter;
+  readonly failureSearch: FailureSearch;
   /** The source code of every program, without the edits made in the page. */
   readonly programs: Catalog["programs"];
   /**
@@ -116,16 +116,16 @@ export function useLab(catalog: Catalog): Lab {
       runner.close();
     };
   }, [runner]);
-  // The hunter is owned by this hook instead of the hunt screen, so that a hunt
+  // The search is owned by this hook instead of the hunt screen, so that a hunt
   // continues while the user views a run on another screen.
-  const hunter = useMemo(
-    () => new Hunter((source) => new WorkerPool(source)),
+  const failureSearch = useMemo(
+    () => new FailureSearch((source) => new WorkerPool(source)),
     [],
   );
   useEffect(() => () => {
-    hunter.stop();
-    hunter.stopShrinking();
-  }, [hunter]);
+    failureSearch.stop();
+    failureSearch.stopShrinking();
+  }, [failureSearch]);
 
   const plan = place?.screen === "plan" ? place.plan : undefined;
   const last = useRef<Plan>();
@@ -226,7 +226,7 @@ export function useLab(catalog: Catalog): Lab {
     shown,
     progress,
     player,
-    hunter,
+    failureSearch,
     programs,
     moment,
     change,

@@ -8,7 +8,7 @@
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import {
-  type Failure,
+  type FailingRun,
   type SeedJob,
   type Seeds,
   shortHash,
@@ -33,7 +33,7 @@ export interface SeedRunnerPool extends Seeds {
   close(): void;
 }
 
-export class Hunter {
+export class FailureSearch {
   /** The latest search. */
   search: Search | undefined;
   /** The number of searches so far. */
@@ -123,10 +123,10 @@ export class Hunter {
   async shrink(
     source: ProgramSource,
     from: SimulatedRun,
-  ): Promise<Failure | undefined> {
+  ): Promise<FailingRun | undefined> {
     this.stopShrinking();
     const runs = this.#shrinkPool = this.runsOf(source);
-    const found: Failure[] = [];
+    const found: FailingRun[] = [];
     let count = 0;
     const publish = (more: Partial<Shrinking> = {}) => {
       if (this.#shrinkPool !== runs) return;

@@ -9,7 +9,7 @@ import { relative } from "pathe";
 import {
   type Claim,
   claimArguments,
-  type Step,
+  type LessonStep,
 } from "@glomers/maelstrom/lessons";
 import {
   parseRun,
@@ -100,7 +100,7 @@ export const planOf = (words: readonly string[]): Plan => ({
 
 /** Creates the plan for a claim, which is one of a lesson's example runs. */
 export const planForClaim = (
-  step: Step,
+  step: LessonStep,
   claim: Claim,
   lesson?: string,
 ): Plan => ({

@@ -58,7 +58,7 @@ export interface Request {
 }
 
 /** An error in a program, with its location if known. */
-export interface Failure {
+export interface ErrorReport {
   /** The message to show to the user. */
   readonly message: string;
   readonly file?: string;
@@ -75,7 +75,7 @@ export interface Failure {
 export class JobFailed extends Error {
   override readonly name = "JobFailed";
   constructor(
-    readonly failure: Failure,
+    readonly failure: ErrorReport,
     /**
      * Whether the failure may depend on the job's seed, as when a run hangs.
      */
@@ -101,7 +101,7 @@ export interface Outcome {
    */
   readonly sendLines?: ReadonlyMap<number, number>;
   /** The first error that the program threw. */
-  readonly thrown?: Failure;
+  readonly thrown?: ErrorReport;
   /** The real time that the run took, in ms. */
   readonly took: number;
 }
@@ -140,4 +140,8 @@ export type Answer =
     readonly what: string;
   }
   | { readonly id: number; readonly kind: "done"; readonly outcome: Outcome }
-  | { readonly id: number; readonly kind: "failed"; readonly failure: Failure };
+  | {
+    readonly id: number;
+    readonly kind: "failed";
+    readonly failure: ErrorReport;
+  };

@@ -17,7 +17,7 @@ import {
   type Claim,
   type Lesson,
   lessons,
-  type Step,
+  type LessonStep,
 } from "@glomers/maelstrom/lessons";
 import { type Catalog } from "./catalog.ts";
 import { firstMentionedTime } from "./lesson_text.ts";
@@ -44,7 +44,7 @@ export type Place =
 /** A lesson step, found by an address such as `broadcast/1_tell_all`. */
 export interface FoundStep {
   readonly lesson: Lesson;
-  readonly step: Step;
+  readonly step: LessonStep;
   /** The step's index in its lesson. */
   readonly at: number;
 }
@@ -63,7 +63,7 @@ export function findStep(address: string): FoundStep | undefined {
   return { lesson, at, step: lesson.steps[at] };
 }
 
-export const addressOfStep = ({ id }: Lesson, step: Step): string =>
+export const addressOfStep = ({ id }: Lesson, step: LessonStep): string =>
   `${id}/${step.id}`;
 
 /** The flags of the example run that each view starts with. */

@@ -6,7 +6,7 @@
  */
 import { counted } from "@glomers/checkers/findings";
 import { type SimulatedRun } from "@glomers/cluster/options";
-import { type Failure } from "@glomers/search";
+import { type FailingRun } from "@glomers/search";
 
 /** The progress of shrinking. */
 export interface Shrinking {
@@ -16,7 +16,7 @@ export interface Shrinking {
    * The failing runs found so far, from the original to the smallest. Empty
    * until the original run is confirmed to fail.
    */
-  readonly found: readonly Failure[];
+  readonly found: readonly FailingRun[];
   /** The number of runs tried so far. */
   readonly runs: number;
   readonly isOver: boolean;
@@ -41,7 +41,7 @@ export interface Size {
   readonly steps: number;
 }
 
-export function sizeOf({ run, verdict }: Failure): Size {
+export function sizeOf({ run, verdict }: FailingRun): Size {
   const { nodeIds, timeLimit, keepOps, keepFaults, faultScript } = run;
   return {
     nodes: nodeIds.length,
@@ -52,7 +52,7 @@ export function sizeOf({ run, verdict }: Failure): Size {
   };
 }
 
-export function formatSize(failure: Failure): string {
+export function formatSize(failure: FailingRun): string {
   const { nodes, time, operations, faults, steps } = sizeOf(failure);
   return [
     counted(nodes, "node"),
@@ -64,7 +64,10 @@ export function formatSize(failure: Failure): string {
 }
 
 /** Describes what shrank, such as `5 nodes became 2, 10 s became 0.3 s`. */
-export function describeReduction(before: Failure, after: Failure): string {
+export function describeReduction(
+  before: FailingRun,
+  after: FailingRun,
+): string {
   const [was, is] = [sizeOf(before), sizeOf(after)];
   const counts: readonly (readonly [number, number, string])[] = [
     [was.nodes, is.nodes, "nodes"],

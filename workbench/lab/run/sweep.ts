@@ -124,7 +124,7 @@ export function valuesIn(text: string): number[] {
  */
 export async function* sweep(
   run: SimulatedRun,
-  dial: SweepSetting,
+  setting: SweepSetting,
   values: string,
   measure: (run: SimulatedRun) => Promise<{
     readonly verdict: Verdict;
@@ -134,7 +134,7 @@ export async function* sweep(
   const batches = valuesIn(values).map((value) => ({
     value,
     runs: Array.from({ length: SEEDS }, (_, i) => {
-      const turned = dial.turn(run, value);
+      const turned = setting.turn(run, value);
       return measure({ ...turned, seed: `${run.seed}/sweep/${i + 1}` });
     }),
   }));

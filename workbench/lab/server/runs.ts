@@ -9,7 +9,7 @@ import { basename } from "node:path";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type ListedRun } from "@glomers/analysis";
 import { describeConstantFaults } from "@glomers/viewer/text";
-import { forgivenIn } from "@glomers/store/document";
+import { excusedLossesIn } from "@glomers/store/document";
 import {
   type Described,
   type Finding,
@@ -226,7 +226,7 @@ async function readWorkbenchRun(folder: string): Promise<RunSummary> {
       pDuplicate: numberOf(options.pDuplicate),
       clockSkew: numberOf(options.clockSkew),
     }),
-    forgiven: forgivenIn(workload),
+    forgiven: excusedLossesIn(workload),
     seed: text(seed),
     msgsPerOp: numberOf(objectOf(objectOf(result.net).servers).msgsPerOp),
     median: numberOf(quantiles["0.5"]),

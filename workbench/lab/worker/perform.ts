@@ -14,7 +14,7 @@ import { simulateLoaded, type Simulation } from "@glomers/cluster/simulation";
 import { isModulePath, type SimulatedRun } from "@glomers/cluster/options";
 import { type Workload, workloadSpecs } from "@glomers/cluster/workloads";
 import {
-  type Failure,
+  type ErrorReport,
   type Job,
   MAX_LOG,
   type Outcome,
@@ -175,7 +175,9 @@ async function performOnce(
  * Returns the error that a program threw, so that the editor can highlight its
  * location.
  */
-function thrownIn({ findings, logged = [] }: Simulation): Failure | undefined {
+function thrownIn(
+  { findings, logged = [] }: Simulation,
+): ErrorReport | undefined {
   const thrown = findings.find(({ type, called }) =>
     called === "crash" || type === "caught-error"
   );

@@ -6,7 +6,11 @@
 import "../global.ts";
 import "@glomers/bundles/older-engines";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { type Answer, type Failure, type Request } from "../run/protocol.ts";
+import {
+  type Answer,
+  type ErrorReport,
+  type Request,
+} from "../run/protocol.ts";
 import { install } from "./guard.ts";
 import { perform } from "./perform.ts";
 import { ProgramError } from "@glomers/cluster/loader";
@@ -30,7 +34,7 @@ addEventListener("message", async ({ data }: MessageEvent<Request>) => {
   }
 });
 
-const failureOf = (error: unknown): Failure => ({
+const failureOf = (error: unknown): ErrorReport => ({
   message: messageOf(error),
   ...error instanceof ProgramError && error.position,
 });

@@ -6,7 +6,11 @@
  */
 export { figuresOfRun, type Times } from "../run_figures.ts";
 export { inOrder, type SeedRunner, type Seeds } from "../seeds.ts";
-export { type Failure, Shrinker, UNKNOWN_IS_NOT_SHRUNK } from "../shrinker.ts";
+export {
+  type FailingRun,
+  Shrinker,
+  UNKNOWN_IS_NOT_SHRUNK,
+} from "../shrinker.ts";
 export {
   abortedVerdict,
   type SeedJob,

@@ -6,7 +6,7 @@
  * @module
  */
 import { type Seeds } from "../seeds.ts";
-import { type Failure, Shrinker } from "../shrinker.ts";
+import { type FailingRun, Shrinker } from "../shrinker.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 
 /** The effort to spend on shrinking. */
@@ -26,12 +26,12 @@ interface ShrinkOptions {
   readonly runner: Seeds;
   readonly signal?: AbortSignal;
   /** Called whenever a smaller failing run is found. */
-  readonly onSmaller: (smaller: Failure) => void;
+  readonly onSmaller: (smaller: FailingRun) => void;
 }
 
 /** Looks for smaller runs that fail in the same way as a failure. */
 export async function shrinkWithinBudget(
-  failure: Failure,
+  failure: FailingRun,
   { runner, signal, onSmaller }: ShrinkOptions,
 ): Promise<void> {
   const { run, verdict } = failure;

@@ -8,7 +8,7 @@ import { type Stage } from "@glomers/maelstrom/exercises";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { type RunFigures } from "../run_figures.ts";
 import { type Seeds } from "../seeds.ts";
-import { type Failure } from "../shrinker.ts";
+import { type FailingRun } from "../shrinker.ts";
 import { shrinkWithinBudget } from "./bounded_shrink.ts";
 import { exceededLimits, worstFigures } from "./stage_figures.ts";
 import { type StageResult } from "./stage_result.ts";
@@ -138,7 +138,7 @@ class StageCheck {
     this.#update({ figures, exceeded: exceededLimits(figures, limits) });
   }
 
-  async #shrink(first: Failure): Promise<void> {
+  async #shrink(first: FailingRun): Promise<void> {
     this.#update({ status: "shrinking", smallest: first });
     await shrinkWithinBudget(first, {
       runner: this.options.runner,

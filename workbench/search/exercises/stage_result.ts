@@ -5,7 +5,7 @@
  * @module
  */
 import { type Figures } from "@glomers/maelstrom/exercises";
-import { type Failure } from "../shrinker.ts";
+import { type FailingRun } from "../shrinker.ts";
 
 /** The result of a check, or its progress so far. */
 export interface StageResult {
@@ -13,9 +13,9 @@ export interface StageResult {
   /** One entry for each seed of the check, in order. */
   readonly seeds: readonly SeedResult[];
   /** The first failing run, as it was found. */
-  readonly first?: Failure;
+  readonly first?: FailingRun;
   /** The smallest failing run that shrinking has found so far. */
-  readonly smallest?: Failure;
+  readonly smallest?: FailingRun;
   /** The program's performance. It is measured only if every seed passed. */
   readonly figures?: Figures;
   /** The figures that did not stay below the stage's limits. */

@@ -13,7 +13,7 @@ import {
   formatScheduleStep,
 } from "@glomers/cluster/faults";
 import { type Seeds } from "../seeds.ts";
-import { type Failure } from "../shrinker.ts";
+import { type FailingRun } from "../shrinker.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 import { type Workload } from "@glomers/cluster/workloads";
 
@@ -79,7 +79,7 @@ function operationsOf({ workload, run }: ExhaustiveOptions): string[][] {
 export class ExhaustiveSearch {
   readonly levels: Level[] = [];
   /** The shortest failing schedule so far. */
-  failure: Failure | undefined;
+  failure: FailingRun | undefined;
   /** The first verdict that was neither valid nor invalid. */
   firstUnknown: Verdict | undefined;
   readonly #operations: Exploration["operations"];

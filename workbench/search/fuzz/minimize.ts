@@ -11,13 +11,13 @@
 import { type FaultPlan } from "@glomers/cluster/faults";
 import { maelstromRunFlags, type SimulatedRun } from "@glomers/cluster/options";
 import { type Seeds } from "../seeds.ts";
-import { type Failure, showsSameFailure, Shrinker } from "../shrinker.ts";
+import { type FailingRun, showsSameFailure, Shrinker } from "../shrinker.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 import { hasFixedSettings, type SearchSpace } from "./search_space.ts";
 import { type FuzzJob } from "./swarm.ts";
 
 /** A failure with a fault script, and the size of its run. */
-export interface Minimized extends Failure {
+export interface Minimized extends FailingRun {
   readonly operations: number;
 }
 
@@ -81,8 +81,8 @@ class Stage implements Seeds {
   /** Returns the first of the runs that has the same anomaly as a failure. */
   async firstFailing(
     runs: readonly SimulatedRun[],
-    failure: Failure,
-  ): Promise<Failure | undefined> {
+    failure: FailingRun,
+  ): Promise<FailingRun | undefined> {
     for await (
       const [{ run }, verdict] of this.all(runs.map((run) => ({ run })))
     ) {
@@ -92,7 +92,7 @@ class Stage implements Seeds {
   }
 
   /** Removes from the plan each kind of fault that a failure does not need. */
-  async removeFaultKinds(failure: Failure): Promise<Failure> {
+  async removeFaultKinds(failure: FailingRun): Promise<FailingRun> {
     let simplest = failure;
     for (const kind of this.faultPlan?.kinds ?? []) {
       const plan = this.faultPlan;
@@ -114,7 +114,7 @@ class Stage implements Seeds {
   }
 
   /** Ends a failing run early, which leaves its beginning unchanged. */
-  async truncate(failure: Failure): Promise<Failure> {
+  async truncate(failure: FailingRun): Promise<FailingRun> {
     const { run } = failure;
     const shorter = FRACTIONS.map((fraction) => ({
       ...run,
@@ -129,7 +129,7 @@ export const operationsIn = ({ mainOperations, operations }: Verdict): number =>
   mainOperations > 0 ? mainOperations : operations;
 
 /** Returns a run whose fault script has the steps that the adversary injected. */
-export function withScript({ run, verdict }: Failure): SimulatedRun {
+export function withScript({ run, verdict }: FailingRun): SimulatedRun {
   return {
     ...run,
     faultScript: { file: "", steps: verdict.adversary?.steps ?? [] },
@@ -191,7 +191,7 @@ export async function minimize(
 }
 
 /** Removes the steps, operations and settings that have no effect on a run. */
-function tidy({ run, verdict }: Failure): SimulatedRun {
+function tidy({ run, verdict }: FailingRun): SimulatedRun {
   const { mainOperations } = verdict;
   const skippedSteps = verdict.script?.skippedSteps ?? [];
   const script = run.faultScript;

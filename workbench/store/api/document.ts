@@ -4,6 +4,6 @@
  *
  * @module
  */
-export { forgivenIn, type Measured } from "../figures.ts";
+export { excusedLossesIn, type Measured } from "../figures.ts";
 export { LiveDocument, measured } from "../live_document.ts";
 export { trace } from "../trace.ts";

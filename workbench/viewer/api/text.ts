@@ -7,12 +7,12 @@
 export { VIEWER_STYLE_SHEETS } from "../report/style_sheets.ts";
 export {
   describeConstantFaults,
+  describeExcusedLosses,
   factsOf,
   headlineWithoutFindings,
   tokensOf,
   verdictLabel,
   verdictOf,
-  whyForgiven,
 } from "../report/summary.ts";
 export {
   verdictAttributes,

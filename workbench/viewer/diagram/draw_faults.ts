@@ -37,7 +37,7 @@ export function drawBands(
       (candidate) => canvas.measureText(candidate).width,
     );
     if (text === undefined) continue;
-    canvas.fillStyle = isSelected ? colors.page : colors.ink;
+    canvas.fillStyle = isSelected ? colors.page : colors.foreground;
     canvas.fillText(text, x1 + 6, y + BAND_ROW / 2 - 0.5);
   }
 }

@@ -73,7 +73,7 @@ export function drawNames(picture: DrawContext): void {
     ) {
       continue;
     }
-    canvas.fillStyle = kind === "node" ? colors.ink : colors.soft;
+    canvas.fillStyle = kind === "node" ? colors.foreground : colors.soft;
     const text = truncateToWidth(
       name,
       frame.left - 14,

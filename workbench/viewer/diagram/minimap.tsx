@@ -34,7 +34,7 @@ export function Minimap({ scene, view, look, wrong }: {
     const height = 45;
     const context = blank(ref.current, width, height);
     if (context === undefined) return;
-    const { ink, bad, soft } = colors;
+    const { foreground, bad, soft } = colors;
     context.font = "12px system-ui, sans-serif";
     context.fillStyle = soft;
     context.textAlign = "right";
@@ -53,7 +53,7 @@ export function Minimap({ scene, view, look, wrong }: {
     const { sent, count } = run.messages ?? { sent: [], count: 0 };
     for (let i = 0; i < count; i++) columns[Math.floor(xOf(sent[i]))]++;
     const maxCount = Math.max(1, ...columns);
-    context.fillStyle = ink;
+    context.fillStyle = foreground;
     context.globalAlpha = 0.6;
     columns.forEach((n, x) => {
       const tall = Math.sqrt(n / maxCount) * (height - 10);

@@ -11,9 +11,9 @@ import { readsOfSums } from "../workloads/counters.ts";
 import { type RunDocument } from "@glomers/analysis";
 import { Recorded } from "../ring/recorded.ts";
 import {
+  type CountChange,
   mergeRanges,
   overlap,
-  type Step,
   type TimeRange,
 } from "./step_function.ts";
 import { missedWrites, unreadMessages } from "./unseen.ts";
@@ -28,7 +28,7 @@ export interface Shape {
   /** A shorter caption for narrow screens, such as `Missing values`. */
   readonly shortCaption: string;
   /** The points of the curve, in ascending order of time. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly CountChange[];
   /** The color scheme for the verdict. Absent if the verdict is unknown. */
   readonly mood?: "good" | "bad";
   /** The time ranges of the faults. */
@@ -127,7 +127,7 @@ function missingValues(run: RunDocument): Curve {
 /** Plots the largest error among the latest reads of all nodes. */
 function sumErrors(run: RunDocument): Curve {
   const latest = new Map<string, number>();
-  const steps: Step[] = [[0, 0]];
+  const steps: CountChange[] = [[0, 0]];
   for (const { node, end, off } of readsOfSums(run)) {
     latest.set(node, Math.abs(off));
     steps.push([end, Math.max(...latest.values())]);
@@ -146,7 +146,7 @@ function duplicateIds(run: RunDocument): Curve {
   return {
     caption: "Duplicate IDs",
     shortCaption: "Duplicate IDs",
-    steps: [[0, 0], ...times.map((at, i): Step => [at, i + 1])],
+    steps: [[0, 0], ...times.map((at, i): CountChange => [at, i + 1])],
   };
 }
 
@@ -175,7 +175,7 @@ function requests({ operations, duration }: RunDocument): Curve {
   return {
     caption: "Requests per second",
     shortCaption: "Requests per second",
-    steps: rates.map((rate, i): Step => [i * buckets.width, rate]),
+    steps: rates.map((rate, i): CountChange => [i * buckets.width, rate]),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Step functions that represent counts over time. @module */
 
 /** A count that applies from the given time (in ms) until the next step. */
-export type Step = readonly [at: number, count: number];
+export type CountChange = readonly [at: number, count: number];
 
 export interface TimeRange {
   readonly start: number;
@@ -12,11 +12,11 @@ export interface TimeRange {
  * Counts the time ranges that are active at each time. A range may end at
  * Infinity.
  */
-export function overlap(stretches: readonly TimeRange[]): Step[] {
+export function overlap(stretches: readonly TimeRange[]): CountChange[] {
   const edges = stretches.flatMap(({ start, end }) =>
     end > start ? [[start, 1] as const, [end, -1] as const] : []
   ).toSorted(([a], [b]) => a - b);
-  const steps: Step[] = [[0, 0]];
+  const steps: CountChange[] = [[0, 0]];
   let count = 0;
   for (const [at, by] of edges) {
     if (at === Infinity) break;

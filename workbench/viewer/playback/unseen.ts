@@ -7,7 +7,7 @@
 import { canonicalJson, countLeading } from "@glomers/checkers/util";
 import { logsOf } from "../workloads/kafka.ts";
 import { type RunDocument } from "@glomers/analysis";
-import { type Step, type TimeRange } from "./step_function.ts";
+import { type CountChange, type TimeRange } from "./step_function.ts";
 
 /**
  * Returns, for each log message, the time range from its acknowledgment to its
@@ -40,13 +40,13 @@ interface Key {
  * Counts, over time, the acknowledged writes that are missing from the most
  * recent read of each key.
  */
-export function missedWrites({ operations }: RunDocument): Step[] {
+export function missedWrites({ operations }: RunDocument): CountChange[] {
   const ended = operations.filter(({ type, end }) =>
     type === "ok" && end !== undefined
   ).toSorted((a, b) => (a.end ?? 0) - (b.end ?? 0));
   const keys = new Map<string, Key>();
   const lacking = new Map<string, number>();
-  const steps: Step[] = [[0, 0]];
+  const steps: CountChange[] = [[0, 0]];
   let sum = 0;
   for (const { result, start, end = start } of ended) {
     const micros = microsOf(result);

@@ -32,7 +32,7 @@ export const shapeOf = (kind: number): readonly Point[] =>
 
 /** The color of each outcome. */
 export const outcomeColors: Readonly<Record<Outcome, keyof Colors>> = {
-  ok: "ink",
+  ok: "foreground",
   info: "amber",
   fail: "soft",
 };
@@ -66,10 +66,10 @@ export interface LineStyle {
 
 /** The available styles, most prominent first. */
 const lineStyles: readonly LineStyle[] = [
-  { color: "ink", width: 1.75, dash: [] },
-  { color: "ink", width: 1.25, dash: [5, 3] },
+  { color: "foreground", width: 1.75, dash: [] },
+  { color: "foreground", width: 1.25, dash: [5, 3] },
   { color: "soft", width: 1.25, dash: [] },
-  { color: "ink", width: 1.25, dash: [1.5, 2.5] },
+  { color: "foreground", width: 1.25, dash: [1.5, 2.5] },
   { color: "soft", width: 1.25, dash: [8, 3, 2, 3] },
   { color: "soft", width: 2.5, dash: [2, 4] },
 ];

@@ -29,12 +29,12 @@ import {
 import {
   bestOf,
   describeConditions,
+  describeExcusedLosses,
   factsOf,
   headlineWithoutFindings,
   type Limit,
   tokensOf,
   verdictOf,
-  whyForgiven,
 } from "./summary.ts";
 import { type Actions } from "./actions.ts";
 import { CauseText } from "./cause.tsx";
@@ -206,7 +206,7 @@ export function RunScreen(props: RunScreenProps) {
             {story?.subject && route && (
               <button
                 type="button"
-                class="dial"
+                class="inline-control"
                 aria-pressed={subject !== undefined}
                 onClick={() =>
                   follow(subject === undefined ? route.value : undefined)}
@@ -214,8 +214,12 @@ export function RunScreen(props: RunScreenProps) {
                 {subject === undefined ? `Only ${route.value}` : "All values"}
               </button>
             )}
-            <a class="dial" href="#messages" onClick={jump}>All messages</a>
-            <a class="dial" href="#more" onClick={jump}>More about this run</a>
+            <a class="inline-control" href="#messages" onClick={jump}>
+              All messages
+            </a>
+            <a class="inline-control" href="#more" onClick={jump}>
+              More about this run
+            </a>
           </span>
         </div>
       </section>
@@ -271,7 +275,7 @@ function Verdict({ run }: { readonly run: RunDocument }) {
   return (
     <div class="say">
       <p role="status" {...verdictAttributes(run)}>{verdictOf(run)}</p>
-      {run.forgiven && <p class="caveat">{whyForgiven(run)}</p>}
+      {run.forgiven && <p class="caveat">{describeExcusedLosses(run)}</p>}
       {cost && (
         <p>
           {unbroken(cost.text)}

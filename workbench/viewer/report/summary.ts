@@ -52,7 +52,9 @@ export function headlineWithoutFindings(
  * Explains why some lost values were not treated as errors. Returns undefined
  * if no loss was excused.
  */
-export function whyForgiven({ forgiven }: RunDocument): string | undefined {
+export function describeExcusedLosses(
+  { forgiven }: RunDocument,
+): string | undefined {
   return forgiven &&
     `--allow-loss-on-kill excuses ${forgiven.count} of ${
       counted(forgiven.of, "value")

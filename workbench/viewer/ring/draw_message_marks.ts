@@ -24,7 +24,7 @@ export function drawMessageMarks(
 ): void {
   if (message.lost !== undefined) return;
   const reach = reachOf(message, layout.size);
-  pen.fillStyle = message.token === undefined ? colors.soft : colors.ink;
+  pen.fillStyle = message.token === undefined ? colors.soft : colors.foreground;
   drawArrowhead(pen, layout, message, at, reach);
   if (message.isMarked) {
     const x = reach.x + GAP;

@@ -145,7 +145,7 @@ function drawMarked(
   const ends = endsOfLink(layout, link);
   if (ends === undefined) return;
   const [a, b] = ends;
-  if (cut === undefined) return line(pen, ends, colors.ink, 3);
+  if (cut === undefined) return line(pen, ends, colors.foreground, 3);
   const color = cut === "manual" ? colors.manual : colors.soft;
   const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
   const long = Math.hypot(b.x - a.x, b.y - a.y) || 1;
@@ -200,7 +200,7 @@ function drawTrails(
   }
   pen.beginPath();
   for (const { tail, at } of trails) trace(pen, [tail, at]);
-  pen.strokeStyle = colors.ink;
+  pen.strokeStyle = colors.foreground;
   pen.lineWidth = 1.5;
   pen.stroke();
 }
@@ -225,10 +225,10 @@ function drawService(
   pen.roundRect(x - wide / 2, y - high / 2, wide, high, 5);
   pen.fillStyle = colors.stage;
   pen.fill();
-  pen.strokeStyle = colors.ink;
+  pen.strokeStyle = colors.foreground;
   pen.lineWidth = 1.5;
   pen.stroke();
-  write(pen, name, spot, { size, weight: 600, color: colors.ink });
+  write(pen, name, spot, { size, weight: 600, color: colors.foreground });
 }
 
 function drawNode(
@@ -339,10 +339,12 @@ function drawCircle(
     }
     return;
   }
-  pen.fillStyle = colors.ink;
+  pen.fillStyle = colors.foreground;
   pen.fill();
   write(pen, label, MIDDLE, { ...textStyle, color: colors.stage });
-  if (isOver) circle(pen, MIDDLE, layout.rim + rimThickness + 2, colors.ink, 2);
+  if (isOver) {
+    circle(pen, MIDDLE, layout.rim + rimThickness + 2, colors.foreground, 2);
+  }
 }
 
 /**
@@ -472,24 +474,24 @@ function drawToken(
     draw(pen) {
       const { wide, high } = sizeOf(pen);
       const [left, top] = [-wide / 2, -high / 2];
-      const [fill, ink] = {
+      const [fill, foreground] = {
         value: [colors.value, colors["on-value"]],
-        question: [colors.page, colors.ink],
+        question: [colors.page, colors.foreground],
         lost: [colors.stage, colors.bad],
       }[style];
       pen.beginPath();
       pen.roundRect(left, top, wide, high, high / 2);
       pen.fillStyle = fill;
       pen.fill();
-      pen.strokeStyle = ink;
+      pen.strokeStyle = foreground;
       pen.lineWidth = style === "lost" ? 2 : 1.25;
       pen.stroke();
-      write(pen, text, MIDDLE, { size, weight: 700, color: ink });
+      write(pen, text, MIDDLE, { size, weight: 700, color: foreground });
       if (style !== "lost") return;
       line(
         pen,
         [{ x: left + 1, y: high / 2 + 2 }, { x: -left - 1, y: top - 2 }],
-        ink,
+        foreground,
         2,
       );
     },

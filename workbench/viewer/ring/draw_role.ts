@@ -26,7 +26,7 @@ export function drawRole(
   const { text, isLeader } = role;
   pen.beginPath();
   pen.arc(spot.x, spot.y, rim, 0, 2 * Math.PI);
-  pen.strokeStyle = colors.ink;
+  pen.strokeStyle = colors.foreground;
   pen.lineWidth = isLeader ? 3 : 1.5;
   pen.setLineDash(isLeader ? [] : [4, 3]);
   pen.stroke();
@@ -39,7 +39,7 @@ export function drawRole(
   }, {
     size: FONT_SIZE,
     weight: isLeader ? 650 : 400,
-    color: isLeader ? colors.ink : colors.soft,
+    color: isLeader ? colors.foreground : colors.soft,
     behind: colors.stage,
   });
 }

@@ -11,7 +11,7 @@ import { onThemeChange } from "./theme.ts";
 const NAMES = [
   "page",
   "stage",
-  "ink",
+  "foreground",
   "soft",
   "wire",
   "line",

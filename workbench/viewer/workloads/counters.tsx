@@ -187,7 +187,7 @@ function drawMarks(
     if (read.verdict === "wrong") continue;
     const isPossible = read.verdict === "possible";
     context.fillStyle = context.strokeStyle = isPossible
-      ? colors.ink
+      ? colors.foreground
       : colors.soft;
     const [px, py] = [x(read.end), y(valueOf(read))];
     if (read.isFinal) diamond(context, px, py);

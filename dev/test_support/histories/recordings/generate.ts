@@ -11,7 +11,7 @@ import {
   type Kind,
   REFUSED,
   type Request,
-  type Step,
+  type SequentialRequest,
   type Workload,
 } from "./workload.ts";
 
@@ -183,7 +183,7 @@ class Scheduler {
   }
 
   /** Runs steps one after another, in a new process. */
-  runSteps(key: string | undefined, steps: readonly Step[]): void {
+  runSteps(key: string | undefined, steps: readonly SequentialRequest[]): void {
     const process = this.newProcess();
     for (const step of steps) {
       const delivery = step.fails ? "fail" : "ok";

@@ -10,7 +10,7 @@ import {
   REFUSED,
   type Request,
   request,
-  type Step,
+  type SequentialRequest,
   update,
   type Workload,
 } from "./workload.ts";
@@ -133,7 +133,10 @@ export function lock(options: LockOptions): Workload {
         holders.length < permits ||
         isReentrant && holders[0] === client &&
           holders.length < REENTRANT_DEPTH;
-      const acquire = (client: number, isForced = false): Step => ({
+      const acquire = (
+        client: number,
+        isForced = false,
+      ): SequentialRequest => ({
         ...request(
           "acquire",
           "decision",
@@ -142,7 +145,7 @@ export function lock(options: LockOptions): Workload {
         ),
         process: client,
       });
-      const release = (client: number): Step => {
+      const release = (client: number): SequentialRequest => {
         releases++;
         const apply = () => {
           if (!holders.includes(client)) return REFUSED;

@@ -35,7 +35,7 @@ export interface Request {
 }
 
 /** A request that runs while no other one is in flight. */
-export interface Step extends Request {
+export interface SequentialRequest extends Request {
   /** Whether the request fails without taking effect. */
   readonly fails?: boolean;
   /** The process, if it must differ from that of the other steps. */
@@ -47,11 +47,11 @@ export interface Implementation {
   /** Returns a random request of a process. */
   next(process: number): Request;
   /** Returns the steps that begin a history. */
-  opening?(): Step[];
+  opening?(): SequentialRequest[];
   /** Returns the steps that end a history, such as a final read. */
-  closing?(): Step[];
+  closing?(): SequentialRequest[];
   /** Named steps that no correct implementation can produce, from any state. */
-  readonly violations: Readonly<Record<string, () => Step[]>>;
+  readonly violations: Readonly<Record<string, () => SequentialRequest[]>>;
 }
 
 /** The sources of values for an implementation. */
@@ -97,6 +97,6 @@ export function update(
   return request(f, "update", argument, () => void effect());
 }
 
-export function failing(request: Request): Step {
+export function failing(request: Request): SequentialRequest {
   return { ...request, fails: true };
 }

@@ -17,7 +17,7 @@ import { truncate } from "@glomers/checkers/util";
 import { isClient } from "../../run/recording.ts";
 import { type Message } from "../journal_view.ts";
 import { deliveredStep, outcomeStep, sentStep } from "../steps.ts";
-import { type Failure } from "./failures.ts";
+import { type FailedRequest } from "./failures.ts";
 
 /**
  * A mistake in how nodes exchange messages. It does not necessarily make the
@@ -31,7 +31,7 @@ export interface Bug {
    */
   readonly details?: readonly string[];
   /** The client requests that failed because of the bug. */
-  readonly failures: readonly Failure[];
+  readonly failures: readonly FailedRequest[];
   /** The messages that were not handled because of the bug. */
   readonly unhandled?: readonly Message[];
   /**
@@ -102,7 +102,7 @@ export const sendingStep = (message: Message): Step =>
  * Returns the timeline steps for a failed request: its delivery and, if it
  * belongs to an operation, the operation's outcome.
  */
-export function failureSteps({ request, operation }: Failure): Step[] {
+export function failureSteps({ request, operation }: FailedRequest): Step[] {
   const delivery = request.isDelivered ? [receiptStep(request)] : [];
   if (operation === undefined) return delivery;
   const [code] = Array.isArray(operation.error) ? operation.error : [];

@@ -40,7 +40,7 @@ export type Root =
   | { readonly kind: "unknown"; readonly message: Message };
 
 /** A client's request that did not succeed. */
-export interface Failure<R extends Root = Root> {
+export interface FailedRequest<R extends Root = Root> {
   readonly request: Message;
   /**
    * The client operation that the request belongs to. It is undefined for setup
@@ -51,7 +51,7 @@ export interface Failure<R extends Root = Root> {
 }
 
 /** A failure whose root cause is of kind `K`. */
-export type FailureAt<K extends Root["kind"]> = Failure<
+export type FailureAt<K extends Root["kind"]> = FailedRequest<
   Extract<Root, { kind: K }>
 >;
 
@@ -83,7 +83,7 @@ const PREFERENCE: readonly Root["kind"][] = [
 
 /** Returns the failures whose root cause is of the given kind. */
 export const failuresAt = <K extends Root["kind"]>(
-  failures: readonly Failure[],
+  failures: readonly FailedRequest[],
   kind: K,
 ): FailureAt<K>[] =>
   failures.filter((failure): failure is FailureAt<K> =>
@@ -91,7 +91,7 @@ export const failuresAt = <K extends Root["kind"]>(
   );
 
 /** Traces the client requests of a run that did not succeed. */
-export function traceFailures(traffic: Traffic): Failure[] {
+export function traceFailures(traffic: Traffic): FailedRequest[] {
   const { run, journal } = traffic;
   if (run.operations.length === 0) {
     return journal.messages

@@ -19,17 +19,17 @@ import {
   sentStep,
 } from "../steps.ts";
 import { failureSteps, largestFirst, nameOf, typeOf } from "./bug.ts";
-import { type Failure } from "./failures.ts";
+import { type FailedRequest } from "./failures.ts";
 
 /** A fault's effect on one request. */
 interface Effect {
-  readonly failure: Failure;
+  readonly failure: FailedRequest;
   /** A clause that completes "depended on a message ...". */
   readonly clause: string;
   readonly steps: readonly Step[];
 }
 
-function effectOn(failure: Failure): Effect | undefined {
+function effectOn(failure: FailedRequest): Effect | undefined {
   const { root, request, operation } = failure;
   const { message } = root;
   const sender = isClient(message.from) && operation !== undefined
@@ -74,7 +74,7 @@ function effectOn(failure: Failure): Effect | undefined {
  * failures.
  */
 export function blameFaults(
-  failures: readonly Failure[],
+  failures: readonly FailedRequest[],
 ): Pick<Draft, "cause" | "steps"> | undefined {
   const effects = failures.flatMap((failure) => effectOn(failure) ?? []);
   if (effects.length === 0 || 2 * effects.length < failures.length) {

@@ -10,7 +10,7 @@ import {
   findRejections,
   rejectionBugs,
 } from "./error_replies.ts";
-import { type Failure, failuresAt } from "./failures.ts";
+import { type FailedRequest, failuresAt } from "./failures.ts";
 import { loggedBug, quotes } from "./logs.ts";
 import { findLoops } from "./loops.ts";
 import { findIgnoredTypes, findSilences } from "./silence.ts";
@@ -23,7 +23,7 @@ import { type Traffic } from "./traffic.ts";
  */
 export function findBugs(
   traffic: Traffic,
-  failures: readonly Failure[],
+  failures: readonly FailedRequest[],
   logged: readonly LoggedProblem[],
 ): Bug[] {
   const rejections = findRejections(traffic);
@@ -41,7 +41,9 @@ export function findBugs(
     ...findPassedOnErrors(traffic, errors),
     ...findStalls(traffic, silences),
   ]);
-  const explained = new Set<Failure>(specific.flatMap((bug) => bug.failures));
+  const explained = new Set<FailedRequest>(
+    specific.flatMap((bug) => bug.failures),
+  );
   const remaining = silences.filter((failure) => !explained.has(failure));
   const general = findSilences(traffic, remaining);
   const namedTypes = new Set([

@@ -18,7 +18,7 @@ import {
   typeOf,
 } from "./bug.ts";
 import { failuresDueTo, type Rejection } from "./error_replies.ts";
-import { type Failure, failuresAt } from "./failures.ts";
+import { type FailedRequest, failuresAt } from "./failures.ts";
 import { type Traffic } from "./traffic.ts";
 
 /** The longest time that a process takes to print a stack trace, in ms. */
@@ -48,7 +48,7 @@ export function loggedBug(
   traffic: Traffic,
   problem: LoggedProblem,
   rejections: readonly Rejection[],
-  failures: readonly Failure[],
+  failures: readonly FailedRequest[],
 ): Bug | undefined {
   return problem.kind === "exception"
     ? exceptionBug(traffic, problem, rejections, failures)
@@ -59,7 +59,7 @@ function exceptionBug(
   traffic: Traffic,
   problem: LoggedProblem,
   rejections: readonly Rejection[],
-  failures: readonly Failure[],
+  failures: readonly FailedRequest[],
 ): Bug {
   const { occurrences, count, location, excerpt } = problem;
   const node = occurrences.at(0)?.node;
@@ -103,7 +103,7 @@ function exceptionBug(
   };
 }
 
-function stepsTo(failure: Failure): Step[] {
+function stepsTo(failure: FailedRequest): Step[] {
   const { request, root: { message } } = failure;
   const root = message === request ? [] : [receiptStep(message)];
   return inOrder(failureSteps(failure).toSpliced(1, 0, ...root));
@@ -112,8 +112,8 @@ function stepsTo(failure: Failure): Step[] {
 /** Returns the unanswered requests after which their node logged an exception. */
 function silencedBy(
   { occurrences }: LoggedProblem,
-  failures: readonly Failure[],
-): Failure[] {
+  failures: readonly FailedRequest[],
+): FailedRequest[] {
   const silences = failuresAt(failures, "silent");
   const matches = occurrences.map(({ node, at }) =>
     silences.findLast(({ root: { message, lastReply = message } }) =>
@@ -130,7 +130,7 @@ function silencedBy(
 function refusalBug(
   traffic: Traffic,
   { kind, messageType = "", text, occurrences, excerpt }: LoggedProblem,
-  failures: readonly Failure[],
+  failures: readonly FailedRequest[],
 ): Bug | undefined {
   const { delivered } = traffic.answersTo(messageType);
   const example = delivered.find(({ to }) => to === occurrences.at(0)?.node);

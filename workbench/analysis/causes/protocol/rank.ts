@@ -10,7 +10,7 @@ import { type RunDocument } from "../../run/document.ts";
 import { operationsOf } from "../steps.ts";
 import { type Bug, summarize } from "./bug.ts";
 import { withLastDeliveries } from "./crash.ts";
-import { type Failure, traceFailures } from "./failures.ts";
+import { type FailedRequest, traceFailures } from "./failures.ts";
 import { blameFaults } from "./faults.ts";
 import { findBugs } from "./find_bugs.ts";
 import { carries, lostValueOf } from "./lost_value.ts";
@@ -106,8 +106,8 @@ function draftOf(bug: Bug): Draft {
 function failuresOf(
   run: RunDocument,
   finding: Finding,
-  failures: readonly Failure[],
-): readonly Failure[] {
+  failures: readonly FailedRequest[],
+): readonly FailedRequest[] {
   if (finding.type === "unavailable" || REPLY_TYPES.has(finding.type)) {
     return failures;
   }
@@ -133,7 +133,7 @@ function isRelevant(
   traffic: Traffic,
   bug: Bug,
   finding: Finding,
-  failures: readonly Failure[],
+  failures: readonly FailedRequest[],
 ): boolean {
   const { run } = traffic;
   const { type } = bug.draft;

@@ -14,7 +14,7 @@ import {
   REPLAY_DIFFERS,
   SeedPool,
 } from "@glomers/search/pool";
-import { type Failure } from "@glomers/search";
+import { type FailingRun } from "@glomers/search";
 import { type TestResult } from "@glomers/cluster";
 import { type RunAdvice } from "../../print_run.ts";
 import { row } from "../../terminal/summary.ts";
@@ -87,7 +87,7 @@ async function runSeeds(
   return result;
 }
 
-function describeSize({ run, verdict }: Failure): string {
+function describeSize({ run, verdict }: FailingRun): string {
   const operations = run.keepOps?.length ?? verdict.mainOperations;
   const faults = run.keepFaults?.length ?? verdict.faults;
   const size = new Intl.ListFormat("en").format([
@@ -101,7 +101,7 @@ function describeSize({ run, verdict }: Failure): string {
 
 /** Replays a failure to diagnose and store it, and prints its cause. */
 async function printFailure(
-  { run, verdict }: Failure,
+  { run, verdict }: FailingRun,
   settings: CheckSettings,
 ): Promise<void> {
   const replay = commandFor({ ...run, logStderr: true });

@@ -9,14 +9,14 @@ import {
   type FaultStep,
 } from "@glomers/cluster/faults";
 import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
-import { type Failure } from "@glomers/search";
+import { type FailingRun } from "@glomers/search";
 
 /** The number of steps to print without `--verbose`. */
 const SHOWN_STEPS = 20;
 
 /** Returns one line for each step of a run's script, and one for its other faults. */
 export function formatFaults(
-  { run, verdict }: Failure,
+  { run, verdict }: FailingRun,
   isVerbose: boolean,
 ): string[] {
   const steps = run.faultScript?.steps ?? [];

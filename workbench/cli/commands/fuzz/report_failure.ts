@@ -14,7 +14,7 @@ import {
 } from "@glomers/cluster/options";
 import { calledAs, commandArgumentsOf } from "@glomers/flags/command";
 import { NOT_DETERMINISTIC, REPLAY_DIFFERS } from "@glomers/search/pool";
-import { type Failure, type Verdict } from "@glomers/search";
+import { type FailingRun, type Verdict } from "@glomers/search";
 import { Store } from "@glomers/store";
 import { loadWorkload } from "@glomers/cluster/user-modules";
 import { printRun } from "../../print_run.ts";
@@ -39,7 +39,7 @@ export interface Discovery {
  */
 export async function reportFailure(
   context: SearchContext,
-  failure: Failure,
+  failure: FailingRun,
   { text, fields }: Discovery,
 ): Promise<void> {
   const store = Store.make((await loadWorkload(failure.run.workload)).name);

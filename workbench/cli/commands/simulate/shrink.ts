@@ -15,7 +15,7 @@ import {
 } from "@glomers/search/pool";
 import { exitCode } from "../../exit_code.ts";
 import {
-  type Failure,
+  type FailingRun,
   type SeedRunner,
   Shrinker,
   UNKNOWN_IS_NOT_SHRUNK,
@@ -107,9 +107,9 @@ export async function shrink(
  * steps.
  */
 function withRenamedScript(
-  { run, verdict }: Failure,
+  { run, verdict }: FailingRun,
   before: FaultScript | undefined,
-): Failure {
+): FailingRun {
   const { faultScript: script } = run;
   const isSame = script === undefined ||
     script.steps.length === before?.steps.length;

@@ -1,7 +1,7 @@
 /** Tests the tracer with unchanged nodes in five runtimes. */
 import assert from "node:assert/strict";
 import { type SimulatedRun } from "../../run_options.ts";
-import { type Failure, type Seeds, Shrinker } from "@glomers/search";
+import { type FailingRun, type Seeds, Shrinker } from "@glomers/search";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import {
   type RuntimeName,
@@ -34,7 +34,7 @@ const KILLS = "--nemesis kill --nemesis-interval 0.05 --keep-faults 0,1";
 const seeds = new InProcessSeeds();
 
 /** Runs consecutive seeds and returns the first failure. */
-async function findFailure(base: SimulatedRun): Promise<Failure> {
+async function findFailure(base: SimulatedRun): Promise<FailingRun> {
   for (let seed = 0; seed < SEARCHED_SEEDS; seed++) {
     const run = { ...base, seed: `${seed}` };
     const verdict = await seeds.run({ run });
@@ -49,7 +49,7 @@ async function assertValid(run: SimulatedRun): Promise<void> {
   assert.ok(faults >= MIN_FAULTS, `only ${faults} faults were injected`);
 }
 
-async function assertReplays({ run, verdict }: Failure): Promise<void> {
+async function assertReplays({ run, verdict }: FailingRun): Promise<void> {
   const { hash } = await seeds.run({ run });
   assert.ok(hash);
   assert.equal(hash, verdict.hash, `the replay of seed ${run.seed} differs`);

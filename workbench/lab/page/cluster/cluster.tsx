@@ -20,11 +20,11 @@ import {
   type Target,
 } from "@glomers/viewer/playback";
 import {
+  describeExcusedLosses,
   factsOf,
   tokensOf,
   unbroken,
   verdictAttributes,
-  whyForgiven,
 } from "@glomers/viewer/text";
 import { type RunDocument } from "@glomers/analysis";
 import { type FaultStep } from "@glomers/cluster/faults";
@@ -174,10 +174,10 @@ export function Cluster(props: Props) {
       <p class="terms">
         <span>
           {describeLoad(plan.run)},{" "}
-          <button type="button" class="dial" onClick={openSettings}>
+          <button type="button" class="inline-control" onClick={openSettings}>
             {describeLatency(plan.run)}
           </button>,{" "}
-          <button type="button" class="dial" onClick={openSettings}>
+          <button type="button" class="inline-control" onClick={openSettings}>
             {describeFaultSettings(runOf(plan))}
           </button>
         </span>
@@ -185,7 +185,7 @@ export function Cluster(props: Props) {
           Seed{" "}
           <button
             type="button"
-            class="dial seed"
+            class="inline-control seed"
             title="The same seed always produces the same run. Click to try another seed."
             onClick={nextSeed}
           >
@@ -193,11 +193,11 @@ export function Cluster(props: Props) {
           </button>{" "}
           <span class="means">repeats this run</span>
           {explain && (
-            <button type="button" class="dial" onClick={explain}>
+            <button type="button" class="inline-control" onClick={explain}>
               What happened
             </button>
           )}
-          <button type="button" class="dial" onClick={openSettings}>
+          <button type="button" class="inline-control" onClick={openSettings}>
             All settings
           </button>
         </span>
@@ -234,7 +234,7 @@ function Verdict({ plan, run, explain }: {
           )
           : <SentenceText text={[headline]} />}
       </p>
-      {run.forgiven && <p class="caveat">{whyForgiven(run)}</p>}
+      {run.forgiven && <p class="caveat">{describeExcusedLosses(run)}</p>}
       {missing && <p class="caveat">{missing}</p>}
       {factsOf(run).slice(0, run.valid === true && !run.forgiven ? 2 : 1).map((
         { text, beside },

@@ -160,9 +160,9 @@ function Sweep({ plan, sourceOf }: {
   readonly sourceOf: Props["sourceOf"];
 }) {
   const { files, main } = sourceOf(plan);
-  const dials = sweepSettingsFor(files[main] ?? "");
-  const [dial, setDial] = useState<SweepSetting>(dials[0]);
-  const [values, setValues] = useState(dials[0].values);
+  const settings = sweepSettingsFor(files[main] ?? "");
+  const [setting, setSetting] = useState<SweepSetting>(settings[0]);
+  const [values, setValues] = useState(settings[0].values);
   const [points, setPoints] = useState<readonly Point[]>([]);
   const [state, setState] = useState("");
   const pool = useRef<WorkerPool>();
@@ -178,7 +178,7 @@ function Sweep({ plan, sourceOf }: {
       for await (
         const point of sweep(
           runOf(plan),
-          dial,
+          setting,
           values,
           (run) => workers.measure({ run }, source),
         )
@@ -193,7 +193,7 @@ function Sweep({ plan, sourceOf }: {
     } finally {
       workers.close();
     }
-  }, [plan, dial, values, sourceOf]);
+  }, [plan, setting, values, sourceOf]);
   return (
     <section class="sweep" aria-label="Sweep a setting">
       <h2>Sweep a setting</h2>
@@ -205,16 +205,16 @@ function Sweep({ plan, sourceOf }: {
       >
         <select
           aria-label="Setting"
-          value={dial.name}
+          value={setting.name}
           onChange={({ currentTarget: { value } }) => {
-            const chosen = dials.find(({ name }) => name === value);
+            const chosen = settings.find(({ name }) => name === value);
             if (chosen === undefined) return;
-            setDial(chosen);
+            setSetting(chosen);
             setValues(chosen.values);
             setPoints([]);
           }}
         >
-          {dials.map(({ name }) => (
+          {settings.map(({ name }) => (
             <option key={name} value={name}>{name}</option>
           ))}
         </select>
@@ -228,7 +228,7 @@ function Sweep({ plan, sourceOf }: {
         <span role="status">{state}</span>
       </form>
       {points.length > 0 && (
-        <Frontier points={points} run={runOf(plan)} dial={dial.name} />
+        <Frontier points={points} run={runOf(plan)} setting={setting.name} />
       )}
     </section>
   );

@@ -13,10 +13,10 @@ import { type Point } from "../../run/sweep.ts";
 const [WIDTH, HEIGHT] = [720, 380];
 const [LEFT, RIGHT, TOP, BOTTOM] = [56, 150, 16, 44];
 
-export function Frontier({ points, run, dial }: {
+export function Frontier({ points, run, setting }: {
   readonly points: readonly Point[];
   readonly run: SimulatedRun;
-  readonly dial: string;
+  readonly setting: string;
 }) {
   const drawn = points.filter(({ median, msgsPerOp }) =>
     Number.isFinite(median) && Number.isFinite(msgsPerOp)
@@ -112,7 +112,7 @@ export function Frontier({ points, run, dial }: {
       <table>
         <thead>
           <tr>
-            <th>{dial}</th>
+            <th>{setting}</th>
             <th>verdict</th>
             <th class="number">msgs/op</th>
             <th class="number">median (ms)</th>

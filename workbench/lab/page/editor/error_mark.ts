@@ -1,5 +1,5 @@
 /** Converts a program's error into a mark for the editor. @module */
-import { type Failure } from "../../run/protocol.ts";
+import { type ErrorReport } from "../../run/protocol.ts";
 import { type Mark } from "./text_editor.ts";
 
 /**
@@ -7,7 +7,7 @@ import { type Mark } from "./text_editor.ts";
  * the failure is in the file at `path`.
  */
 export function markOf(
-  failure: Failure | undefined,
+  failure: ErrorReport | undefined,
   path: string,
 ): Mark | undefined {
   if (failure?.line === undefined || failure.file !== path) return undefined;

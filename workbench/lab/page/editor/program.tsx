@@ -10,7 +10,7 @@ import { counted } from "@glomers/checkers/findings";
 import { type Catalog, runnablePaths } from "../../run/catalog.ts";
 import { findStep } from "../../run/routes.ts";
 import { type Plan, programOf, unedited } from "../../run/plan.ts";
-import { type Failure, type LogLine } from "../../run/protocol.ts";
+import { type ErrorReport, type LogLine } from "../../run/protocol.ts";
 import { withProgram } from "../../run/program_defaults.ts";
 import { renderInlineCode } from "../inline_code.tsx";
 import { useSavedValues } from "../storage/use_saved_values.ts";
@@ -35,9 +35,9 @@ interface Props {
    * The reason that the program cannot run. The cluster panel also displays
    * this reason.
    */
-  readonly failure: Failure | undefined;
+  readonly failure: ErrorReport | undefined;
   /** The error that the program threw during the run. */
-  readonly thrown: Failure | undefined;
+  readonly thrown: ErrorReport | undefined;
   readonly isRunning: boolean;
   /** The lines that the nodes logged. */
   readonly log: readonly LogLine[];
@@ -201,7 +201,10 @@ function nameOf(path: string): string {
  * Prefixes an error with its line number, because the line may be scrolled out
  * of view.
  */
-function formatError({ message, file, line }: Failure, path: string): string {
+function formatError(
+  { message, file, line }: ErrorReport,
+  path: string,
+): string {
   if (line === undefined) return message;
   return `${file === path ? "Line" : `${file}, line`} ${line}: ${message}`;
 }

@@ -363,7 +363,7 @@ const theme = EditorView.theme({
     height: "100%",
     fontSize: "12px",
     backgroundColor: "var(--page)",
-    color: "var(--ink)",
+    color: "var(--foreground)",
   },
   // The gutter would hide part of CodeMirror's focus outline, so the page draws
   // its own outline instead.
@@ -384,7 +384,7 @@ const theme = EditorView.theme({
     padding: "0 6px 0 0",
   },
   ".cm-lineNumbers .changed": {
-    color: "var(--ink)",
+    color: "var(--foreground)",
     boxShadow: "inset -3px 0 var(--manual)",
   },
   ".cm-gutter-lint": { width: "14px" },
@@ -392,7 +392,7 @@ const theme = EditorView.theme({
   ".cm-activeLine, .cm-activeLineGutter": {
     backgroundColor: translucent("soft", 10),
   },
-  ".cm-cursor": { borderLeftColor: "var(--ink)" },
+  ".cm-cursor": { borderLeftColor: "var(--foreground)" },
   "&.cm-focused .cm-selectionBackground, .cm-selectionBackground": {
     backgroundColor: `${translucent("link", 25)} !important`,
   },
@@ -411,23 +411,26 @@ const theme = EditorView.theme({
   ".cm-searchMatch-selected": { backgroundColor: translucent("amber", 50) },
   ".cm-panels": {
     backgroundColor: "var(--page)",
-    color: "var(--ink)",
+    color: "var(--foreground)",
     fontFamily: uiFont,
   },
   ".cm-panels-top": { borderBottom: "1px solid var(--line)" },
   ".cm-panel.cm-search": { padding: "6px 24px 6px 8px" },
-  ".cm-panel.cm-search [name=close]": { color: "var(--ink)", fontSize: "16px" },
+  ".cm-panel.cm-search [name=close]": {
+    color: "var(--foreground)",
+    fontSize: "16px",
+  },
   ".cm-textfield, .cm-button": {
     border: "1px solid var(--line)",
     borderRadius: "3px",
     background: "var(--page)",
-    color: "var(--ink)",
+    color: "var(--foreground)",
     fontSize: "12px",
   },
   ".cm-button:hover": { background: "var(--stage)" },
   ".cm-tooltip": {
     backgroundColor: "var(--page)",
-    color: "var(--ink)",
+    color: "var(--foreground)",
     border: "1px solid var(--line)",
     borderRadius: "3px",
     fontFamily: uiFont,

@@ -9,7 +9,7 @@ import { Player } from "@glomers/viewer";
 import { type CheckState, StageCheck } from "../../run/check/stage_check.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import { RunnerQueue } from "../hunt/runner_queue.ts";
-import { useHunter } from "../hunt/use_failure_search.ts";
+import { useWatched } from "../hunt/use_failure_search.ts";
 
 export { type LineMarker } from "../../run/check/line_marker.ts";
 
@@ -33,7 +33,7 @@ export function useCheck(stage: Stage): Check {
   const workers = useMemo(() => new RunnerQueue(), []);
   const player = useMemo(() => new Player(), []);
   const stageCheck = useMemo(() => new StageCheck(stage, workers), [stage]);
-  useHunter(stageCheck);
+  useWatched(stageCheck);
   useEffect(() => () => stageCheck.stop(), [stageCheck]);
   useEffect(() => {
     const timer = setTimeout(() => workers.warm(), WARM_UP);

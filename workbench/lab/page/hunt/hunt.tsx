@@ -8,7 +8,7 @@ import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { describeFaultStep } from "../../run/fault_actions.ts";
-import { type Hunter } from "../../run/failure_search.ts";
+import { type FailureSearch } from "../../run/failure_search.ts";
 import { firstPlan } from "../../run/routes.ts";
 import {
   isSamePlan,
@@ -30,7 +30,7 @@ import {
 import { FoundRun, Outcome, useRun } from "./found_run.tsx";
 import { ShrinkPanel } from "./shrinking.tsx";
 import { SeedGrid } from "./seed_grid.tsx";
-import { useHunter } from "./use_failure_search.ts";
+import { useWatched } from "./use_failure_search.ts";
 
 /**
  * The maximum number of runs in a hunt. Each run is drawn as a square in a
@@ -43,7 +43,7 @@ const DEFAULT_RUNS = 200;
 const RUNS_PER_KIND = 8;
 
 export interface HuntProps {
-  readonly hunter: Hunter;
+  readonly failureSearch: FailureSearch;
   /** The current plan: the settings, program edits and injected faults. */
   readonly plan: Plan;
   readonly source: ProgramSource;
@@ -59,15 +59,19 @@ export interface HuntProps {
 }
 
 export function Hunt(props: HuntProps) {
-  const { hunter, plan, source, open } = props;
-  useHunter(hunter);
-  const { search, shrinking } = hunter;
-  const run = baseOf(plan, hunter);
+  const { failureSearch, plan, source, open } = props;
+  useWatched(failureSearch);
+  const { search, shrinking } = failureSearch;
+  const run = baseOf(plan, failureSearch);
   // Start the default hunt immediately, so that a new user sees an example.
   useEffect(() => {
-    if (hunter.search !== undefined) return;
+    if (failureSearch.search !== undefined) return;
     if (!isSamePlan(plan, firstPlan("hunt"))) return;
-    hunter.hunt(source, { run, count: DEFAULT_RUNS, stopsAtFirst: false });
+    failureSearch.hunt(source, {
+      run,
+      count: DEFAULT_RUNS,
+      stopsAtFirst: false,
+    });
   }, []);
   // Until the first hunt starts, the grid displays an empty search as a
   // placeholder.
@@ -75,7 +79,7 @@ export function Hunt(props: HuntProps) {
     () => new Search({ run, count: DEFAULT_RUNS, stopsAtFirst: false }),
     [],
   );
-  const at = hunter.chosen ?? search?.failures[0];
+  const at = failureSearch.chosen ?? search?.failures[0];
   const showsShrinking = shrinking !== undefined &&
     (!shrinking.isOver || at === search?.indexOf(shrinking.from));
   return (
@@ -83,9 +87,9 @@ export function Hunt(props: HuntProps) {
       <HuntForm {...props} run={run} />
       <section class="cluster" aria-label="Results by seed">
         <SeedGrid
-          hunter={hunter}
+          failureSearch={failureSearch}
           search={search ?? waiting}
-          open={(at) => hunter.choose(at)}
+          open={(at) => failureSearch.choose(at)}
         />
         {search && (
           <div class="opened">
@@ -93,7 +97,7 @@ export function Hunt(props: HuntProps) {
               <SelectedRun {...props} search={search} at={at}>
                 {showsShrinking && (
                   <ShrinkPanel
-                    hunter={hunter}
+                    failureSearch={failureSearch}
                     plan={plan}
                     open={open}
                     shrinking={shrinking}
@@ -102,7 +106,7 @@ export function Hunt(props: HuntProps) {
                 <Kinds
                   search={search}
                   open={(at) =>
-                    hunter.choose(at)}
+                    failureSearch.choose(at)}
                 />
               </SelectedRun>
             )}
@@ -114,11 +118,11 @@ export function Hunt(props: HuntProps) {
 }
 
 function HuntForm(
-  { hunter, plan, source, run, change, openSettings }: HuntProps & {
+  { failureSearch, plan, source, run, change, openSettings }: HuntProps & {
     readonly run: SimulatedRun;
   },
 ) {
-  const { search } = hunter;
+  const { search } = failureSearch;
   const [count, setCount] = useState(`${search?.count ?? DEFAULT_RUNS}`);
   const [stopsAtFirst, setStopsAtFirst] = useState(false);
   const [wantsFuzzing, setWantsFuzzing] = useState(false);
@@ -134,11 +138,11 @@ function HuntForm(
       onSubmit={(event) => {
         event.preventDefault();
         const seed = search && isSameRun(search.run, run) &&
-            hunter.source === source
+            failureSearch.source === source
           ? nextBaseSeed(run.seed)
           : run.seed;
         const seeded = { ...run, seed };
-        hunter.hunt(source, {
+        failureSearch.hunt(source, {
           run: seeded,
           count: Number(count),
           stopsAtFirst,
@@ -148,7 +152,7 @@ function HuntForm(
     >
       <div class="first">
         <h1>Search for rare bugs</h1>
-        {search && <Tally search={search} number={hunter.searches} />}
+        {search && <Tally search={search} number={failureSearch.searches} />}
       </div>
       <div class="rest">
         <p>
@@ -175,7 +179,7 @@ function HuntForm(
           </dd>
           <dt>Faults</dt>
           <dd>
-            <button type="button" class="dial" onClick={openSettings}>
+            <button type="button" class="inline-control" onClick={openSettings}>
               {describeFaultSettings(run)}
             </button>
           </dd>
@@ -245,7 +249,11 @@ function HuntForm(
             </label>
           </div>
         )}
-        <OutdatedNotice hunter={hunter} run={run} source={source} />
+        <OutdatedNotice
+          failureSearch={failureSearch}
+          run={run}
+          source={source}
+        />
         <p class="acts">
           <button type="submit" class="do">
             {search === undefined ? "Hunt" : "Hunt again with new seeds"}
@@ -254,7 +262,7 @@ function HuntForm(
             <button
               type="button"
               class="link"
-              onClick={() => hunter.stop()}
+              onClick={() => failureSearch.stop()}
             >
               Stop
             </button>
@@ -333,9 +341,9 @@ function SelectedRun(
     readonly children: ComponentChildren;
   },
 ) {
-  const { hunter, search, at, open, source, children } = props;
+  const { failureSearch, search, at, open, source, children } = props;
   const run = search.seedOf(at);
-  const document = useRun(run, hunter.source ?? source);
+  const document = useRun(run, failureSearch.source ?? source);
   const verdict = search.verdicts[at];
   const fails = verdict !== undefined && verdict.valid !== true;
   return (
@@ -362,7 +370,8 @@ function SelectedRun(
               <button
                 type="button"
                 class="link"
-                onClick={() => hunter.shrink(hunter.source ?? source, run)}
+                onClick={() =>
+                  failureSearch.shrink(failureSearch.source ?? source, run)}
               >
                 Shrink this run
               </button>{" "}
@@ -382,7 +391,10 @@ function SelectedRun(
  * describes a run that the previous hunt tried or produced by shrinking,
  * returns the base run of that hunt.
  */
-function baseOf(plan: Plan, { search, shrinking }: Hunter): SimulatedRun {
+function baseOf(
+  plan: Plan,
+  { search, shrinking }: FailureSearch,
+): SimulatedRun {
   const run: SimulatedRun = { ...runOf(plan), journalHash: undefined };
   if (search === undefined) return run;
   const isFound = search.indexOf(run) !== undefined ||
@@ -394,16 +406,16 @@ function baseOf(plan: Plan, { search, shrinking }: Hunter): SimulatedRun {
  * Renders a notice if the program or the settings have changed since the hunt
  * began.
  */
-function OutdatedNotice({ hunter, run, source }: {
-  readonly hunter: Hunter;
+function OutdatedNotice({ failureSearch, run, source }: {
+  readonly failureSearch: FailureSearch;
   readonly run: SimulatedRun;
   readonly source: ProgramSource;
 }) {
-  const { search } = hunter;
+  const { search } = failureSearch;
   if (search === undefined) return null;
   const settingsChanged = !isSameRun(search.run, run);
   const changed = [
-    ...(hunter.source === source ? [] : ["the program"]),
+    ...(failureSearch.source === source ? [] : ["the program"]),
     ...(settingsChanged ? ["the settings"] : []),
   ];
   if (changed.length === 0) return null;

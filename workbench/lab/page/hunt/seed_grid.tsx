@@ -8,7 +8,7 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { blank, type Colors, useColors, useSize } from "@glomers/viewer";
 import { type Validity } from "@glomers/checkers/history";
-import { type Hunter } from "../../run/failure_search.ts";
+import { type FailureSearch } from "../../run/failure_search.ts";
 import { firstHeadline, type Search, verdictLabel } from "../../run/search.ts";
 
 /** The minimum side length of a square, including the gap, in CSS pixels. */
@@ -24,8 +24,8 @@ type SquareState = Validity | "running" | "waiting";
 const stateOf = ({ verdicts, running }: Search, at: number): SquareState =>
   verdicts[at]?.valid ?? (running.has(at) ? "running" : "waiting");
 
-export function SeedGrid({ hunter, search, open }: {
-  readonly hunter: Hunter;
+export function SeedGrid({ failureSearch, search, open }: {
+  readonly failureSearch: FailureSearch;
   readonly search: Search;
   readonly open: (at: number) => void;
 }) {
@@ -57,7 +57,7 @@ export function SeedGrid({ hunter, search, open }: {
       drawSquare(context, x, y, side - gap, stateOf(search, at), colors);
     }
   });
-  const { chosen } = hunter;
+  const { chosen } = failureSearch;
   const at = Math.min(chosen ?? 0, count - 1);
   const row = Math.floor(at / columns);
   // The button is recreated whenever the selection moves to another square, so
@@ -90,7 +90,7 @@ export function SeedGrid({ hunter, search, open }: {
     const to = keys[key]();
     if (to === undefined || to < 0 || to >= count) return;
     hasMoved.current = to !== at;
-    hunter.choose(to);
+    failureSearch.choose(to);
   };
   const indexAt = ({ offsetX, offsetY }: MouseEvent): number | undefined => {
     const column = Math.floor(offsetX / side);
@@ -100,7 +100,7 @@ export function SeedGrid({ hunter, search, open }: {
       : undefined;
   };
   const show = (index: number) => {
-    hunter.choose(index);
+    failureSearch.choose(index);
     open(index);
   };
   const described = hovered ?? chosen;
@@ -142,7 +142,7 @@ export function SeedGrid({ hunter, search, open }: {
                   width: `${side - gap}px`,
                   height: `${side - gap}px`,
                 }}
-                onFocus={() => chosen ?? hunter.choose(at)}
+                onFocus={() => chosen ?? failureSearch.choose(at)}
                 onClick={() => show(at)}
               />
             </div>

@@ -5,7 +5,7 @@
  * @module
  */
 import { useEffect, useRef } from "preact/hooks";
-import { type Hunter } from "../../run/failure_search.ts";
+import { type FailureSearch } from "../../run/failure_search.ts";
 import { type Plan, planFor } from "../../run/plan.ts";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import {
@@ -17,8 +17,8 @@ import {
 } from "../../run/shrinking.ts";
 import { CommandLine } from "../cluster/command.tsx";
 
-export function ShrinkPanel({ hunter, plan, open, shrinking }: {
-  readonly hunter: Hunter;
+export function ShrinkPanel({ failureSearch, plan, open, shrinking }: {
+  readonly failureSearch: FailureSearch;
   readonly plan: Plan;
   readonly open: (run: SimulatedRun) => void;
   readonly shrinking: Shrinking;
@@ -59,7 +59,7 @@ export function ShrinkPanel({ hunter, plan, open, shrinking }: {
           <button
             type="button"
             class="link"
-            onClick={() => hunter.stopShrinking()}
+            onClick={() => failureSearch.stopShrinking()}
           >
             Stop
           </button>

@@ -5,12 +5,12 @@
  * @module
  */
 import { useEffect, useReducer } from "preact/hooks";
-import { type Hunter } from "../../run/failure_search.ts";
+import { type FailureSearch } from "../../run/failure_search.ts";
 
 /** The minimum interval between renders, in ms. */
 const RENDER_INTERVAL = 100;
 
-export function useHunter(hunter: Pick<Hunter, "watch">): void {
+export function useWatched(watched: Pick<FailureSearch, "watch">): void {
   const [, draw] = useReducer((n: number) => n + 1, 0);
   useEffect(() => {
     let last = 0;
@@ -21,7 +21,7 @@ export function useHunter(hunter: Pick<Hunter, "watch">): void {
       last = performance.now();
       draw(undefined);
     };
-    const unwatch = hunter.watch(() => {
+    const unwatch = watched.watch(() => {
       if (performance.now() - last > RENDER_INTERVAL) renderNow();
       else timer ??= setTimeout(renderNow, RENDER_INTERVAL);
     });
@@ -29,5 +29,5 @@ export function useHunter(hunter: Pick<Hunter, "watch">): void {
       clearTimeout(timer);
       unwatch();
     };
-  }, [hunter]);
+  }, [watched]);
 }

@@ -43,7 +43,7 @@ const TOP = { address: "", column: 0, page: 0 };
  */
 let savedScroll = TOP;
 
-export function LessonStep(props: Props) {
+export function LessonPage(props: Props) {
   const { catalog, found, open, show, read, turn } = props;
   const { lesson, step, at } = found;
   const address = addressOfStep(lesson, step);

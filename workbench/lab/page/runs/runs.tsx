@@ -107,7 +107,7 @@ function Runs() {
             {counted(found.length, "run")},{" "}
             <button
               type="button"
-              class="dial"
+              class="inline-control"
               aria-pressed={onlyFailed}
               onClick={() =>
                 setSearch({

@@ -6,7 +6,7 @@
 import { type Finding } from "@glomers/checkers/findings";
 import { JournalView, operationsOf } from "@glomers/analysis/queries";
 import { type RunDocument } from "@glomers/analysis";
-import { type Failure, type Outcome } from "../protocol.ts";
+import { type ErrorReport, type Outcome } from "../protocol.ts";
 
 /** A line of the learner's program that a failure points to. */
 export interface LineMarker {
@@ -51,7 +51,7 @@ export function markerOf(
 
 /** Returns the marker for an error, if its location is in the main module. */
 export function errorMarker(
-  { file, line }: Omit<Failure, "message"> = {},
+  { file, line }: Omit<ErrorReport, "message"> = {},
   main: string,
 ): LineMarker | undefined {
   return file === main && line !== undefined

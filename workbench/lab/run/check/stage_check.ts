@@ -14,7 +14,7 @@ import {
 } from "@glomers/search/exercises";
 import { inOrder, type SeedJob, type Seeds } from "@glomers/search";
 import {
-  type Failure,
+  type ErrorReport,
   type Job,
   JobFailed,
   type Outcome,
@@ -49,7 +49,7 @@ export interface CheckState {
   readonly source?: ProgramSource;
   readonly result?: StageResult;
   /** The reason why the program could not be loaded or run to its end. */
-  readonly error?: Failure;
+  readonly error?: ErrorReport;
   readonly shown?: ShownRun;
   /** The line to mark. It applies only while the editor contains `source`. */
   readonly marker?: LineMarker;
@@ -76,7 +76,7 @@ const messageLimit = ({ nodeIds, rate, timeLimit }: SimulatedRun): number =>
     MESSAGES_PER_PAIR * nodeIds.length ** 2 * rate * timeLimit,
   );
 
-const failureOf = (error: unknown): Failure =>
+const failureOf = (error: unknown): ErrorReport =>
   error instanceof JobFailed ? error.failure : { message: messageOf(error) };
 
 export class StageCheck {

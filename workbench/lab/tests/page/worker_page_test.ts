@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import {
-  type Failure,
+  type ErrorReport,
   type Outcome,
   type ProgramSource,
 } from "../../run/protocol.ts";
@@ -214,7 +214,7 @@ test("an error is reported with its location, wherever it is thrown", async (pag
 const failed = async (
   page: Page,
   files: ProgramSource["files"],
-): Promise<Failure> => {
+): Promise<ErrorReport> => {
   const answer = await run(page, files);
   assert.ok(answer.kind === "failed", JSON.stringify(answer));
   return answer.failure;

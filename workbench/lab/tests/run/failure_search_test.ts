@@ -1,6 +1,9 @@
 /** Tests of searching many seeds and shrinking a failing run. */
 import assert from "node:assert/strict";
-import { Hunter, type SeedRunnerPool } from "../../run/failure_search.ts";
+import {
+  FailureSearch,
+  type SeedRunnerPool,
+} from "../../run/failure_search.ts";
 import { planFor, planOf, runOf, withStep } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import { kindsOf } from "../../run/search.ts";
@@ -98,9 +101,9 @@ Deno.test("hunt: runs each seed once, numbers seeds like the command line and gr
       ? invalid("lost")
       : valid;
   });
-  const hunter = new Hunter(() => fake, () => 0);
-  await hunter.hunt(source, options);
-  const { search } = hunter;
+  const failureSearch = new FailureSearch(() => fake, () => 0);
+  await failureSearch.hunt(source, options);
+  const { search } = failureSearch;
   assert.ok(search?.isOver && fake.isClosed);
   assert.deepEqual(
     fake.jobs.map(({ run }) => run.seed).toSorted(),
@@ -123,9 +126,9 @@ Deno.test("hunt: runs each seed once, numbers seeds like the command line and gr
 
 Deno.test("hunt: keeps the pool full and records each verdict as soon as its run ends", async () => {
   const fake = new FakePool();
-  const hunter = new Hunter(() => fake, () => 0);
-  const hunt = hunter.hunt(source, { ...options, count: 5 });
-  const { search } = hunter;
+  const failureSearch = new FailureSearch(() => fake, () => 0);
+  const hunt = failureSearch.hunt(source, { ...options, count: 5 });
+  const { search } = failureSearch;
   assert.ok(search);
   assert.deepEqual([...search.running], [0, 1, 2]);
   fake.waiting.get(3)?.(invalid("late"));
@@ -143,33 +146,36 @@ Deno.test("hunt: keeps the pool full and records each verdict as soon as its run
 
 Deno.test("hunt: stopping at the first failure finds the lowest failing seed, even if a later seed finishes sooner", async () => {
   const fake = new FakePool();
-  const hunter = new Hunter(() => fake, () => 0);
-  const hunt = hunter.hunt(source, { ...options, stopsAtFirst: true });
+  const failureSearch = new FailureSearch(() => fake, () => 0);
+  const hunt = failureSearch.hunt(source, { ...options, stopsAtFirst: true });
   fake.waiting.get(3)?.(invalid("lost"));
   await turn();
   assert.deepEqual([...fake.waiting.keys()], [1, 2], "no new seed is started");
   fake.waiting.get(1)?.(valid);
   fake.waiting.get(2)?.(invalid("lost"));
   await hunt;
-  assert.deepEqual(hunter.search?.failures, [1, 2]);
+  assert.deepEqual(failureSearch.search?.failures, [1, 2]);
   assert.equal(fake.jobs.length, 3);
 });
 
 Deno.test("hunt: an unknown verdict does not stop the search", async () => {
-  const hunter = new Hunter(() => new FakePool(() => unknown), () => 0);
-  await hunter.hunt(source, { ...options, stopsAtFirst: true });
-  assert.equal(hunter.search?.unknown, 200);
+  const failureSearch = new FailureSearch(
+    () => new FakePool(() => unknown),
+    () => 0,
+  );
+  await failureSearch.hunt(source, { ...options, stopsAtFirst: true });
+  assert.equal(failureSearch.search?.unknown, 200);
 });
 
 Deno.test("hunt: a stopped search keeps its results and reports no error", async () => {
   const fake = new FakePool();
-  const hunter = new Hunter(() => fake, () => 0);
-  const hunt = hunter.hunt(source, options);
+  const failureSearch = new FailureSearch(() => fake, () => 0);
+  const hunt = failureSearch.hunt(source, options);
   fake.waiting.get(1)?.(invalid("lost"));
   await turn();
-  hunter.stop();
+  failureSearch.stop();
   await hunt;
-  const { search } = hunter;
+  const { search } = failureSearch;
   assert.ok(search?.isOver && fake.isClosed);
   assert.deepEqual([search.done, search.error], [1, ""]);
   assert.deepEqual([...search.running], []);
@@ -177,40 +183,47 @@ Deno.test("hunt: a stopped search keeps its results and reports no error", async
 
 Deno.test("hunt: a new search stops the previous search", async () => {
   const fakes: FakePool[] = [];
-  const hunter = new Hunter(() => {
+  const failureSearch = new FailureSearch(() => {
     const fake = new FakePool();
     fakes.push(fake);
     return fake;
   }, () => 0);
-  const first = hunter.hunt(source, options);
-  const { search } = hunter;
-  const second = hunter.hunt(source, { ...options, count: 1 });
+  const first = failureSearch.hunt(source, options);
+  const { search } = failureSearch;
+  const second = failureSearch.hunt(source, { ...options, count: 1 });
   await first;
   assert.ok(search?.isOver && fakes[0].isClosed && !fakes[1].isClosed);
   fakes[1].waiting.get(1)?.(valid);
   await second;
-  assert.equal(hunter.search?.valid, 1);
+  assert.equal(failureSearch.search?.valid, 1);
 });
 
 Deno.test("hunt: a program that cannot run ends the search with an error", async () => {
-  const hunter = new Hunter(
+  const failureSearch = new FailureSearch(
     () =>
       new FakePool(() => {
         throw new Error("broadcast.ts, line 3: no");
       }),
     () => 0,
   );
-  await hunter.hunt(source, options);
-  const { search } = hunter;
+  await failureSearch.hunt(source, options);
+  const { search } = failureSearch;
   assert.equal(search?.error, "broadcast.ts, line 3: no");
   assert.ok(search?.isOver);
 });
 
 Deno.test("hunt: recognizes its own runs and no others", async () => {
-  const hunter = new Hunter(() => new FakePool(() => valid), () => 0);
+  const failureSearch = new FailureSearch(
+    () => new FakePool(() => valid),
+    () => 0,
+  );
   const withKill = withStep(plan, { at: 100, do: "kill", node: "n1" });
-  await hunter.hunt(source, { ...options, run: runOf(withKill), count: 20 });
-  const { search } = hunter;
+  await failureSearch.hunt(source, {
+    ...options,
+    run: runOf(withKill),
+    count: 20,
+  });
+  const { search } = failureSearch;
   assert.ok(search);
   const opened = planFor(withKill, search.seedOf(16));
   assert.deepEqual(opened.steps, withKill.steps);
@@ -243,15 +256,17 @@ const withOperations = ({ run, want }: SeedJob): Verdict => {
 
 Deno.test("hunt: shrinking reports each step and the hash of the smallest run", async (t) => {
   const fake = new FakePool(withOperations);
-  const hunter = new Hunter(() => fake, () => 0);
+  const failureSearch = new FailureSearch(() => fake, () => 0);
   const reported: number[] = [];
-  hunter.watch(() => reported.push(hunter.shrinking?.found.length ?? 0));
+  failureSearch.watch(() =>
+    reported.push(failureSearch.shrinking?.found.length ?? 0)
+  );
   const run: SimulatedRun = { ...plan.run, pLoss: 0.1, nemesis: ["kill"] };
-  const smallest = await hunter.shrink(source, run);
+  const smallest = await failureSearch.shrink(source, run);
   assert.ok(smallest);
   assert.deepEqual(smallest.run.keepOps, [1]);
   assert.equal(formatSize(smallest), "1 node, 0.25 s, 1 request, 0 faults");
-  const { shrinking } = hunter;
+  const { shrinking } = failureSearch;
   assert.ok(shrinking?.isOver && fake.isClosed);
   assert.equal(shrinking.hash, "0123456789abcdef");
   assert.deepEqual(
@@ -267,29 +282,35 @@ Deno.test("hunt: shrinking reports each step and the hash of the smallest run", 
 });
 
 Deno.test("hunt: shrinking a run that now passes reports that there is nothing to shrink", async (t) => {
-  const hunter = new Hunter(() => new FakePool(() => valid), () => 0);
-  assert.equal(await hunter.shrink(source, plan.run), undefined);
-  wording.assert(t, hunter.shrinking?.error);
+  const failureSearch = new FailureSearch(
+    () => new FakePool(() => valid),
+    () => 0,
+  );
+  assert.equal(await failureSearch.shrink(source, plan.run), undefined);
+  wording.assert(t, failureSearch.shrinking?.error);
 });
 
 Deno.test("hunt: shrinking a run with an unknown verdict reports why it is left unchanged", async () => {
   const unknown: Verdict = { ...valid, valid: "unknown", kinds: ["unknown"] };
-  const hunter = new Hunter(() => new FakePool(() => unknown), () => 0);
-  assert.equal(await hunter.shrink(source, plan.run), undefined);
-  assert.equal(hunter.shrinking?.error, UNKNOWN_IS_NOT_SHRUNK);
+  const failureSearch = new FailureSearch(
+    () => new FakePool(() => unknown),
+    () => 0,
+  );
+  assert.equal(await failureSearch.shrink(source, plan.run), undefined);
+  assert.equal(failureSearch.shrinking?.error, UNKNOWN_IS_NOT_SHRUNK);
 });
 
 Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", async () => {
   const fake = new FakePool(withOperations);
-  const hunter = new Hunter(() => fake, () => 0);
-  const unwatch = hunter.watch(() => {
-    if ((hunter.shrinking?.found.length ?? 0) < 3) return;
+  const failureSearch = new FailureSearch(() => fake, () => 0);
+  const unwatch = failureSearch.watch(() => {
+    if ((failureSearch.shrinking?.found.length ?? 0) < 3) return;
     unwatch();
-    hunter.stopShrinking();
+    failureSearch.stopShrinking();
   });
   const run: SimulatedRun = { ...plan.run, pLoss: 0.1, nemesis: ["kill"] };
-  assert.equal(await hunter.shrink(source, run), undefined);
-  const { shrinking } = hunter;
+  assert.equal(await failureSearch.shrink(source, run), undefined);
+  const { shrinking } = failureSearch;
   assert.ok(shrinking?.isOver && fake.isClosed);
   assert.equal(shrinking.found.length, 3);
   assert.equal(shrinking.error, undefined);
@@ -297,10 +318,13 @@ Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", a
 
 Deno.test("hunt: fuzzing stops at a failure that the lab can open and repeat", async () => {
   const runner = sequentialRunner(tellAll);
-  const hunter = new Hunter(() => ({ ...runner, close() {} }), () => 0);
+  const failureSearch = new FailureSearch(
+    () => ({ ...runner, close() {} }),
+    () => 0,
+  );
   const run = { ...plan.run, nemesis: ["partition"] };
-  await hunter.hunt(source, { ...options, run, isFuzzing: true });
-  const search = hunter.search ?? assert.fail();
+  await failureSearch.hunt(source, { ...options, run, isFuzzing: true });
+  const search = failureSearch.search ?? assert.fail();
   assert.deepEqual(search.failures, [search.done - 1]);
   const opened = runOf(planFor(plan, search.seedOf(search.done - 1)));
   assert.equal(search.indexOf(opened), search.done - 1);

@@ -20,8 +20,8 @@ const { run } = planOf(
 const valid: Verdict = { ...abortedVerdict(""), valid: true, kinds: [] };
 
 Deno.test("sweep: each setting changes only its own part of the run", (t) => {
-  const [maxWait, latency, rate, nodes, loss] = sweepSettings.map((dial) =>
-    dial.turn(run, 10)
+  const [maxWait, latency, rate, nodes, loss] = sweepSettings.map((setting) =>
+    setting.turn(run, 10)
   );
   assert.deepEqual(latency, { ...run, latency: 10 });
   assert.deepEqual(loss, { ...run, pLoss: 0.1 });

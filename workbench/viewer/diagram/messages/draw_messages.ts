@@ -41,7 +41,7 @@ export function drawMessages(picture: DrawContext): void {
   const { fate, duplicates } = index.messages;
   const inTime = lit.filter((i) => fate[i] === ARRIVED && isLate?.[i] !== 1);
   const late = lit.filter((i) => fate[i] === ARRIVED && isLate?.[i] === 1);
-  const color = light ? colors.link : colors.ink;
+  const color = light ? colors.link : colors.foreground;
   const opacity = isCrowded ? 0.16 : light ? 0.9 : 0.65;
   strokes(picture, dimmed, colors.soft, 0.16);
   strokes(picture, inTime, color, opacity, true);
@@ -184,7 +184,7 @@ function labelMessages(
     labels.push({
       text: hasBodies ? truncate(bodies[i], MAX_LABEL_LENGTH) : types[type[i]],
       weight: isSelected ? 9 : 3,
-      color: looks.light ? colors.link : colors.ink,
+      color: looks.light ? colors.link : colors.foreground,
       width: hasBodies ? 360 : 160,
       places: [0.4, 0.6, 0.25].map((share) => ({
         x: x1 + (x2 - x1) * share + 4,
@@ -239,7 +239,7 @@ function drawDensity(picture: DrawContext): void {
   if (context === null) return;
   context.putImageData(image, 0, 0);
   context.globalCompositeOperation = "source-in";
-  context.fillStyle = colors.ink;
+  context.fillStyle = colors.foreground;
   context.fillRect(0, 0, columns, rows);
   canvas.globalAlpha = looks.light ? 0.12 : 0.4;
   canvas.imageSmoothingEnabled = false;

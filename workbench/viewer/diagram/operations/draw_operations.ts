@@ -47,7 +47,7 @@ export function drawOperations(picture: DrawContext): void {
         ? colors.bad
         : light && !isSelected
         ? colors.soft
-        : colors.ink,
+        : colors.foreground,
       width: isSelected || isWrong ? 320 : Math.max(90, Math.min(320, width)),
       places: [{ x: x1 - 2, y: y - tall / 2 - 9 }],
     });
@@ -78,7 +78,7 @@ function bar(
   const color = isWrong
     ? colors.bad
     : type === "ok"
-    ? colors.ink
+    ? colors.foreground
     : type === "fail"
     ? colors.soft
     : colors.amber;

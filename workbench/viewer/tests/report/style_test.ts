@@ -27,7 +27,15 @@ function contrast(a: string, b: string): number {
 }
 
 /** The text colors and the background colors. */
-const textColors = ["ink", "soft", "link", "good", "bad", "manual", "amber"];
+const textColors = [
+  "foreground",
+  "soft",
+  "link",
+  "good",
+  "bad",
+  "manual",
+  "amber",
+];
 const backgrounds = ["page", "stage", "good-stage", "bad-stage"];
 
 for (const [scheme, name] of ["light", "dark"].entries()) {

@@ -29,14 +29,14 @@ export function Strip({ values, nodes, ages, first, size, go }: {
 }) {
   const ref = useRef<HTMLCanvasElement>(null);
   const width = Math.floor(useSize(ref).width);
-  const { ink, bad } = useColors();
+  const { foreground, bad } = useColors();
   const height = Math.min(HIGHEST, values.length * ROW);
   useLayoutEffect(() => {
     const context = blank(ref.current, width, height);
     if (context === undefined) return;
     linesOf(values, height).forEach(({ had, start, status }, line) => {
       const isBad = isWrong(status);
-      context.fillStyle = isBad ? bad : ink;
+      context.fillStyle = isBad ? bad : foreground;
       const steps = had.filter((time) => !Number.isNaN(time))
         .map((time) => ages.at(time - start) * width)
         .sort((a, b) => a - b);
@@ -51,7 +51,7 @@ export function Strip({ values, nodes, ages, first, size, go }: {
       });
     });
     context.globalAlpha = 1;
-  }, [values, ages, width, ink, bad]);
+  }, [values, ages, width, foreground, bad]);
 
   const choose = (event: PointerEvent) => {
     if (event.buttons !== 1) return;

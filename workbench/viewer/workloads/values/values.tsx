@@ -214,7 +214,7 @@ function Lead({ run, values }: {
     );
     return asked.length === 0 ? "" : ` (fly.io requires ${asked.join(", ")})`;
   };
-  const isForgiven = run.valid === true;
+  const isExcused = run.valid === true;
   // Count a value as lost if any node lacks it, as the checker does.
   const lost = countOf("lost") + countOf("missing");
   const [unread, refused] = [countOf("unread"), countOf("refused")];
@@ -224,8 +224,8 @@ function Lead({ run, values }: {
       {values.length === 1 ? "value" : "values"}
       {lost > 0 && (
         <>
-          , <span class={isForgiven ? "" : "wrong"}>{lost} lost</span>
-          {isForgiven && " when nodes were killed (excused)"}
+          , <span class={isExcused ? "" : "wrong"}>{lost} lost</span>
+          {isExcused && " when nodes were killed (excused)"}
         </>
       )}
       {unread > 0 && `, ${unread} never read`}

@@ -135,7 +135,7 @@ function DetailsLink(
     );
   }, [stage, run, main, files]);
   return (
-    <a class="dial" href={address} target="_blank" rel="noopener">
+    <a class="inline-control" href={address} target="_blank" rel="noopener">
       Details (new tab)
     </a>
   );
