@@ -33,6 +33,8 @@ export class HistoryError extends Error {
    * message names the candidates.
    */
   readonly suggestions: readonly string[] = [];
+  /** Whether the message asks for entries of the `map` option. */
+  readonly needsMapping: boolean = false;
 
   /**
    * Creates an error about one line or about the whole file.

@@ -7,7 +7,7 @@
  */
 import { HistoryError } from "../formats/format.ts";
 import { type Records } from "../formats/read.ts";
-import { asFlags, type Meaning } from "./mapping.ts";
+import { asFlags, type Meaning, UnmappedError } from "./mapping.ts";
 
 /** One way to read a file, as `--map` entries that assign roles to fields. */
 export type Reading = readonly string[];
@@ -20,6 +20,7 @@ const MAX_LISTED = 8;
 /** An error that one of several readings of the file's fields may resolve. */
 export class ReadingsError extends HistoryError {
   override readonly suggestions: readonly string[];
+  override readonly needsMapping: boolean;
 
   /** @param areTested whether each reading is known to fit the file */
   constructor(
@@ -31,6 +32,7 @@ export class ReadingsError extends HistoryError {
     const isOnly = areTested && readings.length === 1;
     super(problem + describeReadings(readings, isOnly), line);
     this.suggestions = isOnly ? readings[0] : [];
+    this.needsMapping = readings.length > 0;
   }
 }
 
@@ -95,14 +97,14 @@ function outcomeOf(
     return "fits";
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    const needsOtherEntries = error.fault.includes("--map") &&
+    const needsOtherEntries = error.needsMapping &&
       !error.fault.startsWith(problem);
     return needsOtherEntries ? "incomplete" : "fails";
   }
 }
 
 /** An error about a word whose meaning only the user knows. */
-export class WordError extends HistoryError {}
+export class WordError extends UnmappedError {}
 
 const either = (choices: readonly string[]): string =>
   new Intl.ListFormat("en", { type: "disjunction" }).format(choices);
@@ -143,7 +145,7 @@ export function unknownField(
   fields: readonly string[],
 ): HistoryError {
   const names = fields.slice(0, MAX_LISTED).map((name) => `"${name}"`);
-  return new HistoryError(
+  return new UnmappedError(
     `${problem}. If a field holds it, add ${asFlags(`${role}=FIELD`)}. The ` +
       `fields without a role are: ${names.join(", ")}`,
     line,

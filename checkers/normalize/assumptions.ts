@@ -5,6 +5,7 @@
  */
 import { HistoryError } from "../formats/format.ts";
 import { counted } from "../findings/words.ts";
+import { UnmappedError } from "./mapping.ts";
 
 /** One interpretation that was applied to a history. */
 export interface Assumption {
@@ -53,11 +54,14 @@ export class Assumptions {
   /**
    * Records that a rule has interpreted a record, or the whole file.
    *
+   * @param offersEntry whether the text offers a `--map` entry that makes the
+   * assumption unnecessary
    * @throws {HistoryError} in strict mode
    */
-  apply(rule: string, text: string, line?: number): void {
+  apply(rule: string, text: string, line?: number, offersEntry = false): void {
     if (this.isStrict) {
-      throw new HistoryError(
+      const Refusal = offersEntry ? UnmappedError : HistoryError;
+      throw new Refusal(
         `--strict turns off the rule "${rule}", which this history needs: ` +
           text,
         line,

@@ -182,7 +182,12 @@ export function asFlags(...entries: readonly string[]): string {
  * An error in reading a history that the user can fix by adding `--map`
  * entries.
  */
-export class MappingError extends HistoryError {
+export class UnmappedError extends HistoryError {
+  override readonly needsMapping: boolean = true;
+}
+
+/** An error that names the entries that resolve it under some condition. */
+export class MappingError extends UnmappedError {
   override readonly suggestions: readonly string[];
 
   /**

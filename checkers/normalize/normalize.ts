@@ -158,8 +158,8 @@ function applyRules(
   for (const rule of isSchemaless ? SCHEMALESS_RULES[schema] : RULES) {
     rule.apply(
       context,
-      (text, operation) =>
-        log.apply(rule.name, text, operation && lineOf(operation)),
+      (text, operation, offersEntry) =>
+        log.apply(rule.name, text, operation && lineOf(operation), offersEntry),
     );
   }
 

@@ -86,8 +86,15 @@ export interface Context {
 /**
  * Records an assumption that the current rule made about an operation or about
  * the whole history.
+ *
+ * @param offersEntry whether the text offers a `--map` entry that makes the
+ * assumption unnecessary
  */
-export type Assume = (text: string, operation?: Operation) => void;
+export type Assume = (
+  text: string,
+  operation?: Operation,
+  offersEntry?: boolean,
+) => void;
 
 /** A named step of normalization. */
 export interface Rule {

@@ -20,7 +20,7 @@ import {
 import { operationAt, outcome } from "../findings/operation_words.ts";
 import { and, say, type Sentence, token } from "../findings/sentence.ts";
 import { withoutType } from "../findings/types_differ.ts";
-import { capital, displayValue, nameOf } from "../findings/words.ts";
+import { capital, displayValue, nameOf, times } from "../findings/words.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { canonicalJson, sameJson } from "../util/json.ts";
 
@@ -296,7 +296,6 @@ function initialStateRemarks({ reader }: BadRead): Sentence[] {
 
 function describeDuplicate(read: BadRead): Description {
   const { history, instance: { count }, reader, key, value } = read;
-  const times = count === 2 ? "twice" : `${count} times`;
   const element = token(value);
   const write = findWrite(history, key, (written) => sameJson(written, value));
   // Ignore reads in the writing transaction, because they may combine its
@@ -314,13 +313,13 @@ function describeDuplicate(read: BadRead): Description {
     return {
       headline: say`${capital(who(reader))} read a list from ${
         nameOf(key)
-      } that contains ${element} ${times}`,
+      } that contains ${element} ${times(Number(count))}`,
     };
   }
   return {
-    headline: say`The append of ${element} to ${
-      nameOf(key)
-    } was applied ${times}`,
+    headline: say`The append of ${element} to ${nameOf(key)} was applied ${
+      times(Number(count))
+    }`,
     remarks: [
       say`If the node retries a request after a timeout, it must detect that the first attempt took effect.`,
     ],

@@ -6,6 +6,7 @@
  */
 import { HistoryError, show } from "../../formats/format.ts";
 import { type Assumptions } from "../assumptions.ts";
+import { UnmappedError } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { disorderOf, sortByTime } from "./disorder.ts";
 import { fieldOf, type Parts } from "./parts.ts";
@@ -98,7 +99,7 @@ export function orderEvents(
     );
   } else if (disorder.steppedBack >= MAX_STEP_BACK && !areLinesOrdered) {
     const field = fieldOf(recordAt(disorder.at), "time");
-    throw new HistoryError(
+    throw new UnmappedError(
       `the time is ${stepBack} before that of an earlier line, and the events ` +
         "cannot be sorted by time. If the order of the lines is correct, add " +
         `--map ignore=${field}. If the file combines several logs, give each client ` +

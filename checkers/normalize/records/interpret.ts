@@ -9,7 +9,7 @@ import { HistoryError } from "../../formats/format.ts";
 import { partAt } from "../../formats/merge.ts";
 import { withTestedAdvice } from "../advice.ts";
 import { Assumptions } from "../assumptions.ts";
-import { asFlags, Mapping } from "../mapping.ts";
+import { asFlags, Mapping, UnmappedError } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { Decoder } from "./decoder.ts";
 import { inFileOrder, orderEvents, orderMergedEvents } from "./event_order.ts";
@@ -145,7 +145,7 @@ function refuseResultAsEnd(fields: Recording["fields"]): void {
   if (!fields.values().some((roles) => roles.has("duration"))) return;
   for (const [name, roles] of fields) {
     if (!roles.has("end") || !roles.has("output")) continue;
-    throw new HistoryError(
+    throw new UnmappedError(
       `the field "${name}" looks like a result in some records and like an ` +
         `end time in others. If it is the result, add ${
           asFlags(`output=${name}`)

@@ -7,11 +7,11 @@
  */
 import { show } from "../../formats/format.ts";
 import { sameJson } from "../../util/json.ts";
-import { asFlags } from "../mapping.ts";
+import { asFlags, UnmappedError } from "../mapping.ts";
 import {
   type Context,
+  lineOf,
   type Operation,
-  refusal,
   type Rule,
 } from "../operation.ts";
 import { fieldOf, type Parts } from "../records/parts.ts";
@@ -70,13 +70,13 @@ function refuseDisplacement(
   );
   if (displaced === undefined) return;
   const { operation, field, value } = displaced;
-  throw refusal(
-    operation,
+  throw new UnmappedError(
     `"${blank}" is empty or zero in every ${noun}, but "${field}" is ` +
       `${show(value)} here, and either could be the ${role} of the ` +
       `${operation.f}. If "${blank}" is never set, add ` +
       `${asFlags(`ignore=${blank}`)}. Otherwise, add ` +
       asFlags(`${role}=${blank}`),
+    lineOf(operation),
   );
 }
 

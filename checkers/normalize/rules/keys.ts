@@ -147,6 +147,8 @@ function areKeysInValues(
     assume(
       "All values are pairs, so they are read as [key, value]. If the pairs are the values " +
         "of a single object, add --map key=none.",
+      undefined,
+      true,
     );
   } else {
     log.ambiguous(

@@ -12,7 +12,7 @@ import { type HistoryError, show } from "../../formats/format.ts";
 import { isOpType } from "../../history.ts";
 import { capital, withArticle } from "../../findings/words.ts";
 import { unknownMeaning } from "../advice.ts";
-import { ANY_WORD, asFlags, MappingError } from "../mapping.ts";
+import { ANY_WORD, asFlags, MappingError, UnmappedError } from "../mapping.ts";
 import {
   type Assume,
   type Context,
@@ -279,11 +279,11 @@ function isUnset(
   const { f, schema, result } = operation;
   const { field } = signal;
   if (padsAll) {
-    throw refusal(
-      operation,
+    throw new UnmappedError(
       `"${field}" is false in every operation, so it may never have been ` +
         `set. If so, add ${asFlags(`ignore=${field}`)}. If every operation ` +
         `failed, add ${asFlags(`${nameInPath(field)}.false=fail`)}`,
+      lineOf(operation),
     );
   }
   const isConstant = alwaysFalse.has(f);
@@ -344,12 +344,12 @@ function refuseConflict(
   const scope = role === "success" ? operation.f : nameInPath(field);
   const flag = (meaning: string) =>
     asFlags(`${scope}.${wordOf(failure)}=${meaning}`);
-  return refusal(
-    operation,
+  return new UnmappedError(
     `the fields "${success.field}" (${show(success.value)}) and "${field}" ` +
       `(${show(value)}) disagree about the outcome of the ${operation.f}. ` +
       `If it succeeded, add ${flag("ok")}. Otherwise, add ` +
       flag(reading === "info" || reading === "error" ? "info" : "fail"),
+    lineOf(operation),
   );
 }
 

@@ -10,9 +10,8 @@ import { isInteger } from "../../util/integers.ts";
 import { sameJson } from "../../util/json.ts";
 import { capital, withArticle } from "../../findings/words.ts";
 import { unknownMeaning } from "../advice.ts";
-import { ANY_WORD, asFlags, MappingError } from "../mapping.ts";
+import { ANY_WORD, asFlags, MappingError, type Meaning } from "../mapping.ts";
 import {
-  type Assume,
   type Context,
   lineOf,
   type Operation,
@@ -34,75 +33,121 @@ export const updateResults: Rule = {
       if (sum !== undefined) continue;
       const isEcho = result === argument || sameJson(result, argument);
       if (isNothing(result) || result === "" || isEcho) continue;
-      const kind = schema.result;
-      readResult(operation, kind === "sum" ? "count" : kind, context, assume);
+      const kind = schema.result === "sum" ? "count" : schema.result;
+      const reading = readResult(operation, kind, context);
+      if (reading === undefined) continue;
+      const text = DESCRIPTIONS[reading](operation, result);
+      assume(text, operation);
+      const zero = result === 0 ? ZERO_AMBIGUITIES[kind]?.[reading] : undefined;
+      if (zero?.sources.includes(operation.resultFrom)) {
+        const { f } = operation;
+        context.log.ambiguous(zero.describe(text, f), `${f}.0=${zero.meaning}`);
+      }
     }
   },
 };
 
+/** An interpretation of a result that the user is notified of. */
+type Reading = "fence" | "unset" | "refusal" | "acknowledgement";
+
+const DESCRIPTIONS: Readonly<
+  Record<Reading, (operation: Operation, result: unknown) => string>
+> = {
+  fence: ({ f }) => `The result of ${withArticle(f)} is its fencing token.`,
+  unset: ({ f }) =>
+    `The result 0 of a successful ${f} is read as an unset field.`,
+  refusal: ({ f, schema }, result) =>
+    `${capital(withArticle(f))} that returned ${result} was refused${
+      isLockUpdate(schema) ? ", which the model allows at any time" : ""
+    }.`,
+  acknowledgement: ({ f }) =>
+    `The result of ${withArticle(f)} is read as an acknowledgement.`,
+};
+
+/** Another possible meaning of the result 0. */
+interface ZeroAmbiguity {
+  /** The kinds of field in which 0 may have the other meaning. */
+  readonly sources: readonly Operation["resultFrom"][];
+  readonly meaning: Meaning;
+  /** Describes the ambiguity, given the description of the chosen reading. */
+  readonly describe: (reading: string, f: string) => string;
+}
+
+const mayBeRefusal = (reading: string): string =>
+  `${reading} However, 0 may mean that the operation was refused.`;
+
+/** The ambiguities of 0, by the expected kind of result and by its reading. */
+const ZERO_AMBIGUITIES: Partial<
+  Record<Update["result"], Partial<Record<Reading, ZeroAmbiguity>>>
+> = {
+  fence: {
+    fence: {
+      sources: ["value", "output", "payload"],
+      meaning: "fail",
+      describe: (_, f) =>
+        `The result 0 of ${withArticle(f)} is read as its fencing token. ` +
+        "Some locks return 0 when they refuse a client.",
+    },
+  },
+  decision: {
+    unset: {
+      sources: ["payload"],
+      meaning: "mismatch",
+      describe: mayBeRefusal,
+    },
+    refusal: {
+      sources: ["payload"],
+      meaning: "ok",
+      describe: (reading) =>
+        `${reading} However, 0 may just be the default value of an unset field.`,
+    },
+  },
+  acknowledgement: {
+    acknowledgement: {
+      sources: ["output"],
+      meaning: "fail",
+      describe: mayBeRefusal,
+    },
+  },
+};
+
+const isLockUpdate = (schema: Operation["schema"]): boolean =>
+  schema.kind === "update" && schema.argument === "holder";
+
+/**
+ * Applies the meaning of an update's result to the operation.
+ *
+ * @returns the reading, or undefined if no assumption was needed
+ */
 function readResult(
   operation: Operation,
   kind: Update["result"],
-  { mapping, log }: Context,
-  assume: Assume,
-): void {
+  { mapping }: Context,
+): Reading | undefined {
   const { f, schema, argument, result, resultFrom } = operation;
-  const isLock = schema.kind === "update" && schema.argument === "holder";
+  const isLock = isLockUpdate(schema);
   if (kind === "fence" && isInteger(result)) {
     operation.result = { fence: result };
-    if (result === 0) {
-      log.ambiguous(
-        `The result 0 of ${
-          withArticle(f)
-        } is read as its fencing token. Some ` +
-          "locks return 0 when they refuse a client.",
-        `${f}.0=fail`,
-      );
-    }
-    return assume(
-      `The result of ${withArticle(f)} is its fencing token.`,
-      operation,
-    );
+    return "fence";
   }
+  const isZeroDecision = result === 0 && kind === "decision";
   const isStatedOk = operation.signals.some(({ role, value }) =>
     role === "success" && value === true
   );
-  if (
-    result === 0 && kind === "decision" && resultFrom === "payload" &&
-    isStatedOk
-  ) {
-    const text = `The result 0 of a successful ${f} is read as an unset field.`;
-    log.ambiguous(
-      `${text} However, 0 may mean that the operation was refused.`,
-      `${f}.0=mismatch`,
-    );
-    return assume(text, operation);
-  }
-  const isRefusal = kind !== "count" &&
-    (result === false && typeof argument !== "boolean" ||
-      result === 0 && kind === "decision");
+  if (isZeroDecision && resultFrom === "payload" && isStatedOk) return "unset";
+  const isRefusal = isZeroDecision ||
+    result === false && kind !== "count" && typeof argument !== "boolean";
   if (isRefusal) {
     setRefused(operation);
-    const text = `${
-      capital(withArticle(f))
-    } that returned ${result} was refused${
-      isLock ? ", which the model allows at any time" : ""
-    }.`;
-    if (result === 0 && resultFrom === "payload") {
-      log.ambiguous(
-        `${text} However, 0 may just be the default value of an unset field.`,
-        `${f}.0=ok`,
-      );
-    }
-    return assume(text, operation);
+    return "refusal";
   }
-  if (result === true || isLock && isRecord(result)) return;
+  if (result === true || isLock && isRecord(result)) return undefined;
 
   const mapped = mapping.meaningOf(asWord(result) ?? ANY_WORD, f, "result") ??
     mapping.meaningOf(ANY_WORD, f, "result");
   if (mapped === "stored") operation.argument = result;
   else if (mapped === "fail" || mapped === "info") operation.outcome = mapped;
-  if (mapped !== undefined) return;
+  if (mapped !== undefined) return undefined;
 
   const isCount = isInteger(result) && (result === 0 || result === 1 ||
     kind === "count" || kind === "length");
@@ -116,14 +161,7 @@ function readResult(
     if (mayBeStored || mayBeOutcome) throw refuseResult(operation, mayBeStored);
   }
   if (result === false && kind !== "count") throw refuseResult(operation, true);
-  const text = `The result of ${withArticle(f)} is read as an acknowledgement.`;
-  assume(text, operation);
-  if (result === 0 && kind === "acknowledgement" && resultFrom === "output") {
-    log.ambiguous(
-      `${text} However, 0 may mean that the operation was refused.`,
-      `${f}.0=fail`,
-    );
-  }
+  return "acknowledgement";
 }
 
 /** Checks whether a result could be a modified copy of the argument. */

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
+import { check, HistoryError } from "../../mod.ts";
 import {
   anyFileStyle,
   anyRecordFormat,
@@ -160,3 +161,22 @@ for (const model of Object.keys(WORKLOADS)) {
       runs(`strict ${model}`, 50),
     ));
 }
+
+Deno.test("map: only an error that asks for entries needs a mapping", () => {
+  const errorOf = (f: string, value: unknown): HistoryError => {
+    const events = (["invoke", "ok"] as const).map((type, index) => (
+      { process: 0, type, f, value, index, time: index }
+    ));
+    try {
+      check(events, "counter");
+    } catch (error) {
+      if (error instanceof HistoryError) return error;
+      throw error;
+    }
+    assert.fail("the history was accepted");
+  };
+  assert.equal(errorOf("frobnicate", 1).needsMapping, true);
+  const quotesFlag = errorOf("add", "--map");
+  assert.ok(quotesFlag.message.includes("--map"));
+  assert.equal(quotesFlag.needsMapping, false);
+});

@@ -117,7 +117,7 @@ function accepts(checker: Checker, recording: Recording): boolean {
     return true;
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    return error.fault.includes("--map");
+    return error.needsMapping;
   }
 }
 
