@@ -1,17 +1,19 @@
 /**
- * Reading the records of history files, without interpreting them.
+ * Reading history files into the contents that the `pipeline` entry point
+ * checks.
  *
  * @module
  */
-export { type Converter, convertRecords } from "../formats/convert.ts";
-export { fold, type Role, ROLES } from "../formats/field_names.ts";
-export { mergeRecords, withFileLines } from "../formats/merge.ts";
+export { type Converter } from "../formats/convert.ts";
+export { withFileLines } from "../formats/merge.ts";
+export { type Chunks, type FilePart } from "../formats/read.ts";
 export {
-  type Chunks,
-  type FilePart,
-  type FormatInfo,
-  formats,
-  readRecords,
-  type Records,
-} from "../formats/read.ts";
-export { textLines } from "../formats/text_lines.ts";
+  type Contents,
+  contentsOf,
+  formatNames,
+  historyOf,
+  parseFiles,
+  type ParseOptions,
+} from "../models/contents.ts";
+export { converterStarter } from "../normalize/converter_starter.ts";
+export { validateMapEntry } from "../normalize/mapping.ts";

@@ -349,3 +349,13 @@ export const kafka: Schema = {
   },
   keys: "inside",
 };
+
+const WORKLOAD_SCHEMAS: ReadonlyMap<string, Schema> = new Map<string, Schema>([
+  ["lin-kv", { ...casRegister, keys: "required", versions: false }],
+  ["txn-list-append", listAppend],
+  ["txn-rw-register", rwRegister],
+]);
+
+/** Returns the schema of a workload that has the operations of some model. */
+export const schemaOfWorkload = (name: string): Schema | undefined =>
+  WORKLOAD_SCHEMAS.get(name);

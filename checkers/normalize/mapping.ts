@@ -64,6 +64,15 @@ export function entriesOf(map: MapEntries = []): readonly string[] {
   return Object.entries(map).map(([left, right]) => `${left}=${right}`);
 }
 
+/**
+ * Checks the syntax of a `--map` entry.
+ *
+ * @throws {TypeError} if the entry is malformed
+ */
+export function validateMapEntry(entry: string): void {
+  new Mapping([entry]);
+}
+
 export class Mapping {
   /**
    * The location of keys, if the user has specified a location other than a

@@ -6,12 +6,11 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { consistencyModelNames, models } from "@glomers/checkers";
 import {
   canonical,
   checkers,
-  consistencyModelNames,
   friendly,
-  models,
   ruledOut,
   weakerThan,
 } from "@glomers/checkers/pipeline";

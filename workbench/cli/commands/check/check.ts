@@ -19,11 +19,7 @@ import {
   verdictName,
   worst,
 } from "@glomers/checkers/history";
-import {
-  type FilePart,
-  readRecords,
-  withFileLines,
-} from "@glomers/checkers/files";
+import { converterStarter } from "@glomers/checkers/files";
 import { type CompactHistory } from "@glomers/checkers/encoding";
 import { list } from "@glomers/flags";
 import { ReportQueue } from "../../report_queue.ts";
@@ -50,13 +46,12 @@ import { type TestResult } from "@glomers/cluster";
 import { RunError } from "@glomers/cluster/errors";
 import { Store } from "@glomers/store";
 import {
+  type CheckedContents,
   type Checker,
-  checkPrepared,
-  checkStandard,
+  finishCheck,
   type ModelOptions,
-  prepare,
-  type Prepared,
-  type Recording,
+  type PendingCheck,
+  startCheck,
 } from "@glomers/checkers/pipeline";
 import { chooseModel } from "./choose_model.ts";
 import { collectGarbageIfLong } from "./collect_garbage.ts";
@@ -67,8 +62,6 @@ import {
   loadCustomChecker,
   parseCheckOptions,
 } from "./options.ts";
-import { realTimeNotes } from "./real_time.ts";
-import { converterStarter } from "./converter.ts";
 import {
   historiesOf,
   nameOf,
@@ -107,11 +100,11 @@ export async function checkCommand(
 async function printConverter(
   { names, format }: CheckOptions,
 ): Promise<number> {
-  const { records } = await parsing(
+  const starter = await parsing(
     names[0],
-    (chunks) => readRecords(chunks, format),
+    (chunks) => converterStarter(chunks, format),
   );
-  print("stdout", converterStarter(records.at(0) ?? {}));
+  print("stdout", starter);
   return 0;
 }
 
@@ -240,17 +233,13 @@ interface Origin extends Omit<Source, "contents"> {
   readonly format: string | undefined;
 }
 
-/** A history that has been read and normalized, but not yet checked. */
+/** A history that has been read, and whose check has started. */
 interface Loaded {
   readonly source: Origin;
   readonly checker: Checker;
-  readonly prepared: Prepared;
-  /** The files, if several were merged. */
-  readonly parts: readonly FilePart[] | undefined;
+  readonly started: PendingCheck | CheckedContents<CompactHistory>;
   /** The notes about the choice of the model and its options. */
   readonly notes: readonly string[];
-  readonly hasRealTime: boolean;
-  readonly hasTimestamps: boolean;
 }
 
 /** A checked history, together with its model and verdict. */
@@ -279,21 +268,44 @@ export async function check(
   paths: readonly string[],
   options: CheckOptions,
 ): Promise<Checked> {
-  const loaded = await load(paths, options);
-  if ("verdict" in loaded) return loaded;
-  await collectGarbageIfLong(loaded.prepared.history);
-  return await checkLoaded(loaded);
+  const { source, checker, started, notes } = await load(paths, options);
+  const checkedWith = (
+    checked: CheckedContents<History | CompactHistory>,
+  ): Checked => {
+    const { history, options: own, result } = checked;
+    const verdict = verdictOn(
+      history,
+      result,
+      [...checked.notes, ...notes],
+      checked.hasTimestamps,
+      checked.recordedCount,
+    );
+    return { source, checker, own, history, verdict };
+  };
+  if ("result" in started) return checkedWith(started);
+  await collectGarbageIfLong(started.prepared.history);
+  const finished = source.explaining(() => finishCheck(started));
+  const checked = checkedWith(finished);
+  const { run } = source;
+  const again = run?.result && (await loadRunVerdict()).reevaluateRun(
+    { options: run.options, result: run.result },
+    finished.history,
+    finished.result,
+    checker.neverOk?.(finished.options),
+  );
+  const { valid, findings } = again ?? checked.verdict;
+  const verdict = { ...checked.verdict, valid, ...reported(findings) };
+  return { ...checked, again, verdict };
 }
 
 /**
  * Reads and normalizes a history. The result does not refer to the contents of
- * the file, so they can be freed before the checker runs. A history that was
- * read into columns is checked at once.
+ * the file, so they can be freed before the checker runs.
  */
 async function load(
   paths: readonly string[],
   options: CheckOptions,
-): Promise<Loaded | Checked> {
+): Promise<Loaded> {
   showActivity(`reading ${nameOf(paths)}`);
   const source = await readSource(paths, options);
   const { contents, ...rest } = source;
@@ -305,62 +317,10 @@ async function load(
     options: requestedOptions(source, checker, options, notes),
     isExplicit: options.has(MODELS),
   };
-  const { standard } = contents;
-  const compact = standard &&
-    checkStandard(standard, checker, requested.options);
-  if (standard !== undefined && compact !== undefined) {
-    const { history, options: own, result } = compact;
-    notes.unshift(...compact.notes);
-    const verdict = verdictOn(history, result, notes, standard.hasTimes);
-    return { source: origin, checker, own, history, verdict };
-  }
-  const { recording } = contents;
-  return {
-    source: origin,
-    checker,
-    prepared: source.explaining(() => prepare(recording, checker, requested)),
-    parts: recording.file.parts,
-    notes,
-    hasRealTime: recording.hasRealTime,
-    hasTimestamps: isTimed(recording),
-  };
-}
-
-async function checkLoaded(loaded: Loaded): Promise<Checked> {
-  const { source, checker, prepared, hasRealTime, hasTimestamps } = loaded;
-  const { run } = source;
-  const checkedHistory = source.explaining(() =>
-    checkPrepared(prepared, checker)
+  const started = source.explaining(() =>
+    startCheck(contents, checker, requested)
   );
-  const { history, options: own, result: checked } = checkedHistory;
-  const notes = [...checkedHistory.notes, ...loaded.notes].map((note) =>
-    withFileLines(note, loaded.parts)
-  );
-  if (checked.valid === true && hasRealTime) {
-    notes.unshift(...realTimeNotes(history, checker, own));
-  }
-  const again = run?.result && (await loadRunVerdict()).reevaluateRun(
-    { options: run.options, result: run.result },
-    history,
-    checked,
-    checker.neverOk?.(own),
-  );
-  const verdict = verdictOn(
-    history,
-    checked,
-    notes,
-    hasTimestamps,
-    prepared.recordedCount,
-  );
-  const { valid, findings } = again ?? verdict;
-  return {
-    source,
-    checker,
-    own,
-    history,
-    again,
-    verdict: { ...verdict, valid, ...reported(findings) },
-  };
+  return { source: origin, checker, started, notes };
 }
 
 /** Imports the verdict on a stored run, which depends on the whole cluster. */
@@ -427,13 +387,6 @@ interface StoredPaths {
   readonly folder: string;
   readonly page?: string;
 }
-
-/**
- * Returns whether the history has real timestamps rather than only the order of
- * its events.
- */
-const isTimed = ({ hasRealTime, timeline }: Recording) =>
-  hasRealTime && timeline.hasTimes;
 
 /**
  * Formats the result of checking one history, in the layout that is used for a

@@ -15,12 +15,11 @@ import {
 } from "@glomers/flags";
 import { resolve } from "node:path";
 import { Arguments, type Command } from "@glomers/flags/command";
-import { formats, textLines } from "@glomers/checkers/files";
+import { formatNames, validateMapEntry } from "@glomers/checkers/files";
 import {
   type Checker,
   checkers,
   knownModel,
-  Mapping,
   type ModelOptions,
 } from "@glomers/checkers/pipeline";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
@@ -47,7 +46,7 @@ const mapFlag: Flag<readonly string[]> = {
   default: [],
   read(entry, name, earlier) {
     try {
-      new Mapping([entry]);
+      validateMapEntry(entry);
     } catch (error) {
       if (!(error instanceof TypeError)) throw error;
       throw new UsageError(`--${name}: ${error.message}`);
@@ -56,8 +55,6 @@ const mapFlag: Flag<readonly string[]> = {
   },
   write: (entries) => entries.join(" "),
 };
-
-const formatNames = [...formats, textLines].map(({ name }) => name);
 
 /** The flags of `check`, excluding model-specific flags. */
 export const checkFlags = {

@@ -11,12 +11,12 @@ import { type TestResult } from "@glomers/cluster";
 import { RunError } from "@glomers/cluster/errors";
 import {
   type Chunks,
-  convertRecords,
+  type Contents,
+  contentsOf,
   type FilePart,
-  type FormatInfo,
-  mergeRecords,
-  readRecords,
-  type Records,
+  historyOf,
+  parseFiles,
+  type ParseOptions,
   withFileLines,
 } from "@glomers/checkers/files";
 import { HistoryError } from "@glomers/checkers/encoding";
@@ -24,15 +24,6 @@ import { quoted } from "@glomers/flags";
 import { calledAs } from "@glomers/flags/command";
 import { loadConverter } from "./converter.ts";
 import { counted } from "@glomers/checkers/findings";
-import {
-  type Checker,
-  eventsOf,
-  interpret,
-  type Interpretation,
-  readStandard,
-  type Recording,
-  type StandardHistory,
-} from "@glomers/checkers/pipeline";
 import { parseJson } from "@glomers/checkers/util";
 import { type JepsenSetup } from "@glomers/store/jepsen";
 import { fileChunks } from "./file_chunks.ts";
@@ -55,15 +46,6 @@ export interface WorkbenchRun {
   readonly result: TestResult | undefined;
 }
 
-/** The contents of a history file. */
-export interface Contents {
-  readonly format: FormatInfo | undefined;
-  /** The history, if it needs no normalization and was read into columns. */
-  readonly standard?: StandardHistory;
-  /** The input of the general rules. For a standard history, it is lazy. */
-  readonly recording: Recording;
-}
-
 /** A history and its origin. */
 export interface Source {
   readonly contents: Contents;
@@ -77,11 +59,7 @@ export interface Source {
 }
 
 /** How to read a file. */
-export interface SourceOptions extends Interpretation {
-  /** The name of a format, or undefined to detect it. */
-  readonly format: string | undefined;
-  /** The model, if it is known before the file is read. */
-  readonly checker?: Checker | undefined;
+export interface SourceOptions extends Omit<ParseOptions, "converter"> {
   /** The path of a converter. */
   readonly convert?: string | undefined;
 }
@@ -144,7 +122,7 @@ export async function readSource(
       )
       : {};
     const truncation = describeTruncation(
-      source.explaining(() => eventsOf(source.contents.recording)).history,
+      source.explaining(() => historyOf(source.contents)),
       result,
     );
     if (truncation !== undefined) throw new RunError(`${name}: ${truncation}`);
@@ -187,61 +165,17 @@ async function readFiles(
   paths: readonly string[],
   options: SourceOptions,
 ): Promise<Source> {
-  const { format, checker, map, strict, isVerbatim, convert } = options;
-  const mayBeStandard = map.length === 0 && !strict && !isVerbatim &&
-    convert === undefined && paths.length === 1 &&
-    (checker === undefined || checker.checkCompact !== undefined);
-  const file: Parsed = mayBeStandard
-    ? await parsing(paths[0], (chunks) => readStandard(chunks, format))
-    : await readGeneral(paths, options);
-  const explaining = explainerOf(paths, options, file.parts);
-  let recording: Recording | undefined;
-  const recordingOf = (): Recording =>
-    recording ??= explaining(() =>
-      interpret(file.records(), { map, strict, isVerbatim })
-    );
-  const { standard } = file;
-  const contents: Contents = standard === undefined
-    ? { format: recordingOf().file.format, recording: recordingOf() }
-    : {
-      format: standard.format,
-      standard,
-      get recording() {
-        return recordingOf();
-      },
-    };
-  return { name: nameOf(paths), contents, explaining };
-}
-
-/** The records of a history, or its columns if it is in the standard form. */
-interface Parsed extends Pick<Records, "parts"> {
-  readonly standard?: StandardHistory | undefined;
-  records(): Records;
-}
-
-/** Reads, converts and merges files. */
-async function readGeneral(
-  paths: readonly string[],
-  { format, convert }: SourceOptions,
-): Promise<Parsed> {
+  const { convert } = options;
   const converter = convert === undefined
     ? undefined
     : await loadConverter(convert);
-  const files = [];
-  for (const name of paths) {
-    const file = await parsing(name, async (chunks) => {
-      const records = await readRecords(chunks, format);
-      return converter ? convertRecords(records, converter, name) : records;
+  const parsed = await parseFiles(paths, parsing, { ...options, converter })
+    .catch((error: unknown) => {
+      throw error instanceof HistoryError ? new RunError(error.message) : error;
     });
-    files.push({ name, file });
-  }
-  try {
-    const records = files.length === 1 ? files[0].file : mergeRecords(files);
-    return { records: () => records, parts: records.parts };
-  } catch (error) {
-    if (!(error instanceof HistoryError)) throw error;
-    throw new RunError(error.message);
-  }
+  const explaining = explainerOf(paths, options, parsed.parts);
+  const contents = explaining(() => contentsOf(parsed, options));
+  return { name: nameOf(paths), contents, explaining };
 }
 
 /**

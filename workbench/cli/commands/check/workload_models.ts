@@ -10,13 +10,10 @@ import {
   workloadSpecs,
 } from "@glomers/cluster/workloads";
 import {
-  casRegisterSchema,
   type Checker,
   checkers,
   knownModel,
-  listAppendSchema,
-  rwRegisterSchema,
-  type Schema,
+  schemaOfWorkload,
 } from "@glomers/checkers/pipeline";
 
 /** Returns the checks of a workload, given its name or file. */
@@ -26,16 +23,6 @@ export function checkerOfWorkload(name: string): Checker | undefined {
 }
 
 /**
- * The operation schema of each workload that uses the same operations as one of
- * the models.
- */
-const schemaOf: Readonly<Record<string, Schema>> = {
-  "lin-kv": { ...casRegisterSchema, keys: "required", versions: false },
-  "txn-list-append": listAppendSchema,
-  "txn-rw-register": rwRegisterSchema,
-};
-
-/**
  * Returns the checks for an external history, given the name of a model or
  * workload.
  */
@@ -43,7 +30,7 @@ export function checkerNamed(name: string): Checker | undefined {
   const known = knownModel(name);
   if (known !== undefined) return known;
   const checker = checkerOfWorkload(name);
-  const schema = Object.hasOwn(schemaOf, name) ? schemaOf[name] : undefined;
+  const schema = schemaOfWorkload(name);
   return checker && schema ? { ...checker, schema } : checker;
 }
 

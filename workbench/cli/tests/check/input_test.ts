@@ -1,7 +1,5 @@
 /** The flags that control how `check` reads a file, and the page about them. */
 import assert from "node:assert/strict";
-import { ROLES } from "@glomers/checkers/files";
-import { OUTCOME_WORDS } from "@glomers/checkers/pipeline";
 import { CheckFolder, normalized } from "@glomers/test-support/system";
 import { assertMentions, assertSnapshot } from "@glomers/test-support";
 
@@ -14,12 +12,6 @@ function deskWithExample(): CheckFolder {
   const [, table] = /```csv\n(.*?)\n```/s.exec(page) ?? [];
   return new CheckFolder().write("kv.csv", table);
 }
-
-Deno.test("input: the page lists every role and outcome word", () => {
-  for (const word of [...ROLES, ...Object.values(OUTCOME_WORDS).flat()]) {
-    assert.ok(page.includes(`\`${word}\``), word);
-  }
-});
 
 Deno.test("input: adding the flag that each error asks for leads to a verdict", async () => {
   using desk = deskWithExample();

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { type History } from "@glomers/checkers/history";
-import { type Checker, type ModelOptions } from "@glomers/checkers/pipeline";
-import { plain } from "@glomers/checkers/findings";
+import { plain } from "../findings/sentence.ts";
+import { type History } from "../history.ts";
+import { type Checker, type ModelOptions } from "./definition.ts";
 
 /**
  * The size limit, in events, for the second check of a history. That check

@@ -1,0 +1,124 @@
+/**
+ * Reads history files into the form that the later steps take. A single file
+ * in the standard form takes a fast path, which keeps it in columns.
+ *
+ * @module
+ */
+import { type Converter, convertRecords } from "../formats/convert.ts";
+import { mergeRecords } from "../formats/merge.ts";
+import {
+  type Chunks,
+  type FormatInfo,
+  formats,
+  readRecords,
+  type Records,
+} from "../formats/read.ts";
+import { textLines } from "../formats/text_lines.ts";
+import { type History } from "../history.ts";
+import { eventsOf } from "../normalize/read_history.ts";
+import {
+  interpret,
+  type Interpretation,
+  type Recording,
+} from "../normalize/records/interpret.ts";
+import { readStandard } from "../normalize/standard/read_standard.ts";
+import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
+import { type Checker } from "./definition.ts";
+
+/** The names of the formats that a user may select. */
+export const formatNames: readonly string[] = [...formats, textLines].map((
+  { name },
+) => name);
+
+/** How to read the files of a history. */
+export interface ParseOptions extends Interpretation {
+  /** The name of a format, or undefined to detect it. */
+  readonly format: string | undefined;
+  /** The model's checker, if it is known before the files are read. */
+  readonly checker?: Checker | undefined;
+  readonly converter?: Converter | undefined;
+}
+
+/** A function that opens a file and passes its bytes to a parser. */
+export type Opener = <T>(
+  name: string,
+  parse: (chunks: Chunks) => Promise<T>,
+) => Promise<T>;
+
+/** The records of a history, or its columns if it is in the standard form. */
+export interface Parsed extends Pick<Records, "parts"> {
+  readonly standard?: StandardHistory | undefined;
+  records(): Records;
+}
+
+/** The interpreted contents of a history's files. */
+export interface Contents {
+  readonly format: FormatInfo | undefined;
+  /** The history, if it needs no normalization and was read into columns. */
+  readonly standard?: StandardHistory;
+  /**
+   * The input of the general rules. For a standard history, it is computed on
+   * first use, which may throw a `HistoryError`.
+   */
+  readonly recording: Recording;
+}
+
+/**
+ * Reads, converts and merges the files of one history.
+ *
+ * @throws {HistoryError} if a file is malformed or the files cannot be merged
+ */
+export async function parseFiles(
+  names: readonly string[],
+  open: Opener,
+  { format, checker, converter, map, strict, isVerbatim }: ParseOptions,
+): Promise<Parsed> {
+  const mayBeStandard = map.length === 0 && !strict && !isVerbatim &&
+    converter === undefined && names.length === 1 &&
+    (checker === undefined || checker.checkCompact !== undefined);
+  if (mayBeStandard) {
+    return await open(names[0], (chunks) => readStandard(chunks, format));
+  }
+  const files = [];
+  for (const name of names) {
+    const file = await open(name, async (chunks) => {
+      const records = await readRecords(chunks, format);
+      return converter ? convertRecords(records, converter, name) : records;
+    });
+    files.push({ name, file });
+  }
+  const records = files.length === 1 ? files[0].file : mergeRecords(files);
+  return { records: () => records, parts: records.parts };
+}
+
+/**
+ * Determines what the fields of parsed records mean.
+ *
+ * @throws {HistoryError} if the records cannot be interpreted
+ */
+export function contentsOf(
+  parsed: Parsed,
+  { map, strict, isVerbatim }: Interpretation,
+): Contents {
+  let recording: Recording | undefined;
+  const recordingOf = (): Recording =>
+    recording ??= interpret(parsed.records(), { map, strict, isVerbatim });
+  const { standard } = parsed;
+  return standard === undefined
+    ? { format: recordingOf().file.format, recording: recordingOf() }
+    : {
+      format: standard.format,
+      standard,
+      get recording() {
+        return recordingOf();
+      },
+    };
+}
+
+/**
+ * Returns the events of a history, without applying the rules of any model.
+ *
+ * @throws {HistoryError} if the records cannot be normalized
+ */
+export const historyOf = ({ recording }: Contents): History =>
+  eventsOf(recording).history;

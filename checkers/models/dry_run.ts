@@ -1,0 +1,104 @@
+/**
+ * Describes how a history file is read, for `check --dry-run`.
+ *
+ * @module
+ */
+import { show } from "../formats/format.ts";
+import { withFileLines } from "../formats/merge.ts";
+import { eventsOf } from "../normalize/read_history.ts";
+import { type Contents } from "./contents.ts";
+import { type Checker } from "./definition.ts";
+import { whyNoModel } from "./infer_model.ts";
+import { type Inspection, inspectionOf } from "./inspection.ts";
+import { normalizeFor } from "./pipeline.ts";
+
+/** An inspection, with the names of its history and its model. */
+export interface DryRun extends Inspection {
+  readonly history: string;
+  readonly model: string | undefined;
+}
+
+/**
+ * Normalizes a history without checking it.
+ *
+ * @param name the name of the history
+ * @param checker the model's checker, or undefined if no model was found
+ * @param modelNotes the notes about the choice of the model
+ * @throws {HistoryError} if the records cannot be normalized
+ */
+export function dryRunOf(
+  name: string,
+  contents: Contents,
+  checker: Checker | undefined,
+  modelNotes: readonly string[],
+): DryRun {
+  const { recording } = contents;
+  const normalized = checker
+    ? normalizeFor(recording, checker)
+    : eventsOf(recording);
+  const notes = [...normalized.notes, ...modelNotes];
+  if (!checker) notes.push(`No model was applied: ${whyNoModel(contents)}`);
+  return {
+    history: name,
+    model: checker?.name,
+    ...inspectionOf(recording, normalized),
+    notes: notes.map((note) => withFileLines(note, recording.file.parts)),
+  };
+}
+
+const STYLES: Record<Inspection["style"], string> = {
+  events: "one record per event",
+  operations: "one record per operation",
+  completions: "completions only",
+};
+
+/** Formats a dry run as tables of fields, functions and sample operations. */
+export function formatDryRun(
+  { history, format, style, model, fields, counts, notes, sample }: DryRun,
+): string {
+  const fieldRows = Object.entries(fields).map(([name, roles]) => [
+    name,
+    roles.join(" or ") || "not used",
+  ]);
+  const countRows = Object.entries(counts).map(([f, { ok, fail, info }]) =>
+    [f, ok, fail, info].map(String)
+  );
+  const sampleRows = sample.map(({ invoke, complete }) => [
+    `${invoke.process}`,
+    invoke.f,
+    show(invoke.value ?? null),
+    complete?.type ?? "open",
+    complete === undefined ? "" : show(complete.value ?? null),
+  ]);
+  return [
+    `history  ${history}`,
+    `format   ${format}, ${STYLES[style]}`,
+    `model    ${model ?? "none"}`,
+    "",
+    ...table([["field", "read as"], ...fieldRows]),
+    "",
+    ...table([["function", "ok", "fail", "info"], ...countRows]),
+    "",
+    ...notes.length === 0
+      ? ["No assumptions were needed to read the file."]
+      : notes.map((note) => `Note: ${note}`),
+    "",
+    ...table([[
+      "process",
+      "function",
+      "invoked with",
+      "outcome",
+      "completed with",
+    ], ...sampleRows]),
+  ].join("\n");
+}
+
+/** Formats rows as a table with aligned columns. */
+function table(rows: readonly (readonly string[])[]): string[] {
+  const widths = rows[0].map((_, column) =>
+    rows.reduce((width, row) => Math.max(width, row[column].length), 0)
+  );
+  return rows.map((row) =>
+    row.map((cell, column) => cell.padEnd(widths[column])).join("  ").trimEnd()
+  );
+}
