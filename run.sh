@@ -29,7 +29,7 @@ case $file in
 esac
 root=$(CDPATH='' cd -- "$folder" && pwd -P)
 
-# Checks whether a folder for downloads is writable, and creates it if necessary.
+# Creates a folder for downloads if necessary, and checks that it is writable.
 is_writable() {
   { [ -d "$1/cache" ] || mkdir -p "$1/cache" 2>/dev/null; } &&
     [ -w "$1" ] && [ -w "$1/cache" ]

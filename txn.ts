@@ -333,7 +333,7 @@ export default function transactions(node: Node): void {
     pollUntilFilled(link, GAP_POLLS);
   }
 
-  /** Polls at a higher rate for a while, in case the nack or the repair is lost. */
+  /** Polls faster for a while, in case the nack or the repair is lost. */
   function pollUntilFilled(link: Link, pollsLeft: number): void {
     link.gapTimer?.cancel();
     link.gapTimer = node.after(GAP_POLL_INTERVAL, () => {

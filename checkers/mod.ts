@@ -1,8 +1,8 @@
 /**
- * Checks recorded histories for consistency. A history lists the operations that
- * clients performed on a system such as a database, a queue or a lock. A checker
- * decides whether a consistency model allows the results of those operations.
- * This module runs in Deno, in Node.js and in browsers.
+ * Checks recorded histories for consistency. A history lists the operations
+ * that clients performed on a system such as a database, a queue or a lock. A
+ * checker decides whether a consistency model allows the results of those
+ * operations. This module runs in Deno, in Node.js and in browsers.
  *
  * @example
  * ```ts

@@ -272,8 +272,8 @@ function mergeDetails(
 }
 
 /**
- * Adds a violation that Maelstrom's checker does not look for. Returns the result
- * unchanged if there are no findings.
+ * Adds a violation that Maelstrom's checker does not look for. Returns the
+ * result unchanged if there are no findings.
  *
  * @param ignores a noun phrase for the property that Maelstrom ignores
  */
@@ -353,7 +353,9 @@ export function quantiles(values: ArrayLike<number>): Quantiles | undefined {
   );
 }
 
-/** Returns the median (the upper one for an even count), or NaN for no values. */
+/**
+ * Returns the median (the upper one for an even count), or NaN for no values.
+ */
 export const median = (values: readonly number[]): number =>
   values.length === 0 ? NaN : quantile(values.toSorted((a, b) => a - b), 0.5);
 

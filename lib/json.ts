@@ -38,7 +38,10 @@ export function mayBeInexact(text: string): boolean {
   return hasLongNumber(text) || hasTinyNumber(text);
 }
 
-/** Parses JSON, and calls `convert` for each number that is not an integer literal. */
+/**
+ * Parses JSON, and calls `convert` for each number that is not an integer
+ * literal.
+ */
 function parseWith(
   text: string,
   convert: (rounded: number, source: string) => number,

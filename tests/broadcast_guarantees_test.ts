@@ -152,7 +152,9 @@ Deno.test("broadcast: --durable neither renumbers nor resends values after a res
   assert.equal((await observed.read("n2")).length, 1005);
 });
 
-/** The time within which a restarted node has its peers' values again, in ms. */
+/**
+ * The time within which a restarted node has its peers' values again, in ms.
+ */
 const RESTART_WINDOW = 2000;
 
 for (const restarted of ["n0", "n2"]) {

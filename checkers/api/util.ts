@@ -1,5 +1,6 @@
 /**
- * Small helpers for JSON with exact numbers, sums, lines of text and truncation.
+ * Small helpers for JSON with exact numbers, sums, lines of text and
+ * truncation.
  *
  * @module
  */

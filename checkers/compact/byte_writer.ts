@@ -12,7 +12,9 @@ const WORD_SIZE = 4;
 const MAX_INT32 = 2 ** 31 - 1;
 const ZERO = "0".charCodeAt(0);
 
-/** A large integer is written as two parts, the second with this many digits. */
+/**
+ * A large integer is written as two parts, the second with this many digits.
+ */
 const LOW_DIGITS = 9;
 const LOW_LIMIT = 10 ** LOW_DIGITS;
 

@@ -38,7 +38,9 @@ interface Field {
 
 const COMPUTED: readonly string[] = ["index", "time", "process", "value"];
 
-/** Yields chunks of bytes, each of which is valid until the next is requested. */
+/**
+ * Yields chunks of bytes, each of which is valid until the next is requested.
+ */
 export function* jsonLinesOf(history: CompactHistory): Generator<Uint8Array> {
   const writer = new LineWriter(history);
   while (!writer.isDone) yield writer.nextChunk();

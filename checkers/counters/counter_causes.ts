@@ -196,7 +196,9 @@ function onlyLastDelta(wrong: WrongRead): Description | undefined {
   };
 }
 
-/** Tests whether the read would be valid if some failed adds had taken effect. */
+/**
+ * Tests whether the read would be valid if some failed adds had taken effect.
+ */
 function failedAdds(wrong: WrongRead): Description | undefined {
   const { read, adds, allows } = wrong;
   const failed = begunBefore(read, adds).filter(hasFailed);

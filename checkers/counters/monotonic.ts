@@ -137,7 +137,9 @@ const nameOf = (key: unknown) =>
 function findCycles(observations: readonly Observation[]): Observation[][] {
   const edges = new EdgeList();
   let size = observations.length;
-  /** Adds a chain of auxiliary vertices, each between two groups of operations. */
+  /**
+   * Adds a chain of auxiliary vertices, each between two groups of operations.
+   */
   const link = (
     steps: readonly (readonly [before: number[], after: number[]])[],
   ) => {

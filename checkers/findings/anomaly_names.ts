@@ -515,7 +515,8 @@ const has = <T extends object>(table: T, type: PropertyKey): type is keyof T =>
   Object.hasOwn(table, type);
 
 /**
- * Returns the description of a type of anomaly, or undefined for an unknown type.
+ * Returns the description of a type of anomaly, or undefined for an unknown
+ * type.
  *
  * @example
  * ```ts

@@ -12,7 +12,9 @@ import { type Op } from "../history.ts";
  */
 export const DELETES = "recordedAsDelete";
 
-/** Checks whether the writes of null in an invocation were recorded as deletes. */
+/**
+ * Checks whether the writes of null in an invocation were recorded as deletes.
+ */
 export function recordsDeletes(invocation: Op): boolean {
   return invocation[DELETES] === true;
 }

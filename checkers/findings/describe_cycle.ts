@@ -231,7 +231,9 @@ function allClauses({ operation: { invoke }, end }: Member): Clause[] {
   });
 }
 
-/** Returns the reads by other transactions that prove the order of two writes. */
+/**
+ * Returns the reads by other transactions that prove the order of two writes.
+ */
 function witnessSteps(
   history: History,
   shown: readonly Member[],

@@ -21,7 +21,9 @@ export interface Focus {
 /** A read, a write, a send or a poll. */
 type MicroOperation = readonly [f: string, ...more: readonly unknown[]];
 
-/** Checks whether a value is a list of reads and writes, or of sends and polls. */
+/**
+ * Checks whether a value is a list of reads and writes, or of sends and polls.
+ */
 export const isTransaction = (
   value: unknown,
 ): value is readonly MicroOperation[] =>

@@ -31,7 +31,9 @@ export type HistoryFact =
      */
     readonly key?: unknown;
   }
-  /** A fault began or ended. `nodes` lists some of the nodes that it affected. */
+  /**
+   * A fault began or ended. `nodes` lists some of the nodes that it affected.
+   */
   | {
     readonly kind: "fault";
     readonly operation: number;

@@ -17,8 +17,7 @@ export type Recheck = (history: History) => Validity;
 
 /**
  * Explains why a read returned the value of a failed write. Returns undefined
- * if
- * the history does not prove a cause.
+ * if the history does not prove a cause.
  *
  * @param writer the completion of the failed operation
  * @param reader the completion of the operation that returned the written value

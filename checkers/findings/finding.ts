@@ -98,7 +98,9 @@ export interface Cause {
   readonly facts?: readonly Fact[];
 }
 
-/** A finding before {@linkcode completeFindings} fills in the derived fields. */
+/**
+ * A finding before {@linkcode completeFindings} fills in the derived fields.
+ */
 export type Draft =
   & Omit<Finding, "id" | "steps" | "operations" | "messages">
   & Partial<Pick<Finding, "steps" | "operations" | "messages">>;

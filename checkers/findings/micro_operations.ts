@@ -31,7 +31,9 @@ export function microOperationsOf({ value }: Op): MicroOperation[] {
     .map(([f, key, value = null]) => ({ f, key, value }));
 }
 
-/** Returns the results of a successful transaction's reads of a key, in order. */
+/**
+ * Returns the results of a successful transaction's reads of a key, in order.
+ */
 export function readsOf(event: Op, key: unknown): unknown[] {
   if (event.type !== "ok") return [];
   return microOperationsOf(event)
@@ -56,7 +58,9 @@ export function hasRead(event: Op, key: unknown, value: unknown): boolean {
   return readsOf(event, key).some((result) => shows(result, value));
 }
 
-/** Returns the fact that a transaction observed a value, or that it missed it. */
+/**
+ * Returns the fact that a transaction observed a value, or that it missed it.
+ */
 export function readFact(event: Op, key: unknown, value: unknown): Fact {
   const kind = hasRead(event, key, value) ? "observed" : "missed";
   return { kind, operation: event.index, key, value };

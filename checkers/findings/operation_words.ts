@@ -1,6 +1,6 @@
 /**
- * Describes operations in plain English. Only a successful operation is described
- * as having happened; any other is described as an attempt.
+ * Describes operations in plain English. Only a successful operation is
+ * described as having happened; any other is described as an attempt.
  *
  * @module
  */
@@ -65,7 +65,10 @@ export function outcome({ complete }: Pair): string {
     : ", which failed";
 }
 
-/** Returns a clause such as ` because the key was not found`, or an empty string. */
+/**
+ * Returns a clause such as ` because the key was not found`, or an empty
+ * string.
+ */
 export function refusalReason(complete: Op): string {
   return codeOf(complete) === ErrorCode.keyDoesNotExist
     ? " because the key was not found"
@@ -123,7 +126,9 @@ const SHORT_STEPS: ReadonlyMap<unknown, string> = new Map([
   ["write", "w"],
 ]);
 
-/** Returns an event's value, with the steps `read` and `write` as `r` and `w`. */
+/**
+ * Returns an event's value, with the steps `read` and `write` as `r` and `w`.
+ */
 function withShortSteps({ f, value }: Op): unknown {
   if (f !== "txn" || !Array.isArray(value)) return value;
   return value.map((step) =>
@@ -133,7 +138,9 @@ function withShortSteps({ f, value }: Op): unknown {
   );
 }
 
-/** The maximum number of micro-operations listed for an attempted transaction. */
+/**
+ * The maximum number of micro-operations listed for an attempted transaction.
+ */
 const MAX_REQUESTS = 5;
 
 /**

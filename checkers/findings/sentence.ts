@@ -20,7 +20,8 @@ export interface Token {
 export type Sentence = readonly (string | Token)[];
 
 /**
- * Builds a sentence from a template whose placeholders may be tokens or sentences.
+ * Builds a sentence from a template whose placeholders may be tokens or
+ * sentences.
  *
  * @example
  * ```ts

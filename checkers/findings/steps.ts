@@ -14,7 +14,8 @@ const NS_PER_MS = 1e6;
 /**
  * Returns the step for an event of the history.
  *
- * @param facts the evidence for whatever the text claims beyond the event itself
+ * @param facts the evidence for whatever the text claims beyond the event
+ * itself
  */
 export function eventStep(
   event: Op,
@@ -29,7 +30,9 @@ export function eventStep(
   };
 }
 
-/** Returns a step whose subject is the event's client: `Client 3 (n1) read 5.` */
+/**
+ * Returns a step whose subject is the event's client: `Client 3 (n1) read 5.`
+ */
 export function clientStep(
   event: Op,
   predicate: Sentence,

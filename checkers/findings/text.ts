@@ -145,7 +145,9 @@ function otherValues({ others = [] }: Finding): string[] {
   return [`Also affected: ${plain(list(items))}.`];
 }
 
-/** A finding as `--json` prints it, with plain strings in place of sentences. */
+/**
+ * A finding as `--json` prints it, with plain strings in place of sentences.
+ */
 export interface FindingJson {
   readonly id: string;
   readonly type: string;

@@ -1,6 +1,6 @@
 /**
- * Detects values whose type changed between a write and a read, as when a client
- * library returns `"2"` for 2.
+ * Detects values whose type changed between a write and a read, as when a
+ * client library returns `"2"` for 2.
  *
  * @module
  */

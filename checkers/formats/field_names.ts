@@ -171,7 +171,9 @@ export function hasStartField(record: object): boolean {
   );
 }
 
-/** Checks whether a value has the shape of a number, a date or a time of day. */
+/**
+ * Checks whether a value has the shape of a number, a date or a time of day.
+ */
 export function isTimeLike(value: unknown): boolean {
   if (typeof value === "string") return /^\s*[-+]?\d/.test(value);
   if (typeof value === "object") return value !== null && "rawJSON" in value;

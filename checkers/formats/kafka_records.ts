@@ -13,7 +13,9 @@ import { type Emit, type Fields } from "./format.ts";
  */
 const UNPACKED_RECORDS = 5000;
 
-/** Returns a function that passes records on, packed if they hold Kafka steps. */
+/**
+ * Returns a function that passes records on, packed if they hold Kafka steps.
+ */
 export function packingKafkaRecords(emit: Emit): Emit {
   const packer = new EventPacker(UNPACKED_RECORDS);
   return (record, line) =>

@@ -43,7 +43,9 @@ export interface Records {
   readonly format?: FormatInfo;
   /** Notes for the user about the assumptions that the format's reader made. */
   readonly notes: readonly string[];
-  /** The files that were merged to produce the records, if there were several. */
+  /**
+   * The files that were merged to produce the records, if there were several.
+   */
   readonly parts?: readonly FilePart[];
 }
 

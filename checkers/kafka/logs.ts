@@ -58,8 +58,8 @@ export const seeksToBeginning = (op: Op): boolean =>
   op.seek_to_beginning === true || op["seek-to-beginning?"] === true;
 
 /**
- * Checks whether Kafka reassigned a partition during a call, in which case the polled
- * messages need not be contiguous.
+ * Checks whether Kafka reassigned a partition during a call, in which case the
+ * polled messages need not be contiguous.
  */
 export function wasRebalanced({ op }: Call, key: string): boolean {
   const log = op["rebalance-log"];
@@ -423,7 +423,9 @@ export class Logs {
     );
   }
 
-  /** Returns the offset with which a message's send was acknowledged, if any. */
+  /**
+   * Returns the offset with which a message's send was acknowledged, if any.
+   */
   acknowledgedOffset(message: number): Integer | undefined {
     if (this.writer[message] === NONE) return undefined;
     const { status, firstRun, endRun } = this.calls[this.writer[message]];

@@ -1,6 +1,6 @@
 /**
- * Checks that clients send and poll messages in the order of the log, both within
- * an operation and from one operation to the next.
+ * Checks that clients send and poll messages in the order of the log, both
+ * within an operation and from one operation to the next.
  *
  * @module
  */

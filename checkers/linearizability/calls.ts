@@ -14,8 +14,8 @@ import { type Part, type Partition, type Placeable } from "./part.ts";
 export { looksKeyed } from "../util/keyed.ts";
 
 /**
- * Groups operations by object, in order of invocation. Operations that the model
- * ignores are omitted.
+ * Groups operations by object, in order of invocation. Operations that the
+ * model ignores are omitted.
  *
  * @param isKeyed whether values are `[key, value]` pairs, with one object per
  * key

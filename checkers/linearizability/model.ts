@@ -51,8 +51,8 @@ export interface Model<State, Operation = Call> {
   /** Returns the state after an operation, or undefined if it is impossible. */
   step(state: State, operation: Operation): State | undefined;
   /**
-   * Returns the part of the object that an operation affects. Each part must have
-   * its own state, starting at `init`, and is checked separately (Horn and
+   * Returns the part of the object that an operation affects. Each part must
+   * have its own state, starting at `init`, and is checked separately (Horn and
    * Kroening, "Faster Linearizability Checking via P-Compositionality", FORTE
    * 2015).
    */

@@ -43,8 +43,8 @@ export interface Decision {
    */
   readonly shortcut?: Shortcut;
   /**
-   * The violation that a shortcut or monitor found, if the search did not finish.
-   * A finding falls back on it if no other explanation can be proven.
+   * The violation that a shortcut or monitor found, if the search did not
+   * finish. A finding falls back on it if no other explanation can be proven.
    */
   readonly refutation?: Shortcut;
   /** Whether the search stopped before it reached that violation. */

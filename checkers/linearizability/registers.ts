@@ -1,5 +1,6 @@
 /**
- * Checks that registers are linearizable, as Maelstrom's lin-kv workload requires.
+ * Checks that registers are linearizable, as Maelstrom's lin-kv workload
+ * requires.
  *
  * @module
  */
@@ -292,7 +293,9 @@ function findForgotten(
   return { linearizable: false, order, stuck: [invoke], explanation, describe };
 }
 
-/** Returns the last write or compare-and-set to complete before a read began. */
+/**
+ * Returns the last write or compare-and-set to complete before a read began.
+ */
 function lastUpdateBefore(
   calls: readonly Call[],
   read: Call,

@@ -26,7 +26,9 @@ export interface CheckedContents<Events = History>
   extends CheckedHistory<Events> {
   /** Whether the history has timestamps rather than only an order of events. */
   readonly hasTimestamps: boolean;
-  /** The number of client operations, if normalization may have dropped some. */
+  /**
+   * The number of client operations, if normalization may have dropped some.
+   */
   readonly recordedCount?: number;
 }
 

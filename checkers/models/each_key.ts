@@ -29,8 +29,7 @@ export function perKey<F extends Flags>(checker: Checker<F>): Checker<F> {
  * Checks each key separately, or the whole history if it has no keys.
  *
  * @param isConstrained returns whether a key's history contains anything for
- * the
- * model to check. The default returns true if any operation on the key
+ * the model to check. The default returns true if any operation on the key
  * succeeded.
  */
 export function checkEachKey(

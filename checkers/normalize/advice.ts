@@ -1,7 +1,7 @@
 /**
- * Gives advice that is either right or absent. An error suggests `--map` entries
- * only if no other reading fits the file. Otherwise, it lists the candidates
- * without choosing among them.
+ * Gives advice that is either right or absent. An error suggests `--map`
+ * entries only if no other reading fits the file. Otherwise, it lists the
+ * candidates without choosing among them.
  *
  * @module
  */
@@ -52,8 +52,9 @@ function describeReadings(
 }
 
 /**
- * Runs a stage of reading. If the stage throws a {@linkcode ReadingsError}, each
- * reading is tried on the start of the file, and those that fail are removed.
+ * Runs a stage of reading. If the stage throws a {@linkcode ReadingsError},
+ * each reading is tried on the start of the file, and those that fail are
+ * removed.
  *
  * @param attempt repeats the stage with additional entries
  */

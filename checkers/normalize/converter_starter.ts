@@ -89,7 +89,9 @@ export async function converterStarter(
   ].join("\n");
 }
 
-/** Returns the roles that the rules recognize in a record, which may be none. */
+/**
+ * Returns the roles that the rules recognize in a record, which may be none.
+ */
 function decoded(record: Fields): Parts {
   try {
     return new Decoder(new Mapping([]), new Assumptions(false)).decode(

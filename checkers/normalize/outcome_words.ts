@@ -205,8 +205,8 @@ export function codeOf(error: unknown): unknown {
 }
 
 /**
- * Checks for an error of Maelstrom, such as `[20, "no key"]`, which the register
- * models interpret themselves.
+ * Checks for an error of Maelstrom, such as `[20, "no key"]`, which the
+ * register models interpret themselves.
  */
 export function isMaelstromError(error: unknown): boolean {
   return Array.isArray(error) &&

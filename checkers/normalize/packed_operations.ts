@@ -1,7 +1,7 @@
 /**
  * Recognizes the operations of a long Kafka history that need no normalization.
- * Their records are packed (see `util/packed_events.ts`), and applying the rules
- * would keep all their values in memory as objects.
+ * Their records are packed (see `util/packed_events.ts`), and applying the
+ * rules would keep all their values in memory as objects.
  *
  * @module
  */

@@ -86,7 +86,9 @@ export interface Transaction extends Declared {
   readonly reads: readonly string[];
   /** The names of the steps, each with its aliases. */
   readonly steps: Readonly<Record<string, readonly string[]>>;
-  /** The names of a step that deletes its key, and the step that writes null. */
+  /**
+   * The names of a step that deletes its key, and the step that writes null.
+   */
   readonly deletion?: {
     readonly names: readonly string[];
     readonly write: string;

@@ -99,11 +99,12 @@ function takenBy({ invoke, complete }: Pair): readonly unknown[] | number {
 }
 
 /**
- * Checks that every dequeued message was enqueued, as Jepsen's `queue` does for an
- * unordered queue. A message is `unexpected` if no client had tried to enqueue it,
- * `aborted` if all such attempts failed, and `duplicated` if it was dequeued more
- * often than it may have been enqueued. Messages may remain in the queue. Jepsen
- * treats failed enqueues as successful and does not support `drain`.
+ * Checks that every dequeued message was enqueued, as Jepsen's `queue` does for
+ * an unordered queue. A message is `unexpected` if no client had tried to
+ * enqueue it, `aborted` if all such attempts failed, and `duplicated` if it was
+ * dequeued more often than it may have been enqueued. Messages may remain in
+ * the queue. Jepsen treats failed enqueues as successful and does not support
+ * `drain`.
  *
  * Runs in O(n log n) time for n messages.
  */
@@ -130,8 +131,8 @@ const ALLOWS_DUPLICATES = "queue: the total-queue model allows duplicate " +
 const IGNORES_FAILURES = "messages whose enqueue failed";
 
 /**
- * Checks that every acknowledged message is dequeued (otherwise it is `lost`) and
- * that every dequeued message was enqueued, as Jepsen's `total-queue` does.
+ * Checks that every acknowledged message is dequeued (otherwise it is `lost`)
+ * and that every dequeued message was enqueued, as Jepsen's `total-queue` does.
  * Duplicates only produce a note. The queue is assumed to be empty at the end.
  *
  * A message that was acknowledged after the last dequeue began is not lost. If

@@ -17,7 +17,9 @@ export const isTimeout = (op: Op): boolean => codeOf(op) === ErrorCode.timeout;
 export const mentionsTimeout = (op: Op): boolean =>
   isTimeout(op) || /time[ds]?[\s_-]*out/i.test(stringifyJson(op.error ?? ""));
 
-/** Checks whether an operation has an error code other than timeout or crash. */
+/**
+ * Checks whether an operation has an error code other than timeout or crash.
+ */
 export function isRefused(op: Op): boolean {
   const code = codeOf(op);
   return code !== undefined && code !== ErrorCode.timeout &&
@@ -62,8 +64,8 @@ export function describeError(op: Op): string {
 const MAX_KINDS = 8;
 
 /**
- * Summarizes the operations that did not succeed, grouped by type and error, with
- * an example of each. The most frequent group comes first.
+ * Summarizes the operations that did not succeed, grouped by type and error,
+ * with an example of each. The most frequent group comes first.
  *
  * @param neverOk the types of operation that are not expected to succeed
  */

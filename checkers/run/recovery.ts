@@ -41,7 +41,9 @@ const applicationErrors: ReadonlySet<number | undefined> = new Set([
 export const isServed = (op: Op): boolean =>
   op.type === "ok" || applicationErrors.has(codeOf(op));
 
-/** The time without any request, in ns, during which a node may have recovered. */
+/**
+ * The time without any request, in ns, during which a node may have recovered.
+ */
 const MAX_PAUSE = 1e9;
 
 /** How a node handled one type of request after the last fault. */
@@ -139,8 +141,8 @@ function faultFreeSince(history: History): Op | undefined {
     // injected fault.
     .filter(({ begin }) => exitReasonOf(begin) === undefined)
     .map(({ end }) => end);
-  // Membership requests may take effect out of order, so a removed node is known
-  // to be back only after the last addition.
+  // Membership requests may take effect out of order, so a removed node is
+  // known to be back only after the last addition.
   const lastAddition = history.findLast(({ process, f, ended }) =>
     process === NEMESIS && f === "add-member" && ended === "ok"
   );

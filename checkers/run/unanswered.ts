@@ -1,8 +1,8 @@
 /**
  * Builds findings about requests that failed or were never answered. These
  * findings use only the history of client operations. The code in
- * `workbench/analysis/causes/protocol/` adds evidence from the journal, which records the
- * messages of the run.
+ * `workbench/analysis/causes/protocol/` adds evidence from the journal, which
+ * records the messages of the run.
  *
  * @module
  */

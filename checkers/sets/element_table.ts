@@ -9,8 +9,8 @@ import { type ElementKey } from "./set_elements.ts";
  * Maps elements to records, in order of first insertion.
  *
  * A checker looks up every element of every read, which amounts to millions of
- * lookups. Most workloads add the integers 0, 1, 2 and so on, so the table finds
- * an integer without hashing if that integer equals its position.
+ * lookups. Most workloads add the integers 0, 1, 2 and so on, so the table
+ * finds an integer without hashing if that integer equals its position.
  */
 export class ElementTable<T> {
   readonly #keys: ElementKey[] = [];

@@ -75,7 +75,9 @@ function eachInSession<S>(
   }
 }
 
-/** Checks that every read contains the elements that its session added or read. */
+/**
+ * Checks that every read contains the elements that its session added or read.
+ */
 export function checkSetSessions(
   history: History,
   add: "broadcast" | "add",

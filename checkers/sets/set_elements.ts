@@ -91,7 +91,9 @@ export function readsOf(calls: readonly Pair[]): SetElements["reads"] {
   return reads.sort((a, b) => a.complete.index - b.complete.index);
 }
 
-/** Returns the reason why a read must not contain an element, if there is one. */
+/**
+ * Returns the reason why a read must not contain an element, if there is one.
+ */
 export function whyImpossible(
   element: Added | undefined,
   read: Op,

@@ -184,7 +184,9 @@ export class SetFindings {
     };
   }
 
-  /** Describes a value that no client had tried to add when a read returned it. */
+  /**
+   * Describes a value that no client had tried to add when a read returned it.
+   */
   unexpected(value: unknown, read: Op): Description {
     const added = this.added.get(keyOf(value));
     const original = added ? undefined : this.#originalOf(value, read);

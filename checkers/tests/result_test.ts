@@ -31,7 +31,9 @@ const anomaly = (type: string, ...explanation: string[]) => ({
   explanation,
 });
 
-/** Adds an anomaly that Maelstrom ignores, with a finding for each paragraph. */
+/**
+ * Adds an anomaly that Maelstrom ignores, with a finding for each paragraph.
+ */
 function withIgnored(
   result: CheckResult,
   anomaly: Anomaly,

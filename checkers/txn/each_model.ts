@@ -51,7 +51,9 @@ export function checkTransactions(
   return check(history, (modified) => check(modified).valid);
 }
 
-/** Returns the worst verdict of all models, with the findings that explain it. */
+/**
+ * Returns the worst verdict of all models, with the findings that explain it.
+ */
 function checkEachModel(
   options: TxnOptions,
   checkModel: (model: string) => CheckResult,

@@ -78,7 +78,9 @@ interface Source {
   readonly version: number;
 }
 
-/** The last version of each key that a client wrote, and the last that it read. */
+/**
+ * The last version of each key that a client wrote, and the last that it read.
+ */
 interface Session {
   readonly wrote: Map<number, Source>;
   readonly saw: Map<number, Source>;

@@ -1,8 +1,7 @@
 /**
  * Splits a history that covers several independent objects into one history per
- * object. In such a history, each operation's value has the form `[key,
- * value]`,
- * as produced by `jepsen.independent`.
+ * object. In such a history, each operation's value has the form
+ * `[key, value]`, as produced by `jepsen.independent`.
  *
  * @module
  */

@@ -14,7 +14,9 @@ type Fields = Readonly<Record<string, unknown>>;
  * costs time, which a short history has no reason to spend.
  */
 const UNPACKED_EVENTS = 50_000;
-/** The number of recent texts that are remembered, so that events share them. */
+/**
+ * The number of recent texts that are remembered, so that events share them.
+ */
 const SHARED_TEXTS = 1024;
 
 /**

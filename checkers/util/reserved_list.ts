@@ -6,7 +6,9 @@
  * @module
  */
 
-/** The usual number of events of an operation: an invocation and a completion. */
+/**
+ * The usual number of events of an operation: an invocation and a completion.
+ */
 export const EVENTS_PER_OPERATION = 2;
 
 export class ReservedList<Item> {

@@ -333,7 +333,9 @@ function errorOf(
 /** The maximum number of transfers that a finding lists. */
 const MAX_TRANSFERS = 5;
 
-/** Lists the transfers that completed between a correct read and a wrong one. */
+/**
+ * Lists the transfers that completed between a correct read and a wrong one.
+ */
 function suspectsOf(
   history: History,
   correct: Op | undefined,

@@ -1,7 +1,7 @@
 /**
  * Measures how quickly each search method finds the mutants and the subtle Raft
- * bugs. A search is given only the claims of the solution that contains the bug.
- * A failure counts only if the same run passes without the bug.
+ * bugs. A search is given only the claims of the solution that contains the
+ * bug. A failure counts only if the same run passes without the bug.
  *
  * @module
  */
@@ -24,7 +24,10 @@ import {
 
 const area = "fuzzing";
 
-/** The time above which fixed seeds do not find a bug right away, in CPU seconds. */
+/**
+ * The time above which fixed seeds do not find a bug right away, in CPU
+ * seconds.
+ */
 const HARD = 1;
 
 /** The CPU seconds to the first failure, for each method that found one. */
@@ -109,7 +112,10 @@ async function measureAll(bugs: readonly Bug[]): Promise<Map<Bug, Times>> {
 const isFound = (time: number | undefined, limit: number): time is number =>
   time !== undefined && time <= limit;
 
-/** Returns how many times faster one method is than another on each bug that both find. */
+/**
+ * Returns how many times faster one method is than another on each bug that
+ * both find.
+ */
 function speedups(
   results: readonly Times[],
   method: Method,

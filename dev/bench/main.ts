@@ -4,8 +4,9 @@
  * The benchmarks are grouped into areas, such as `broadcast`. `deno task bench`
  * runs every area and writes docs/data/results.md. If the command line lists
  * areas, it runs only those areas, and writes their sections of that file only
- * with `--update`. An area should take less than two minutes on an idle machine.
- * `fuzzing` is an exception, because it waits for searches that find nothing.
+ * with `--update`. An area should take less than two minutes on an idle
+ * machine. `fuzzing` is an exception, because it waits for searches that find
+ * nothing.
  *
  * @module
  */

@@ -33,7 +33,9 @@ function provenance(): string {
     `${processor} (${Deno.build.os}, Deno ${Deno.version.deno}).`;
 }
 
-/** Returns the table cells of a selection, or undefined if it was not measured. */
+/**
+ * Returns the table cells of a selection, or undefined if it was not measured.
+ */
 function cellsOf(
   [area, figure, label]: Selection,
   rows: readonly Row[],
@@ -51,7 +53,8 @@ function cellsOf(
  * `rows` has all of its figures, so that each section describes one commit and
  * one machine. Other sections are copied from the previous page.
  *
- * @param warn receives a message for each section that was measured only in part
+ * @param warn receives a message for each section that was measured only in
+ * part
  */
 export function updatePage(
   previous: string,

@@ -82,7 +82,9 @@ const TARGET_SPEEDS: Readonly<Record<string, number>> = {
   "5b": 100,
 };
 
-/** Returns the speed that a challenge should reach, as a multiple of real time. */
+/**
+ * Returns the speed that a challenge should reach, as a multiple of real time.
+ */
 function targetSpeed({ id, flags }: Challenge): number {
   return TARGET_SPEEDS[id] ?? (flags.includes("--rate 1000") ? 40 : 100);
 }

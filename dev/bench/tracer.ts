@@ -37,7 +37,9 @@ const RUNS = 3;
 const NANOSECONDS_PER_MS = 1e6;
 /** The unit of CPU time in `/proc`. */
 const MS_PER_TICK = 10;
-/** The range of utime, stime, cutime and cstime among the fields after the name. */
+/**
+ * The range of utime, stime, cutime and cstime among the fields after the name.
+ */
 const TIME_FIELDS = [11, 15] as const;
 
 /** Returns the CPU time of this process and its finished children, in ms. */

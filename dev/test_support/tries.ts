@@ -9,8 +9,8 @@
 const access = Deno.permissions.querySync({ name: "env", variable: "TRIES" });
 
 /**
- * Whether `TRIES=all` is set. It also enables slow tests that fail only together
- * with other tests, or when packages and formats change.
+ * Whether `TRIES=all` is set. It also enables slow tests that fail only
+ * together with other tests, or when packages and formats change.
  */
 export const TRIES_ALL: boolean = access.state === "granted" &&
   Deno.env.get("TRIES") === "all";

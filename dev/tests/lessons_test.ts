@@ -103,7 +103,9 @@ Deno.test("lessons: each lesson has 3 to 6 steps, each with a unique ID and at l
   }
 });
 
-/** Lists the files outside its lesson that a module imports, even indirectly. */
+/**
+ * Lists the files outside its lesson that a module imports, even indirectly.
+ */
 function externalImports(path: string): string[] {
   const imports = [...read(path).matchAll(/from "(.*?)"/g)].flatMap((
     [, target],

@@ -89,7 +89,9 @@ async function replay(stepNumber: number, runNumber: number) {
       check(time);
       assert.throws(() => check(time - PRECISION), `before ${seconds} s`);
     },
-    /** Asserts that a request starts or ends at a time that the page mentions. */
+    /**
+     * Asserts that a request starts or ends at a time that the page mentions.
+     */
     request(edge: "start" | "end", seconds: string, expected: string): void {
       const time = quoted(seconds);
       const found = requests.filter((request) =>

@@ -1,6 +1,6 @@
 /**
- * `deno task fuzz` runs `glomers fuzz` on each solution in turn, with the faults
- * that the solution claims to tolerate.
+ * `deno task fuzz` runs `glomers fuzz` on each solution in turn, with the
+ * faults that the solution claims to tolerate.
  *
  * @module
  */

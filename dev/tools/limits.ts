@@ -250,7 +250,9 @@ export async function countPassingCells(
   return count;
 }
 
-/** Formats the highest value of a row that passed, and the lowest that failed. */
+/**
+ * Formats the highest value of a row that passed, and the lowest that failed.
+ */
 function formatLimit(
   row: readonly Cell[],
   counts: ReadonlyMap<Cell, Count>,

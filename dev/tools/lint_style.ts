@@ -27,7 +27,9 @@ function withoutTypes(node: Deno.lint.Expression): Deno.lint.Expression {
   }
 }
 
-/** Tests whether the spread could be replaced by the elements of its literal. */
+/**
+ * Tests whether the spread could be replaced by the elements of its literal.
+ */
 function isNoOp({ argument, parent }: Spread): boolean {
   const takesProperties = parent.type === "ObjectExpression" ||
     parent.type === "JSXOpeningElement";

@@ -58,8 +58,8 @@ export interface Catch {
 const TIMEOUT = 60;
 
 /**
- * Fuzzes a mutant until a run fails, and then repeats that run without the bug to
- * detect a false alarm. The mutant's name is the seed.
+ * Fuzzes a mutant until a run fails, and then repeats that run without the bug
+ * to detect a false alarm. The mutant's name is the seed.
  *
  * @throws {UnusableProgram} if the mutated program cannot run
  */
@@ -93,7 +93,9 @@ export async function hunt(
   };
 }
 
-/** Fuzzes a copy of the project, and returns the failure or else the last run. */
+/**
+ * Fuzzes a copy of the project, and returns the failure or else the last run.
+ */
 async function lastRun(
   { target, name, beyondClaims }: Bug,
   maxRuns: number,

@@ -1,7 +1,7 @@
 /**
- * Type-checks every node program with the `deno` on PATH, and runs each one on it
- * as real processes. `.ci/oldest_deno` puts the oldest supported version there,
- * while this file and the workbench run on the current one.
+ * Type-checks every node program with the `deno` on PATH, and runs each one on
+ * it as real processes. `.ci/oldest_deno` puts the oldest supported version
+ * there, while this file and the workbench run on the current one.
  *
  * An argument names another checkout whose programs are tested instead.
  *

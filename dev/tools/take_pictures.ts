@@ -1,6 +1,6 @@
 /**
- * Generates docs/pictures/*.png by taking screenshots of the lab and of the reports
- * of seeded runs.
+ * Generates docs/pictures/*.png by taking screenshots of the lab and of the
+ * reports of seeded runs.
  *
  * @module
  */

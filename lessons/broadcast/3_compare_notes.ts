@@ -17,7 +17,7 @@ import {
 
 /** Ranges of consecutive values, each as `[origin, firstNumber, values]`. */
 const news = message("news", { runs: runsOf(json) });
-/** The sender's version vector. The receiver replies with the missing values. */
+/** The sender's version vector. The reply has the values that it lacks. */
 const digest = message("digest", { have: versionVector });
 
 /** The time between a node's digests, in ms. */

@@ -4,7 +4,7 @@ import { type Lesson, stepsIn } from "../lesson.ts";
 const fiveNodes =
   "-w broadcast --node-count 5 --rate 10 --time-limit 10 --latency 20";
 const partitioned = `${fiveNodes} --nemesis partition --nemesis-interval 3`;
-/** A run with kills. A value may be lost if every node that had it is killed. */
+/** A run with kills, which may lose a value if all its holders are killed. */
 const killed =
   `${fiveNodes} --nemesis kill --nemesis-interval 3 --allow-loss-on-kill`;
 /** The workload of fly.io's stages 3d and 3e, at half the duration. */

@@ -391,7 +391,7 @@ export class Raft<C, R> {
     this.#commit = Math.max(this.#commit, this.#applied);
   }
 
-  // ---------------------------------------------------------------------- state
+  // --------------------------------------------------------------------- state
 
   /** A read-only view of the log. */
   get log(): RaftLogView<C> {
@@ -516,7 +516,7 @@ export class Raft<C, R> {
     if (this.#log.term === term) then();
   }
 
-  // ------------------------------------------------------------------ elections
+  // ----------------------------------------------------------------- elections
 
   #tick(): void {
     if (this.isLeader) return this.#tickAsLeader();
@@ -665,7 +665,7 @@ export class Raft<C, R> {
     this.#resetElectionTimeout();
   }
 
-  // ----------------------------------------------------------------- the leader
+  // ---------------------------------------------------------------- the leader
 
   #lead(): void {
     const leadership = { term: this.#log.term };
@@ -1053,7 +1053,7 @@ export class Raft<C, R> {
     for (const { resolve } of ready) resolve();
   }
 
-  // ------------------------------------------------------------------ followers
+  // ----------------------------------------------------------------- followers
 
   /**
    * Handles entries from a leader. A term has only one leader, whose log has
@@ -1181,7 +1181,7 @@ export class Raft<C, R> {
     );
   }
 
-  // ---------------------------------------------------------- the state machine
+  // --------------------------------------------------------- the state machine
 
   #commitTo(index: number): void {
     this.#commit = Math.max(this.#commit, index);

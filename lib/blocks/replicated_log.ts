@@ -334,8 +334,8 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   }
 
   /**
-   * Reads to the end of the log in a few round trips. A node uses
-   * this when it has just started.
+   * Reads to the end of the log in a few round trips. A node uses this when it
+   * has just started.
    */
   async #readBacklog(): Promise<void> {
     const first = this.#next;

@@ -92,8 +92,9 @@ function isRanges(v: unknown): v is Ranges {
 
 const EMPTY: Ranges = [];
 
-// Unless messages were lost or reordered, an origin's values form one range. The
-// three set operations below handle that common case without a general merge.
+// Unless messages were lost or reordered, an origin's values form one range.
+// The three set operations below handle that common case without a general
+// merge.
 
 function union(a: Ranges, b: Ranges): Ranges {
   const isExtension = a.length === 2 && b.length === 2 && a[1] === b[0];
@@ -194,8 +195,8 @@ function continuedRun<T>(
 
 interface Sequence<T> {
   /**
-   * The values by sequence number, with holes for unknown values. Gaps are rare,
-   * so an array is smaller and faster than a map.
+   * The values by sequence number, with holes for unknown values. Gaps are
+   * rare, so an array is smaller and faster than a map.
    */
   readonly values: T[];
   known: Ranges;

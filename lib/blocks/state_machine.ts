@@ -257,7 +257,7 @@ export class StateMachine<C, R> {
     throw new RpcError(ErrorCode.malformedRequest, "the sender must be a node");
   }
 
-  // ------------------------------------------------------------------ the state
+  // ----------------------------------------------------------------- the state
 
   #isApplied([lane, number]: Batch<C>): boolean {
     return number <= (this.#applied.get(lane) ?? 0);

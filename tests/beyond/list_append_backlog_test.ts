@@ -12,7 +12,9 @@ async function start(model: string, latency = 1): Promise<TestCluster> {
   return cluster;
 }
 
-/** The array methods that visit every element, including the one behind `...`. */
+/**
+ * The array methods that visit every element, including the one behind `...`.
+ */
 const scans = [
   "sort",
   "filter",

@@ -43,7 +43,9 @@ function receive(number: string, padding = 0): unknown {
   return parseMessage(`{"src":"c1","dest":"n0","body":${body}}`).body.echo;
 }
 
-/** Compares two JSON numbers by integer arithmetic, as an independent oracle. */
+/**
+ * Compares two JSON numbers by integer arithmetic, as an independent oracle.
+ */
 function isEqual(a: string, b: string): boolean {
   const SCALE = 1000;
   const scaled = (number: string): bigint => {

@@ -38,7 +38,9 @@ Deno.test("pause detector: a blocked write is not a pause", () => {
   assert.equal(readAfter(1), 0);
 });
 
-/** Sends a node one request that has waited `age` ms and takes `duration` ms. */
+/**
+ * Sends a node one request that has waited `age` ms and takes `duration` ms.
+ */
 async function handle(src: string, age: number, duration: number) {
   let time = 0;
   let handled = 0;

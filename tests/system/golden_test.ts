@@ -1,7 +1,8 @@
 /**
  * Compares the messages that the solutions exchange with the traces in
- * `tests/golden/`, whose format is described in `dev/test_support/scenarios/golden.ts`. After
- * an intended change, run `deno task golden` and review the diff.
+ * `tests/golden/`, whose format is described in
+ * `dev/test_support/scenarios/golden.ts`. After an intended change, run
+ * `deno task golden` and review the diff.
  */
 import assert from "node:assert/strict";
 import { play } from "@glomers/test-support/scenarios";

@@ -100,7 +100,8 @@ export class Knowledge {
    * node are recorded.
    */
   watch(id: string, host: NodeHost): NodeHost {
-    // With `--down-queue unbounded`, the network also delivers to a killed node.
+    // With `--down-queue unbounded`, the network also delivers to a killed
+    // node.
     let isKilled = false;
     return {
       start: () => {

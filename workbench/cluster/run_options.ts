@@ -128,7 +128,10 @@ export function nodeArguments({ args, disk }: RunOptions): readonly string[] {
   return disk ? [...args, "--data-dir", DATA_FOLDER] : args;
 }
 
-/** Returns the variables of `--env` by name. A later value overrides an earlier one. */
+/**
+ * Returns the variables of `--env` by name. A later value overrides an earlier
+ * one.
+ */
 export function nodeEnvironment(
   { env = [] }: Pick<RunOptions, "env">,
 ): Record<string, string> {

@@ -11,8 +11,9 @@ export interface MessageName {
   readonly src: string;
   readonly dest: string;
   /**
-   * The position of the message among those from `src` to `dest`, from 1. Unlike
-   * a journal ID, it does not depend on the order of events at other nodes.
+   * The position of the message among those from `src` to `dest`, from 1.
+   * Unlike a journal ID, it does not depend on the order of events at other
+   * nodes.
    */
   readonly number: number;
 }

@@ -75,7 +75,9 @@ export class UnknownFlagError extends UsageError {
 
 const helpFlag: Flags = { help: { ...toggle("print this help"), short: "h" } };
 
-/** Maps each accepted name, including aliases, to the flag's key in the table. */
+/**
+ * Maps each accepted name, including aliases, to the flag's key in the table.
+ */
 export function acceptedNames(flags: Flags): Map<string, string> {
   const names = new Map<string, string>();
   for (const [name, { alias, formerName }] of Object.entries(flags)) {

@@ -1,6 +1,6 @@
 /**
- * Limits the CPU time of a process and its descendants. A wall-clock limit would
- * fail runs merely because the machine is busy.
+ * Limits the CPU time of a process and its descendants. A wall-clock limit
+ * would fail runs merely because the machine is busy.
  *
  * @module
  */
@@ -18,7 +18,9 @@ const TICKS_PER_SECOND = 100;
  */
 const WALL_CLOCK_FACTOR = 10;
 
-/** The range of utime, stime, cutime and cstime among the fields after the name. */
+/**
+ * The range of utime, stime, cutime and cstime among the fields after the name.
+ */
 const TIME_FIELDS = [11, 15] as const;
 
 /** Whether the CPU time of other processes is available, as it is on Linux. */

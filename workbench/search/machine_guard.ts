@@ -1,9 +1,9 @@
 /**
  * Blocks simulated programs from using the APIs of Deno and Node.js that a seed
  * cannot reproduce, and connects the others to the running node. A blocked
- * access throws an error that suggests an alternative. The guard covers globals,
- * imports of built-in modules and `require`, both in the program and in its
- * dependencies.
+ * access throws an error that suggests an alternative. The guard covers
+ * globals, imports of built-in modules and `require`, both in the program and
+ * in its dependencies.
  *
  * The workbench itself needs some of these APIs, so it saves references to them
  * before the guard is installed.
@@ -142,7 +142,9 @@ function guardedObject<T extends object>(
 const titleOf = (module: string) =>
   module.replace("node:", "").replace("/", ".");
 
-/** The copies of the built-in modules, which exist after {@linkcode install}. */
+/**
+ * The copies of the built-in modules, which exist after {@linkcode install}.
+ */
 const guardedModules = new Map<string, object>();
 
 /**

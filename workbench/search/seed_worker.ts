@@ -173,7 +173,8 @@ async function performGuarded(
   // Every traced run is hashed, so that a replay can confirm its failure.
   const isHashed = want === "hash" || options.isExecutable === true;
   const sha = isHashed ? createHash("sha256") : undefined;
-  // If the run is stored, `replay` diagnoses its findings with its own document.
+  // If the run is stored, `replay` diagnoses its findings with its own
+  // document.
   const document = want === "hash" && storePath === undefined
     ? new LiveDocument()
     : undefined;

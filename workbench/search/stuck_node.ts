@@ -2,15 +2,16 @@
  * Names the WebAssembly node that is stuck in a busy loop.
  *
  * A module that loops without a WASI call blocks the worker's main thread, so
- * that thread cannot report anything. Instead, the main thread records in shared
- * memory which node it is about to run. A second thread watches that memory and
- * sends a progress report if the node does not return.
+ * that thread cannot report anything. Instead, the main thread records in
+ * shared memory which node it is about to run. A second thread watches that
+ * memory and sends a progress report if the node does not return.
  *
  * @module
  */
 import { type NodeWatcher, type SeedProgress } from "./seed_progress.ts";
 
-// Save the constructor now, because access to it is blocked during a simulation.
+// Save the constructor now, because access to it is blocked during a
+// simulation.
 const { Worker } = globalThis;
 
 /** The time for which a node must run before it is reported, in real ms. */

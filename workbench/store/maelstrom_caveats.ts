@@ -12,7 +12,9 @@ import { type EdnMap, mapOf, numberOf } from "./read_edn.ts";
  */
 const RECOVERY_GAP = 9e9;
 
-/** The type of the final reads in each of Maelstrom's workloads that has them. */
+/**
+ * The type of the final reads in each of Maelstrom's workloads that has them.
+ */
 const FINAL_READS: ReadonlyMap<string, "read" | "poll"> = new Map([
   ["broadcast", "read"],
   ["g-set", "read"],

@@ -52,7 +52,9 @@ export function showActivity(description: string): void {
   current?.show(description);
 }
 
-/** Starts a line, if stderr is a terminal and the output is meant for people. */
+/**
+ * Starts a line, if stderr is a terminal and the output is meant for people.
+ */
 export function startActivityLine(
   { json, quiet }: { readonly json: boolean; readonly quiet: boolean },
 ): ActivityLine | undefined {

@@ -1,7 +1,6 @@
 /**
  * Parses the Python literals that data frame libraries write into CSV cells,
- * such
- * as `['a', None]`, `('x', 1)` and `{1, 2}`.
+ * such as `['a', None]`, `('x', 1)` and `{1, 2}`.
  *
  * @module
  */

@@ -1,8 +1,7 @@
 /**
  * Detects repeated keys in JSON objects. `JSON.parse` silently keeps only the
  * last value of a repeated key, and a discarded value could be the evidence of
- * a
- * consistency violation.
+ * a consistency violation.
  *
  * @module
  */

@@ -42,7 +42,8 @@ interface Scan {
 }
 
 /**
- * Returns the position of the array of records, if the file is a wrapper object.
+ * Returns the position of the array of records, if the file is a wrapper
+ * object.
  *
  * @param head the start of the file
  */

@@ -1,6 +1,6 @@
 /**
- * Explains why the history of an object is not linearizable. Each explanation is
- * used only if a search or a direct argument proves it.
+ * Explains why the history of an object is not linearizable. Each explanation
+ * is used only if a search or a direct argument proves it.
  *
  * @module
  */

@@ -25,8 +25,8 @@ export interface Violation<Operation> {
 }
 
 /**
- * Returns the shortest prefix that is not linearizable, or undefined if the budget
- * runs out.
+ * Returns the shortest prefix that is not linearizable, or undefined if the
+ * budget runs out.
  *
  * @param intervals operations that are not linearizable, in order of invocation
  * @param guess the history index at which the prefix probably ends. The binary

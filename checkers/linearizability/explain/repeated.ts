@@ -107,8 +107,8 @@ function occurrences(part: unknown, whole: unknown): number {
 }
 
 /**
- * Describes an operation that removed an element for the second time, if exactly
- * one operation added that element.
+ * Describes an operation that removed an element for the second time, if
+ * exactly one operation added that element.
  *
  * @param failures the object's failed operations
  */

@@ -74,9 +74,9 @@ export function queueContents(
 }
 
 /**
- * Checks whether an impossible empty result is impossible under every assignment
- * of indeterminate takes. If only some of those takes specify their element,
- * another take may have removed that element sooner.
+ * Checks whether an impossible empty result is impossible under every
+ * assignment of indeterminate takes. If only some of those takes specify their
+ * element, another take may have removed that element sooner.
  */
 function isEmptyCertain(operations: QueueOperations): boolean {
   const areNamed = new Set(

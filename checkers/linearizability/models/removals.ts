@@ -2,9 +2,9 @@
  * Extends the model of a register or a string with deletions that report that
  * they removed a value.
  *
- * The underlying models treat such a deletion as an unconditional write, because
- * their pruning (see `Model.lost`) cannot express an update that is possible in
- * every state but one.
+ * The underlying models treat such a deletion as an unconditional write,
+ * because their pruning (see `Model.lost`) cannot express an update that is
+ * possible in every state but one.
  *
  * @module
  */

@@ -9,9 +9,13 @@ const ROOT = 1;
 /** Counters for the positions below `size`. Each method takes O(log n) time. */
 export class Coverage {
   readonly #size: number;
-  /** For each node, the amount that was added to all of its positions at once. */
+  /**
+   * For each node, the amount that was added to all of its positions at once.
+   */
   readonly #added: Int32Array;
-  /** For each node, its smallest counter, without the amounts of its ancestors. */
+  /**
+   * For each node, its smallest counter, without the amounts of its ancestors.
+   */
   readonly #minimum: Int32Array;
 
   constructor(size: number) {

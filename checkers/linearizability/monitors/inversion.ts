@@ -13,7 +13,9 @@ export interface Timed {
   readonly end: number;
 }
 
-/** Two operations of an order, of which the second ended before the first began. */
+/**
+ * Two operations of an order, of which the second ended before the first began.
+ */
 export interface Inversion<T> {
   readonly first: T;
   readonly second: T;

@@ -29,7 +29,9 @@ export interface Segment {
 }
 
 export interface Nesting {
-  /** The segments in order of start, each followed by those that it contains. */
+  /**
+   * The segments in order of start, each followed by those that it contains.
+   */
   readonly segments: readonly Segment[];
   /** The elements of a segment that has no possible bottom element, if any. */
   readonly conflict: readonly Lifetime[] | undefined;
@@ -106,7 +108,9 @@ export function nest(lifetimes: readonly Lifetime[]): Nesting {
 
 /** The times at which at least one of some elements is definitely present. */
 class Presence {
-  /** The sorted starts of the pops, which are the only times when a gap opens. */
+  /**
+   * The sorted starts of the pops, which are the only times when a gap opens.
+   */
   readonly #times: Float64Array;
   readonly #coverage: Coverage;
 

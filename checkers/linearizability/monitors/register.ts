@@ -212,9 +212,9 @@ function describeInversion(
 }
 
 /**
- * Checks whether the register has an unexpected value at some moment during each
- * rejected compare-and-set, if the operations in `order` take effect as early
- * as possible.
+ * Checks whether the register has an unexpected value at some moment during
+ * each rejected compare-and-set, if the operations in `order` take effect as
+ * early as possible.
  */
 function explainsRefusals(
   intervals: readonly Interval<RegisterOperation>[],

@@ -1,5 +1,6 @@
 /**
- * Checks the linearizability of a grow-only set whose reads return all elements.
+ * Checks the linearizability of a grow-only set whose reads return all
+ * elements.
  *
  * @module
  */

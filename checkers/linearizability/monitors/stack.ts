@@ -24,8 +24,8 @@ const SHOWN = 6;
 
 /**
  * Checks a stack. The verdict is exact if all pops completed. Otherwise, the
- * history is invalid if it fails even when each indeterminate pop may remove any
- * number of elements, or if too few such pops begin in time. It is valid if
+ * history is invalid if it fails even when each indeterminate pop may remove
+ * any number of elements, or if too few such pops begin in time. It is valid if
  * some assignment of those pops to elements passes the exact check.
  *
  * @returns undefined if the stack does not start empty, if an element is pushed

@@ -4,8 +4,8 @@
  *
  * An indeterminate operation is possible in almost every state. A depth-first
  * search that meets a dead end would therefore try every subset of these
- * operations before it reconsidered an earlier choice. To avoid this, the agenda
- * sorts its work into tiers. The more a configuration has assumed about
+ * operations before it reconsidered an earlier choice. To avoid this, the
+ * agenda sorts its work into tiers. The more a configuration has assumed about
  * indeterminate operations without getting further than any other, the higher
  * its tier is. Each tier is searched depth-first, and the tiers take turns.
  * Likely orders are thus revised far back while unlikely ones are tried only

@@ -185,7 +185,9 @@ export class Configurations {
     return this.#get(id, NEXT_OPEN);
   }
 
-  /** Returns the number of times that the search has visited a configuration. */
+  /**
+   * Returns the number of times that the search has visited a configuration.
+   */
   visits(id: number): number {
     return this.#get(id, VISITS);
   }

@@ -1,7 +1,7 @@
 /**
  * Looks for a linearization of a register with little preparation. Most
- * histories are valid and need almost no backtracking, so setting up the general
- * search would cost many times as much as finding an order.
+ * histories are valid and need almost no backtracking, so setting up the
+ * general search would cost many times as much as finding an order.
  *
  * The quick search takes only legal steps, but it does not try all of them. It
  * can therefore prove that a history is valid, but never that it is invalid.
@@ -128,8 +128,9 @@ class QuickSearch {
 
   /**
    * Returns the next update to try in a frame, or `NONE`. A first pass over the
-   * candidates yields the obvious updates, which are the operation that completes
-   * next and the updates that make it possible. A second pass yields the others.
+   * candidates yields the obvious updates, which are the operation that
+   * completes next and the updates that make it possible. A second pass yields
+   * the others.
    */
   #nextUpdate(frame: Frame): number {
     const table = this.#table;
@@ -166,7 +167,10 @@ class QuickSearch {
   }
 }
 
-/** Identifies a frame within its level. A collision only makes the search skip a frame. */
+/**
+ * Identifies a frame within its level. A collision only makes the search skip a
+ * frame.
+ */
 function keyOf({ state, placed }: Frame): number {
   return state * BIT_SETS + placed;
 }

@@ -11,11 +11,13 @@ import { IMPOSSIBLE, INITIAL } from "./transitions.ts";
 const NO_VALUE = -1;
 
 /**
- * The operations on a register, indexed like their intervals. Each completion is
- * one level.
+ * The operations on a register, indexed like their intervals. Each completion
+ * is one level.
  */
 export class RegisterTable {
-  /** The maximum number of running operations, so that a set fits in an integer. */
+  /**
+   * The maximum number of running operations, so that a set fits in an integer.
+   */
   static readonly MAX_WIDTH = 30;
 
   /**
@@ -137,7 +139,9 @@ export class RegisterTable {
     return true;
   }
 
-  /** Adds the level of the next completion, and returns the bit that it frees. */
+  /**
+   * Adds the level of the next completion, and returns the bit that it frees.
+   */
   #completeNext(now: number[]): number {
     for (let i = now.length - 1; i >= 0; i--) this.running.push(now[i]);
     this.runningFrom.push(this.running.length);

@@ -2,8 +2,8 @@
  * Numbers the states of a model, so that equal states have the same ID.
  *
  * Unless the model defines `key`, states are hashed and compared by their
- * contents. The order of an object's fields is ignored. The order of a Map or Set
- * counts, because a model such as an LRU cache may depend on it.
+ * contents. The order of an object's fields is ignored. The order of a Map or
+ * Set counts, because a model such as an LRU cache may depend on it.
  *
  * @module
  */

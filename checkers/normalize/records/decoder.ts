@@ -470,8 +470,9 @@ function byShape(field: Field): Field {
 }
 
 /**
- * Decides whether a field such as `call` holds a start time, a name or a request.
- * If the record has an end and lacks only a start, the field is a malformed time.
+ * Decides whether a field such as `call` holds a start time, a name or a
+ * request. If the record has an end and lacks only a start, the field is a
+ * malformed time.
  */
 function resolveStart(fields: readonly Field[]): void {
   const has = (...roles: readonly unknown[]) =>

@@ -21,8 +21,8 @@ export interface Signal {
 }
 
 /**
- * The fields of a record by role. A record in the standard form already has this
- * shape and is used as it is.
+ * The fields of a record by role. A record in the standard form already has
+ * this shape and is used as it is.
  */
 export interface Parts {
   /**

@@ -1,7 +1,6 @@
 /**
  * Defines types for the operations of a history file after they have been
- * paired
- * and ordered, but before any model is applied.
+ * paired and ordered, but before any model is applied.
  *
  * @module
  */

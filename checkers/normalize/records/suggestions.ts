@@ -97,7 +97,9 @@ function intervalsOf(parts: Parts): Reading[] {
   ]);
 }
 
-/** Returns the readings in which one of the fields is the end or the duration. */
+/**
+ * Returns the readings in which one of the fields is the end or the duration.
+ */
 export const endsOf = (fields: readonly string[]): Reading[] =>
   fields.map((name) => [`${isDuration(name) ? "duration" : "end"}=${name}`]);
 

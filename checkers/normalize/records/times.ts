@@ -71,8 +71,8 @@ export class Times {
   readonly #log: Assumptions;
 
   /**
-   * @param expected the likely number of times. Reserving their space avoids the
-   * garbage that a growing array leaves behind.
+   * @param expected the likely number of times. Reserving their space avoids
+   * the garbage that a growing array leaves behind.
    */
   constructor(log: Assumptions, expected = 0) {
     this.#log = log;

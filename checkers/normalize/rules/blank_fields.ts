@@ -47,7 +47,8 @@ export const blankFields: Rule = {
 
 /**
  * @param noun the name of one of the operations in the message
- * @throws {HistoryError} if a blank field keeps another field from having a role
+ * @throws {HistoryError} if a blank field keeps another field from having a
+ * role
  */
 function refuseDisplacement(
   operations: readonly Operation[],

@@ -1,7 +1,8 @@
 /**
  * Finds out where a flag such as `applied` is in use. A recorder that writes
  * every field of a struct writes `false` for the flags that it never set, so
- * one record cannot show whether `false` reports a failure. Another recorder may omit every `false` instead.
+ * one record cannot show whether `false` reports a failure. Another recorder
+ * may omit every `false` instead.
  *
  * @module
  */
@@ -11,7 +12,9 @@ import { type Context, lineOf, type Operation } from "../operation.ts";
 
 /** The use of one flag in a history. */
 export interface FlagUse {
-  /** The functions in which every operation without another outcome has `false`. */
+  /**
+   * The functions in which every operation without another outcome has `false`.
+   */
   readonly alwaysFalse: ReadonlySet<string>;
   /** Whether that applies to a function that only reads. */
   readonly padsQueries: boolean;

@@ -1,8 +1,7 @@
 /**
  * Rejects a history in which every read returns a value of a different type
- * from
- * the written values. This suggests that the results are wrapped in a format
- * that no normalization rule recognizes, such as `"Ok(Some(1))"`.
+ * from the written values. This suggests that the results are wrapped in a
+ * format that no normalization rule recognizes, such as `"Ok(Some(1))"`.
  *
  * @module
  */

@@ -165,8 +165,8 @@ function readFailure(
 }
 
 /**
- * Combines all signals of an operation into its outcome, and returns whether any
- * field explicitly reports success.
+ * Combines all signals of an operation into its outcome, and returns whether
+ * any field explicitly reports success.
  */
 function decide(
   operation: Operation,
@@ -322,8 +322,8 @@ function mayBeRefused({ schema }: Operation): boolean {
 }
 
 /**
- * Checks whether a signal denies a success, rather than describing the result of
- * a successful request.
+ * Checks whether a signal denies a success, rather than describing the result
+ * of a successful request.
  */
 function contradictsSuccess(
   { reading, field, isMapped }: Evidence,
@@ -458,7 +458,9 @@ function refuseWord(
   return unknownWord(field, value, lineOf(operation), { scope });
 }
 
-/** Rejects the history if a free-text error message could hide an observation. */
+/**
+ * Rejects the history if a free-text error message could hide an observation.
+ */
 function refuseAmbiguousMessage(
   operation: Operation,
   signal: Signal,
@@ -493,9 +495,9 @@ function refuseAmbiguousMessage(
 }
 
 /**
- * Interprets a free-text error message. The operation is indeterminate, unless a
- * flag also denies its success. In that case, the stricter reading is a definite
- * failure, and the other reading is recorded as an ambiguity.
+ * Interprets a free-text error message. The operation is indeterminate, unless
+ * a flag also denies its success. In that case, the stricter reading is a
+ * definite failure, and the other reading is recorded as an ambiguity.
  *
  * @param denial a flag such as `success: false`
  */

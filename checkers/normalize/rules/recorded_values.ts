@@ -79,7 +79,9 @@ function outputOf(response: Parts | undefined): unknown {
   return names?.value?.includes(".") ? undefined : value;
 }
 
-/** Removes the fields of a request from the unused ones, as the model gets them. */
+/**
+ * Removes the fields of a request from the unused ones, as the model gets them.
+ */
 function withoutFieldsOf(
   unused: Operation["unused"],
   ...records: readonly (Parts | undefined)[]

@@ -1,8 +1,7 @@
 /**
  * The rule that extracts results from database rows such as `[5]` and from
- * reply
- * objects such as `{value: 5, error: null}`. It also recognizes outcome words,
- * such as "timeout", that appear in place of a result.
+ * reply objects such as `{value: 5, error: null}`. It also recognizes outcome
+ * words, such as "timeout", that appear in place of a result.
  *
  * @module
  */

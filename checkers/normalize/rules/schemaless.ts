@@ -1,6 +1,7 @@
 /**
  * The rules for histories without a schema. They apply when a history is
- * checked by a workload, or is loaded with `readHistory`. Values are passed on unchanged wherever possible.
+ * checked by a workload, or is loaded with `readHistory`. Values are passed on
+ * unchanged wherever possible.
  *
  * @module
  */

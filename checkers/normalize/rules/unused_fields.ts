@@ -129,9 +129,9 @@ export const unusedFields: Rule = {
 
 /**
  * Rejects the history if a field, whatever its name, looks like the result of a
- * function whose result matters but was not found. Every successful operation of
- * that function has a flag or a count of 0 or 1 in such a field, and no other
- * function sets it.
+ * function whose result matters but was not found. Every successful operation
+ * of that function has a flag or a count of 0 or 1 in such a field, and no
+ * other function sets it.
  */
 function refuseHiddenResults(operations: readonly Operation[]): void {
   const silent = Map.groupBy(
@@ -160,7 +160,9 @@ function refuseHiddenResults(operations: readonly Operation[]): void {
 /** The values with which a result can say yes or no. */
 const REPORTS: readonly unknown[] = [true, false, 0, 1];
 
-/** Checks for a deletion or a decision that is merely assumed to have succeeded. */
+/**
+ * Checks for a deletion or a decision that is merely assumed to have succeeded.
+ */
 function lacksResult(operation: Operation): boolean {
   const { schema, outcome, result, resultFrom, signals } = operation;
   if (outcome !== "ok") return false;

@@ -12,7 +12,9 @@ import { Decoder, KEPT, STANDARD } from "../records/decoder.ts";
 import { resemblanceOf } from "../rules/unused_fields.ts";
 import { isNothing, isZeroValue } from "../values.ts";
 
-/** The fields that normalization appends to a standard record that lacks them. */
+/**
+ * The fields that normalization appends to a standard record that lacks them.
+ */
 const SUPPLIED = ["index", "time", "value"];
 
 /** The last fields of an event whose record has unused fields. */

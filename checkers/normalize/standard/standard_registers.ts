@@ -226,7 +226,9 @@ export class StandardRegisters {
     return this.#hasSuccess && !losesError;
   }
 
-  /** Returns the unused fields in the order of the operations that have them. */
+  /**
+   * Returns the unused fields in the order of the operations that have them.
+   */
   #unusedFields(): string[] {
     if (!this.#fields.hasUnused) return [];
     const layouts = new Set<Layout>();

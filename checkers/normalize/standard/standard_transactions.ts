@@ -15,10 +15,10 @@ import { type Schema, type Transaction } from "../schema.ts";
 const TXN = "txn";
 
 /**
- * Returns 1 for each committed transaction and 0 for the other operations, which
- * still need the rules. Returns undefined unless the whole history is in the
- * standard form, because some rules interpret an unusual operation by comparing
- * it with all the others.
+ * Returns 1 for each committed transaction and 0 for the other operations,
+ * which still need the rules. Returns undefined unless the whole history is in
+ * the standard form, because some rules interpret an unusual operation by
+ * comparing it with all the others.
  */
 export function standardCommits(
   { operations, style }: Recording,

@@ -10,7 +10,9 @@ const checkers = new URL("../../../checkers/", import.meta.url);
 /** Values of `type` fields that are not anomalies. */
 const others = new Set(["ok", "fail", "info", "invoke"]);
 
-/** Yields the types of anomaly, but not of cause, in the checkers' source code. */
+/**
+ * Yields the types of anomaly, but not of cause, in the checkers' source code.
+ */
 function* namedIn(folder: URL): Iterable<string> {
   for (const { name, isDirectory } of Deno.readDirSync(folder)) {
     if (isDirectory) {

@@ -20,7 +20,9 @@ import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
-/** A history, with the type of its first finding and of that finding's cause. */
+/**
+ * A history, with the type of its first finding and of that finding's cause.
+ */
 type Case = readonly [
   title: string,
   operations: readonly (readonly Event[])[],

@@ -479,7 +479,7 @@ Deno.test("kafka: a run in which nothing was sent or polled proves nothing", (t)
   }
 });
 
-// ------------------------------------------------------------ from the beginning
+// ---------------------------------------------------------- from the beginning
 
 Deno.test("kafka: a first poll that begins after its assigned position is a start-skip", (t) => {
   const log: Pairs = [[0, "a"], [1, "b"], [2, "c"]];

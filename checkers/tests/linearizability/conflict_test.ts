@@ -1,4 +1,6 @@
-/** Compares the claims of findings with a brute-force search on small histories. */
+/**
+ * Compares the claims of findings with a brute-force search on small histories.
+ */
 import assert from "node:assert/strict";
 import { type Finding } from "../../findings/finding.ts";
 import { Budget } from "../../linearizability/explain/budget.ts";
@@ -20,7 +22,9 @@ import { tries } from "@glomers/test-support";
 
 const SEEDS = tries(2000);
 
-/** An invalid history, its finding, and the operations that the finding names. */
+/**
+ * An invalid history, its finding, and the operations that the finding names.
+ */
 interface Sample {
   readonly seed: string;
   readonly operations: readonly Operation[];

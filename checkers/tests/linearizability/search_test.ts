@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { comparisons } from "../oracles/linearizations.ts";
 
 /**
- * The number of histories per model. dev/bench/checkers/linearizability_oracle.ts
- * checks more.
+ * The number of histories per model.
+ * dev/bench/checkers/linearizability_oracle.ts checks more.
  */
 const HISTORIES = 400;
 

@@ -19,7 +19,9 @@ import {
   WORKLOADS,
 } from "@glomers/test-support/histories";
 
-/** Models that check only the final state, which their closing steps observe. */
+/**
+ * Models that check only the final state, which their closing steps observe.
+ */
 const FINAL_STATE_MODELS = ["set", "set-full", "total-queue", "pn-counter"];
 
 for (const model of Object.keys(WORKLOADS)) {

@@ -160,7 +160,10 @@ for (const [name, text, valid] of verdicts) {
   });
 }
 
-/** Files that are refused, the entries that resolve the refusal, and the verdict with them. */
+/**
+ * Files that are refused, the entries that resolve the refusal, and the verdict
+ * with them.
+ */
 const refusals: readonly (readonly [string, readonly string[], Validity])[] = [
   [stale({ status: "acked" }), ["status.acked=ok"], false],
   [stale({ status: 218 }), ["status.218=ok"], false],

@@ -109,7 +109,9 @@ const tickets: Model<number> = {
   },
 };
 
-/** Checks two sequential takes, which are recorded as Porcupine's operations. */
+/**
+ * Checks two sequential takes, which are recorded as Porcupine's operations.
+ */
 async function verdictOfTakes(
   first: object,
   second: object,

@@ -62,7 +62,9 @@ function recordingOf(records: readonly Fields[]): Recording {
   return interpret({ records, lines, notes: [] }, { map: [], strict: false });
 }
 
-/** Returns the normalized history without `NONSTANDARD`, or the error message. */
+/**
+ * Returns the normalized history without `NONSTANDARD`, or the error message.
+ */
 function outcomeOf(records: readonly Fields[]): string {
   try {
     const { history, notes, ambiguities } = normalize(recordingOf(records), {

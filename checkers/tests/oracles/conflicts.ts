@@ -6,7 +6,9 @@
  */
 import { type History, type Op } from "../../history.ts";
 
-/** An operation on a register. `begin` and `end` are the indices of its events. */
+/**
+ * An operation on a register. `begin` and `end` are the indices of its events.
+ */
 export interface Operation {
   readonly f: "read" | "write" | "cas";
   /** The value that is read, or that a compare-and-set expects. */
@@ -78,8 +80,8 @@ export function historyOf(operations: readonly Operation[]): History {
 }
 
 /**
- * Tries every order of every subset that contains the required operations. Failed
- * operations never take effect.
+ * Tries every order of every subset that contains the required operations.
+ * Failed operations never take effect.
  */
 export function hasOrder(
   operations: readonly Operation[],

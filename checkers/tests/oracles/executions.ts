@@ -18,7 +18,9 @@ export interface Workload {
   readonly clients: number;
   /** The probability that an operation is indeterminate. */
   readonly indeterminate: number;
-  /** Decides whether the object misbehaves in the operation with this number. */
+  /**
+   * Decides whether the object misbehaves in the operation with this number.
+   */
   readonly isFaulty: (operation: number) => boolean;
 }
 

@@ -3,8 +3,8 @@
  *
  * Each delete is treated as the write of a unique value. A history satisfies a
  * model if and only if it does so for some choice of a source for each read of
- * null. The search checks the likeliest choice with the ordinary checker, learns
- * from each violation which sources conflict, and tries again.
+ * null. The search checks the likeliest choice with the ordinary checker,
+ * learns from each violation which sources conflict, and tries again.
  *
  * @module
  */
@@ -24,10 +24,14 @@ const WORK_LIMIT = 3_000_000;
 const FULL_CHECKS = 10;
 /** The fixed cost of a check, in micro-operations. */
 const CHECK_COST = 100;
-/** The numbers of neighboring transactions with which to reproduce a violation. */
+/**
+ * The numbers of neighboring transactions with which to reproduce a violation.
+ */
 const MARGINS = [0, 16, 128];
 
-/** The result of a check, with the anomalies unless a witness proved it valid. */
+/**
+ * The result of a check, with the anomalies unless a witness proved it valid.
+ */
 export interface ModelResult {
   readonly result: CheckResult;
   readonly anomalies?: Anomalies;

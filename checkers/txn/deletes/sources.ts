@@ -148,7 +148,9 @@ class KeyWrites {
     this.#deletes = writes.filter(({ isDelete }) => isDelete);
   }
 
-  /** Yields the sources for a reader, starting with those that fit real time. */
+  /**
+   * Yields the sources for a reader, starting with those that fit real time.
+   */
   *sourcesFor(reader: number): Generator<number> {
     const { begin, end } = this.spans;
     const acknowledged = this.#acknowledged;

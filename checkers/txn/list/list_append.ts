@@ -246,7 +246,8 @@ class ListAppend {
     const { count, start, isWrite, key, version, keys, values, status } =
       this.lists.txns;
     const edges = new EdgeList();
-    // Group readers by the last element that they saw, or by key if the list was empty.
+    // Group readers by the last element that they saw, or by key if the list
+    // was empty.
     const saw = new IntList();
     const reader = new IntList();
     for (let t = 0; t < count; t++) {

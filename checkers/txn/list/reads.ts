@@ -17,7 +17,8 @@ import { NIL } from "../transactions.ts";
  * Adds the anomalies that do not depend on the order of transactions.
  *
  * @param allowsAbortedReads whether the model allows reads of aborted writes.
- * If so, a read may contain only some of an indeterminate transaction's appends.
+ * If so, a read may contain only some of an indeterminate transaction's
+ * appends.
  */
 export function checkLists(
   lists: ListVersions,
@@ -155,7 +156,9 @@ class Check {
     }
   }
 
-  /** Checks that each read reflects its transaction's earlier reads and appends. */
+  /**
+   * Checks that each read reflects its transaction's earlier reads and appends.
+   */
   #checkInternal(t: number): void {
     const { start, isWrite, key, version, list, elements, values } =
       this.lists.txns;

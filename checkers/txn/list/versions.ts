@@ -143,7 +143,9 @@ export class ListVersions implements Versions {
     return place === UNSEEN || place >= list[read + 1] - list[read];
   }
 
-  /** Returns the transaction that appended an element, unless it was aborted. */
+  /**
+   * Returns the transaction that appended an element, unless it was aborted.
+   */
   possibleWriter(v: number): number {
     const writer = this.writer[v];
     return writer !== NOBODY && this.isPossible[writer] === 1 ? writer : NOBODY;

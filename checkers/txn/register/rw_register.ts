@@ -136,7 +136,10 @@ export function searchRwRegister(
   );
 }
 
-/** Extends a check that ignores ambiguous reads of null to one that decides them. */
+/**
+ * Extends a check that ignores ambiguous reads of null to one that decides
+ * them.
+ */
 function withDeletes(
   mayStartEmpty: boolean,
   check: (txns: Transactions, model: string, recheck?: Recheck) => ModelResult,

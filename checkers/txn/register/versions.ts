@@ -11,7 +11,9 @@ import { type Versions } from "../visibility.ts";
 
 export const NOBODY = -1;
 
-/** Decides whether a value that no transaction wrote can be an initial value. */
+/**
+ * Decides whether a value that no transaction wrote can be an initial value.
+ */
 export type CanBeInitial = (value: unknown) => boolean;
 
 /** Checks whether a value is one that some nodes return for a missing key. */
@@ -35,7 +37,9 @@ export class RegisterVersions implements Versions {
   readonly second: Int32Array;
   /** The first writer of a version, whatever its outcome. */
   readonly first: Int32Array;
-  /** The versions that each version replaced, for keys without cyclic versions. */
+  /**
+   * The versions that each version replaced, for keys without cyclic versions.
+   */
   readonly before = new Map<number, number[]>();
   /**
    * A flag per transaction, which is 1 if the transaction is known to have
@@ -88,7 +92,10 @@ export class RegisterVersions implements Versions {
     return this.hasNulls[key] === 0;
   }
 
-  /** Checks whether a chain of read-then-write updates leads from one version to another. */
+  /**
+   * Checks whether a chain of read-then-write updates leads from one version to
+   * another.
+   */
   #isBefore(early: number, late: number): boolean {
     const seen = new Set([late]);
     for (const version of seen) {

@@ -81,7 +81,9 @@ class Search {
   #cursor = 0;
   /** The value of `#cursor` when each entry of `#order` was placed. */
   readonly #cursorAt: Int32Array;
-  /** The latest placed write to each key, as an index of `writes`, or `NONE`. */
+  /**
+   * The latest placed write to each key, as an index of `writes`, or `NONE`.
+   */
   readonly #latestWrite: Int32Array;
   /** For each placed write, the write that it replaced. */
   readonly #replacedWrite: Int32Array;

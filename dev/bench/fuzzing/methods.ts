@@ -13,7 +13,10 @@ export type Method = typeof METHODS[number];
 /** The CPU seconds within which the methods are compared. */
 export const COMMON_LIMIT = 30;
 
-/** The CPU seconds after which a search gives up. 120 is one minute on two cores. */
+/**
+ * The CPU seconds after which a search gives up. 120 is one minute on two
+ * cores.
+ */
 export const CPU_LIMITS: Readonly<Record<Method, number>> = {
   fixed: COMMON_LIMIT,
   swarm: COMMON_LIMIT,

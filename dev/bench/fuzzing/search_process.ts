@@ -57,7 +57,8 @@ async function* resultsOf(
     }
     return;
   }
-  // A pool size of 0 makes the runs strictly sequential, as one thread requires.
+  // A pool size of 0 makes the runs strictly sequential, as one thread
+  // requires.
   yield* new Fuzzer(space, method).run({ size: 0, run }, mayStart);
 }
 

@@ -1,12 +1,15 @@
 /**
  * Snapshots of wording. A test compares the text that a user would read with a
- * file in its package's `tests/snapshots/`, and `deno task snapshots` rewrites those files.
+ * file in its package's `tests/snapshots/`, and `deno task snapshots` rewrites
+ * those files.
  *
  * @module
  */
 import assert from "node:assert/strict";
 
-/** The script argument that makes a test write snapshots instead of comparing. */
+/**
+ * The script argument that makes a test write snapshots instead of comparing.
+ */
 export const REWRITE_FLAG = "--rewrite";
 
 const SNAPSHOT_NAME = /^[\w-][\w.-]*(\/[\w-][\w.-]*)*$/;
@@ -35,7 +38,9 @@ export function assertSnapshot(
   assertFileText(file, text.replace(/\n*$/, "\n"));
 }
 
-/** Asserts that a file contains exactly a text, or writes it in rewrite mode. */
+/**
+ * Asserts that a file contains exactly a text, or writes it in rewrite mode.
+ */
 export function assertFileText(
   file: URL,
   text: string,

@@ -25,7 +25,9 @@ import {
 
 export { DURATIONS, NUMBERS } from "./wording/normalize.ts";
 
-/** The script argument that names a file in which to log the entries written. */
+/**
+ * The script argument that names a file in which to log the entries written.
+ */
 export const USAGE_LOG_FLAG = "--usage-log=";
 
 const root = new URL("../../../", import.meta.url);
@@ -59,8 +61,8 @@ export class Wording {
   }
 
   /**
-   * Asserts that a text equals the test's next snapshot, so a test must make its
-   * assertions in a fixed order. An empty text always fails.
+   * Asserts that a text equals the test's next snapshot, so a test must make
+   * its assertions in a fixed order. An empty text always fails.
    *
    * @param masks parts that vary between runs, such as {@link DURATIONS}
    */

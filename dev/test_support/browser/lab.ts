@@ -126,7 +126,9 @@ export const seeLost = (page: Page, count: number): Promise<void> =>
 export const injected = (page: Page, kind: FaultStep["do"]): Locator =>
   page.locator(`[data-fault=${kind}]`);
 
-/** Waits for an alert whose text differs from a previous one, and returns it. */
+/**
+ * Waits for an alert whose text differs from a previous one, and returns it.
+ */
 export async function nextAlert(
   page: Page,
   previous?: string,

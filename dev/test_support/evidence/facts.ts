@@ -78,7 +78,9 @@ export function refute(
   }
 }
 
-/** Returns the times in ms of the event that a fact states, if it states one. */
+/**
+ * Returns the times in ms of the event that a fact states, if it states one.
+ */
 export function timesOf(fact: Fact, recorded: Recorded): number[] | undefined {
   if ("operation" in fact) {
     const event = recorded.history[fact.operation];

@@ -20,7 +20,9 @@ export function misnamedClients(text: string): string[] {
     .toArray();
 }
 
-/** Describes each client and node in a text that the evidence does not involve. */
+/**
+ * Describes each client and node in a text that the evidence does not involve.
+ */
 export function unsupportedActors(text: string, evidence: Evidence): string[] {
   const clients = text.matchAll(CLIENT)
     .filter(([, process, node]) =>
@@ -51,7 +53,9 @@ export function unsupportedValues(
     );
 }
 
-/** Returns the names and data in the evidence, without indices, IDs and times. */
+/**
+ * Returns the names and data in the evidence, without indices, IDs and times.
+ */
 function partsOf({ facts, events, messages }: Evidence): unknown[] {
   return [
     ...facts.flatMap((fact) =>

@@ -30,7 +30,9 @@ export interface Recorded {
 
 const NS_PER_MS = 1e6;
 
-/** The largest difference in ms between equal times. Journals store whole ns. */
+/**
+ * The largest difference in ms between equal times. Journals store whole ns.
+ */
 export const TIME_TOLERANCE = 1 / NS_PER_MS;
 
 export function indexEvents(

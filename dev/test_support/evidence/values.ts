@@ -58,8 +58,8 @@ export function payloadOf({ body }: Message): unknown[] {
 }
 
 /**
- * Returns the results of a completed operation. The keys, offsets and writes of a
- * transaction are not results.
+ * Returns the results of a completed operation. The keys, offsets and writes of
+ * a transaction are not results.
  *
  * @param key the only key to consider, if any
  */

@@ -1,6 +1,6 @@
 /**
- * An independent verifier of findings. It compares their facts and words with the
- * raw history and journal, and imports only types from the product.
+ * An independent verifier of findings. It compares their facts and words with
+ * the raw history and journal, and imports only types from the product.
  *
  * @module
  */
@@ -214,7 +214,9 @@ function checkEvent(step: Step, event: Fact, recorded: Recorded): Violation[] {
   return violations;
 }
 
-/** Checks that an unsuccessful operation is not described as having happened. */
+/**
+ * Checks that an unsuccessful operation is not described as having happened.
+ */
 function checkEffect(
   { text, facts = [] }: Step,
   recorded: Recorded,

@@ -71,8 +71,8 @@ const timeout: Requirement = ({ events, messages }) =>
   );
 
 /**
- * The claims. Each one consumes the words that it matches, so a negation such as
- * "never sent" must come before the claim that it negates.
+ * The claims. Each one consumes the words that it matches, so a negation such
+ * as "never sent" must come before the claim that it negates.
  */
 const CLAIMS: readonly Claim[] = [
   {

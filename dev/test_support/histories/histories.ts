@@ -47,7 +47,9 @@ export const summarizeEvents = (history: History): string[] =>
 export const jsonLines = (events: readonly unknown[]): string =>
   events.map((event) => stringifyJson(event) + "\n").join("");
 
-/** Returns the expected properties of a `HistoryError`, for `assert.rejects`. */
+/**
+ * Returns the expected properties of a `HistoryError`, for `assert.rejects`.
+ */
 export function refusalAt(
   line: number | undefined,
   ...suggestions: readonly string[]

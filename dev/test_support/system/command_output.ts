@@ -38,7 +38,9 @@ export function normalized(text: string, temporaryFolder?: string): string {
     .replaceAll(/, [\d.]+\/s$/gm, ", RATE/s");
 }
 
-/** Asserts that a command is rejected with exit code 2, and returns the message. */
+/**
+ * Asserts that a command is rejected with exit code 2, and returns the message.
+ */
 export async function rejection(run: () => unknown): Promise<string> {
   try {
     await run();

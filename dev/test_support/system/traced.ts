@@ -1,6 +1,6 @@
 /**
- * Builds the nodes in `dev/test_support/nodes/traced/`, which the tracer simulates. Each
- * node is built at most once per process.
+ * Builds the nodes in `dev/test_support/nodes/traced/`, which the tracer
+ * simulates. Each node is built at most once per process.
  *
  * @module
  */

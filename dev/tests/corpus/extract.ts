@@ -104,8 +104,8 @@ function messageColumns(messages: Messages): object {
 }
 
 /**
- * Converts a value to JSON without prose. Outside clients' data, any string with
- * whitespace counts as prose.
+ * Converts a value to JSON without prose. Outside clients' data, any string
+ * with whitespace counts as prose.
  */
 export function withoutProse(value: unknown, isClientData = false): Json {
   if (typeof value === "string") {

@@ -1,9 +1,10 @@
 /**
  * The files in `data/`, and the comparison of a case's data with them.
  *
- * A file has a line `# NAME` for each case, followed by a line `SECTION JSON` for
- * each section. A bulky list or object is stored as `"sha256:HASH FIELD,..."`.
- * The hash covers only the listed fields, so a new field does not change it.
+ * A file has a line `# NAME` for each case, followed by a line `SECTION JSON`
+ * for each section. A bulky list or object is stored as
+ * `"sha256:HASH FIELD,..."`. The hash covers only the listed fields, so a new
+ * field does not change it.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * The corpus cases whose histories come from the generators in `dev/test_support/`.
+ * The corpus cases whose histories come from the generators in
+ * `dev/test_support/`.
  *
  * @module
  */

@@ -18,8 +18,8 @@ import { caseName } from "./case_name.ts";
 import { frozenKey } from "./frozen_keys.ts";
 import { type RunCase, runCase } from "@glomers/test-support/runs";
 
-// These runs are shorter than those in dev/test_support/broken/, to keep the corpus quick.
-// If a flag is repeated, the last value counts.
+// These runs are shorter than those in dev/test_support/broken/, to keep the
+// corpus quick. If a flag is repeated, the last value counts.
 const BASIC_FLAGS = "--seed corpus --node-count 3 --time-limit 4";
 const KAFKA_FLAGS = "-w kafka --seed broken --node-count 2 --concurrency 2n " +
   "--rate 100 --time-limit 2 --latency 2";

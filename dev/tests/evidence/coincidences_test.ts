@@ -1,6 +1,6 @@
 /**
- * Runs in which true facts once led to a false cause. The verifier cannot detect
- * those, because it checks the facts and not the inference.
+ * Runs in which true facts once led to a false cause. The verifier cannot
+ * detect those, because it checks the facts and not the inference.
  */
 import assert from "node:assert/strict";
 import { oneLogOfAll as oneLog, oneRoot } from "@glomers/maelstrom/programs";

@@ -11,7 +11,9 @@ import { type Problem, verifyFindings } from "@glomers/test-support/evidence";
 
 export type Outcome = CompletedRun | CheckedHistory;
 
-/** Returns the findings that a user sees. A valid run shows its slowest value. */
+/**
+ * Returns the findings that a user sees. A valid run shows its slowest value.
+ */
 export function findingsIn(outcome: Outcome): readonly Finding[] {
   const { findings = [] } = outcome.result;
   if (findings.length > 0 || !("document" in outcome)) return findings;

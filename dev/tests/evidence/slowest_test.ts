@@ -1,4 +1,6 @@
-/** Verifies the timeline of the slowest value, which reports of valid runs show. */
+/**
+ * Verifies the timeline of the slowest value, which reports of valid runs show.
+ */
 import assert from "node:assert/strict";
 import { broadcast } from "@glomers/maelstrom/programs";
 import { runCase } from "@glomers/test-support/runs";

@@ -1,8 +1,7 @@
 /**
  * Checks that the library can be published, and that its users' entry points
- * are documented.
- * Every public symbol needs an example, and the examples in doc comments and in
- * docs/library.md must run.
+ * are documented. Every public symbol needs an example, and the examples in doc
+ * comments and in docs/library.md must run.
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";

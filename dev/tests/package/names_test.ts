@@ -1,4 +1,6 @@
-/** The docs call the package `glomers`, and its released name still resolves. */
+/**
+ * The docs call the package `glomers`, and its released name still resolves.
+ */
 import assert from "node:assert/strict";
 import manifest from "../../../package.json" with { type: "json" };
 

@@ -4,7 +4,9 @@ import plugin from "../../tools/lint_style.ts";
 
 const RULE = "style/no-literal-spread";
 
-/** Returns the rule of each diagnostic for a source at a path of the project. */
+/**
+ * Returns the rule of each diagnostic for a source at a path of the project.
+ */
 function lint(source: string, path = "viewer/example.tsx"): string[] {
   const file = fileURLToPath(new URL(`../../../${path}`, import.meta.url));
   return Deno.lint.runPlugin(plugin, file, source).map(({ id }) => id);

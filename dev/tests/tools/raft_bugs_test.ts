@@ -241,7 +241,9 @@ async function copyOf(bug?: Bug): Promise<Copy> {
   return { folder, program };
 }
 
-/** Checks whether a test cluster failed because a Raft invariant was violated. */
+/**
+ * Checks whether a test cluster failed because a Raft invariant was violated.
+ */
 function isViolation(error: unknown): boolean {
   if (error instanceof Error) return isViolation(error.cause);
   return error instanceof Object && "kind" in error && error.kind === "raft";

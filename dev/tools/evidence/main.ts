@@ -1,6 +1,7 @@
 /**
- * `deno task evidence [--seeds N] [PATTERN]` verifies the findings of all mutants,
- * broken nodes and lesson programs whose names match a regular expression.
+ * `deno task evidence [--seeds N] [PATTERN]` verifies the findings of all
+ * mutants, broken nodes and lesson programs whose names match a regular
+ * expression.
  *
  * @module
  */
@@ -29,7 +30,8 @@ async function report(tallies: AsyncIterable<Tally>): Promise<void> {
   for await (const tally of tallies) {
     addTally(total, tally);
     for (const failure of tally.failures) console.log(failure);
-    // Simulations never wait for I/O, so they would starve the mutants' processes.
+    // Simulations never wait for I/O, so they would starve the mutants'
+    // processes.
     await new Promise((resolve) => setTimeout(resolve));
   }
 }

@@ -1,10 +1,10 @@
 /**
  * Fuzzes one solution, verifies the findings of the failures, and prints their
- * tally as JSON. It runs in a copy of the project, because some mutants change the
- * library that the simulator uses.
+ * tally as JSON. It runs in a copy of the project, because some mutants change
+ * the library that the simulator uses.
  *
- * The arguments are the mutant's name, its target, the maximum number of runs, and
- * the seeds.
+ * The arguments are the mutant's name, its target, the maximum number of runs,
+ * and the seeds.
  *
  * @module
  */

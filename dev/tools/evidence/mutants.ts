@@ -12,8 +12,8 @@ import { type Tally } from "./tally.ts";
 const MAX_RUNS = 60;
 
 /**
- * Yields the tally of each mutant. The first seed is skipped for a mutant that it
- * is known to catch only after many runs.
+ * Yields the tally of each mutant. The first seed is skipped for a mutant that
+ * it is known to catch only after many runs.
  */
 export async function* verifyMutants(
   mutants: readonly Bug[],
@@ -36,7 +36,9 @@ export async function* verifyMutants(
   }
 }
 
-/** Returns the number of the run that is known to detect a mutant, or else 1. */
+/**
+ * Returns the number of the run that is known to detect a mutant, or else 1.
+ */
 function detectingRun(entry: string): number {
   return Number(/^\S+ +run +(\d+)/.exec(entry)?.[1] ?? 1);
 }

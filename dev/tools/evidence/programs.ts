@@ -1,5 +1,6 @@
 /**
- * Verifies the findings of broken nodes and lesson programs under varied faults.
+ * Verifies the findings of broken nodes and lesson programs under varied
+ * faults.
  *
  * @module
  */
@@ -9,7 +10,9 @@ import { type RunCase, runCase } from "@glomers/test-support/runs";
 import { brokenNodeCases } from "../../tests/corpus/runs.ts";
 import { type Tally, verifyRun } from "./tally.ts";
 
-/** The faults that are added to a program's own flags, one entry for each seed. */
+/**
+ * The faults that are added to a program's own flags, one entry for each seed.
+ */
 const FAULTS: readonly string[] = [
   "",
   "--nemesis partition --nemesis-interval 1",

@@ -1,6 +1,6 @@
 /**
- * Prints the problems of the corpus cases whose names match a regular expression.
- * With `--text` it also prints their findings.
+ * Prints the problems of the corpus cases whose names match a regular
+ * expression. With `--text` it also prints their findings.
  *
  *     deno run -A dev/tools/evidence/show.ts [--text] [PATTERN]
  *

@@ -30,6 +30,8 @@ export interface Bug extends Replacement {
 
 /** A bug in a checker, which a test must detect. */
 export interface CheckerBug extends Replacement {
-  /** The path of the test file that must fail, relative to the project's root. */
+  /**
+   * The path of the test file that must fail, relative to the project's root.
+   */
   readonly test: string;
 }

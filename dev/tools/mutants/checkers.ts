@@ -167,7 +167,9 @@ const counterBugs: readonly CheckerBug[] = [
   },
 ];
 
-/** Bugs in the checks that decide linearizability without the general search. */
+/**
+ * Bugs in the checks that decide linearizability without the general search.
+ */
 const monitorBugs: readonly CheckerBug[] = [
   {
     name: "check-register-refusal",

@@ -43,8 +43,8 @@ export function mutate(
 }
 
 /**
- * A temporary copy of the project that contains one bug at a time. Reusing a copy
- * for several bugs lets Deno reuse its compiled modules.
+ * A temporary copy of the project that contains one bug at a time. Reusing a
+ * copy for several bugs lets Deno reuse its compiled modules.
  */
 export class ProjectCopy {
   /** The file that currently differs from the project. */

@@ -9,7 +9,9 @@ import { ProjectCopy, root } from "./planting.ts";
 /** The outcome of a mutant's test file. */
 export interface TestCatch {
   readonly mutant: CheckerBug;
-  /** The first test that fails with the bug. Undefined if the mutant survives. */
+  /**
+   * The first test that fails with the bug. Undefined if the mutant survives.
+   */
   readonly failedTest: string | undefined;
   /** 1 if that test also fails without the bug, and otherwise 0. */
   readonly falseAlarms: number;

@@ -142,7 +142,7 @@ function examples(rows: Rows): string {
   return lines.join("\n") || "# none";
 }
 
-/** Renders the page, which links to the charts in `pictures/scenarios/`. */
+/** Renders the page, which links to charts in `docs/pictures/scenarios/`. */
 export function pageOf(rows: Rows, about: MeasurementOptions): string {
   const { grid, seeds, base } = about;
   return `# Scenarios

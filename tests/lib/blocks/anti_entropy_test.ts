@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { AntiEntropy, integer, Sequences } from "../../../lib/maelstrom.ts";
 import { TestCluster } from "@glomers/cluster/testing";
 
-/** Creates three replicas. n0 and n1 start with `count` values, n2 with none. */
+/**
+ * Creates three replicas. n0 and n1 start with `count` values, n2 with none.
+ */
 async function replicas(count: number, latency: number) {
   const values = Array.from({ length: count }, (_, i) => i);
   const byId = new Map<string, AntiEntropy<number>>();

@@ -1,4 +1,6 @@
-/** Restarts of Raft servers after process crashes, snapshots and disk damage. */
+/**
+ * Restarts of Raft servers after process crashes, snapshots and disk damage.
+ */
 import assert from "node:assert/strict";
 import linKv from "../../../beyond/lin_kv.ts";
 import {

@@ -173,7 +173,8 @@ Deno.test("raft: a server that lost its last record catches up and counts toward
     cluster.kill(one);
     cluster.start(one);
     const refusal = await cluster.pass(1000).catch(String);
-    // The node refuses to start if another file or an earlier record is damaged.
+    // The node refuses to start if another file or an earlier record is
+    // damaged.
     if (refusal?.includes("--data-dir")) continue;
     assert.equal(refusal, undefined);
     tried++;

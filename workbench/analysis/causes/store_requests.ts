@@ -25,7 +25,9 @@ export interface StoreRequest {
   readonly isOk: boolean;
   /** The value that a `cas` expected. */
   readonly from?: unknown;
-  /** The value that was read or was to be written. Undefined for a missing key. */
+  /**
+   * The value that was read or was to be written. Undefined for a missing key.
+   */
   readonly value: unknown;
   /** The last successful `write` or `cas` of the key before this request. */
   readonly previous?: StoreRequest;
@@ -67,7 +69,9 @@ export class StoreLog {
     );
   }
 
-  /** Returns the requests that an operation's node sent during the operation. */
+  /**
+   * Returns the requests that an operation's node sent during the operation.
+   */
   during({ node = "", start, end = Infinity }: Operation): StoreRequest[] {
     const requests = this.#byNode.get(node) ?? [];
     const sentBefore = (time: number): number =>

@@ -23,7 +23,9 @@ import { storeFacts, StoreLog } from "./store_requests.ts";
 import { formatStoredValue } from "./store_steps.ts";
 import { explainWrites } from "./writes/explain.ts";
 
-/** Adds a cause to a finding, or a remark if a transaction may have run twice. */
+/**
+ * Adds a cause to a finding, or a remark if a transaction may have run twice.
+ */
 export function explainAnomaly(run: RunDocument, finding: Finding): Finding {
   if (finding.cause !== undefined) return finding;
   const operations = operationsOf(run, finding);

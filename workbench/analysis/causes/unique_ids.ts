@@ -186,7 +186,9 @@ const MIN_SAMPLES = 5;
  */
 const MIN_MATCHES = 0.3;
 
-/** Returns whether consecutive IDs differ by the time that passed between them. */
+/**
+ * Returns whether consecutive IDs differ by the time that passed between them.
+ */
 function followsClock(issues: readonly Issue[]): boolean {
   const samples = issues.slice(1).map(({ operation, end }, i) => ({
     elapsed: end - issues[i].end,

@@ -61,7 +61,7 @@ export interface ListedRun {
 
 /**
  * The data for a thumbnail of the curve that summarizes a run (see
- * `playback/shape.ts`).
+ * `workbench/viewer/playback/shape.ts`).
  */
 export interface Signature {
   readonly mood?: "good" | "bad";

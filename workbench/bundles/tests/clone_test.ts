@@ -19,7 +19,9 @@ const COPY = `
     workbench "$clone"
   sleep 3`;
 
-/** Commands that change the copy or its cache, in the order in which they run. */
+/**
+ * Commands that change the copy or its cache, in the order in which they run.
+ */
 const changes: Readonly<Record<string, string>> = {
   "the first start": ":",
   "the bundles are emptied":

@@ -105,7 +105,9 @@ const isTally = (value: unknown): value is TallyFile =>
   typeof value === "object" && value !== null && "search" in value &&
   "shard" in value && "cells" in value && Array.isArray(value.cells);
 
-/** @throws {UsageError} if a shard is missing, repeated or from another search */
+/**
+ * @throws {UsageError} if a shard is missing, repeated or from another search
+ */
 function checkShards(files: readonly (readonly [string, TallyFile])[]): void {
   if (files.length === 0) {
     throw new UsageError(

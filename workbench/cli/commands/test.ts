@@ -55,7 +55,9 @@ export interface TestOptions extends RunOptions, ReportOptions {
   readonly testCount: number;
 }
 
-/** The `--test-count` value to suggest where executables cannot be simulated. */
+/**
+ * The `--test-count` value to suggest where executables cannot be simulated.
+ */
 const SUGGESTED_RUNS = 10;
 
 const testFlags = {

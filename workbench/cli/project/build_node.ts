@@ -60,8 +60,8 @@ export async function buildNode(
 
 /**
  * Puts the folder of the real interpreter first on PATH. A version manager such
- * as pyenv otherwise runs several shell scripts for each node of each run, which
- * doubles the duration of a check.
+ * as pyenv otherwise runs several shell scripts for each node of each run,
+ * which doubles the duration of a check.
  */
 function skipLauncher(
   { command, pathArguments }: Toolchain,

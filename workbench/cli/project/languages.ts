@@ -29,7 +29,9 @@ export interface Toolchain {
   readonly command: string;
   /** The address of the installation instructions. */
   readonly homepage: string;
-  /** The arguments that make an interpreter print the path of its executable. */
+  /**
+   * The arguments that make an interpreter print the path of its executable.
+   */
   readonly pathArguments?: readonly string[];
   /** Returns the arguments that build the program of an exercise. */
   buildArguments(exercise: string): readonly string[];

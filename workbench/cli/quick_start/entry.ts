@@ -38,8 +38,8 @@ const IMPORTS_TYPESCRIPT: boolean =
 
 /**
  * Returns whether the arguments are correct and name only history files. A
- * custom workload imports the sources, whose classes differ from their copies in
- * the bundle, and a run folder may refer to such a workload. A model or a
+ * custom workload imports the sources, whose classes differ from their copies
+ * in the bundle, and a run folder may refer to such a workload. A model or a
  * converter exchanges only data with the checker.
  */
 async function checksOnlyFiles(args: readonly string[]): Promise<boolean> {
@@ -49,8 +49,8 @@ async function checksOnlyFiles(args: readonly string[]): Promise<boolean> {
     return (convert === undefined || IMPORTS_TYPESCRIPT) &&
       names.every((name) => name === "-" || statSync(name).isFile());
   } catch (error) {
-    // A custom workload is an unknown name here, because it has not been loaded.
-    // The complete program reports every other error.
+    // A custom workload is an unknown name here, because it has not been
+    // loaded. The complete program reports every other error.
     const isFileError = error instanceof Error && "code" in error;
     const isUserError = error instanceof UsageError ||
       error instanceof RunError;

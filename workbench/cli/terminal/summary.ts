@@ -13,8 +13,8 @@ export const row = (label: string, value: string | undefined): string[] =>
   value ? [`${label.padEnd(LABEL_WIDTH - 1)} ${value}`] : [];
 
 /**
- * Formats durations as `5.8 ms median, 49.2 ms max`. Returns undefined if nothing
- * was measured.
+ * Formats durations as `5.8 ms median, 49.2 ms max`. Returns undefined if
+ * nothing was measured.
  */
 export function formatQuantiles(times: Quantiles = {}): string | undefined {
   const { "0.5": median, "1": max } = times;

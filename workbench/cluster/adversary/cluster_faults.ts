@@ -75,7 +75,9 @@ export class ClusterFaults {
     };
   }
 
-  /** Asks each of the nodes to remove a member, and later adds the members back. */
+  /**
+   * Asks each of the nodes to remove a member, and later adds the members back.
+   */
   #removal(asked: readonly string[], random: Random): FaultSteps {
     const { nodeIds } = this;
     const limit = nodeIds.length - minMembers(nodeIds.length);

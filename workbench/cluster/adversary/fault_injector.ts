@@ -47,7 +47,9 @@ interface ActiveFault {
 /** The number of steps after which no further fault begins. */
 const MAX_STEPS = 2000;
 
-/** The number of time steps per ms. Scripts state times in whole microseconds. */
+/**
+ * The number of time steps per ms. Scripts state times in whole microseconds.
+ */
 const RESOLUTION = 1000;
 
 /**

@@ -30,17 +30,23 @@ export interface FaultPlan {
   /** The kinds of fault that may be injected. */
   readonly kinds: readonly FaultKind[];
   /**
-   * The kinds that are drawn but not injected. Shrinking uses this list, because
-   * changing `kinds` would change all other faults too. @default none
+   * The kinds that are drawn but not injected. Shrinking uses this list,
+   * because changing `kinds` would change all other faults too. @default none
    */
   readonly disabled?: readonly FaultKind[];
   /** The probability that a kill is a process crash. */
   readonly pCrash: number;
-  /** The largest number of kills, if restarting a node is slow. @default none */
+  /**
+   * The largest number of kills, if restarting a node is slow. @default none
+   */
   readonly maxKills?: number;
-  /** The largest shares of the messages between servers to drop or duplicate. */
+  /**
+   * The largest shares of the messages between servers to drop or duplicate.
+   */
   readonly maxShares: Readonly<Record<"drop" | "duplicate", number>>;
-  /** The time scale of the faults, in ms. It is the planned length of the load. */
+  /**
+   * The time scale of the faults, in ms. It is the planned length of the load.
+   */
   readonly horizon: number;
   /** Whether faults are aimed at events, in addition to random times. */
   readonly isAimed: boolean;

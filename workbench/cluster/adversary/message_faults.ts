@@ -73,7 +73,10 @@ export class MessageFaults {
     return { do: kind, message: id };
   }
 
-  /** @param series the number of similar messages that were just dropped in a row */
+  /**
+   * @param series the number of similar messages that were just dropped in a
+   * row
+   */
   #isWithinClaims(kind: MessageFaultKind, series: number): boolean {
     if (kind === "delay") return true;
     const share = this.maxShares[kind];

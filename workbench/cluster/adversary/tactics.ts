@@ -1,8 +1,8 @@
 /**
  * Draws the parameters of an adversary's faults. Each run uses a random subset
- * of the permitted faults and has its own time scale, because different kinds of
- * fault often mask each other's effects (Groce et al., "Swarm Testing", ISSTA
- * 2012).
+ * of the permitted faults and has its own time scale, because different kinds
+ * of fault often mask each other's effects (Groce et al., "Swarm Testing",
+ * ISSTA 2012).
  *
  * @module
  */
@@ -73,7 +73,9 @@ export class Tactics {
   readonly maxActive: number;
   /** Whether a fault beyond that limit ends the oldest fault or is skipped. */
   readonly replacesOldest: boolean;
-  /** The probability that a rare event without a rule triggers a random fault. */
+  /**
+   * The probability that a rare event without a rule triggers a random fault.
+   */
   readonly rareEventChance: number;
   readonly #kinds: readonly FaultKind[];
   /** The typical duration of a fault, in ms. */
@@ -127,7 +129,8 @@ export class Tactics {
 
   drawAction(random: Random = this.random): Action {
     const kind = random.pick(this.#kinds);
-    // A removal does not block progress, so it can be the background for other faults.
+    // A removal does not block progress, so it can be the background for other
+    // faults.
     const isLasting = kind === "membership" && random.chance(1 / 2);
     return {
       kind,

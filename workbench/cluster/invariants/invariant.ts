@@ -1,6 +1,6 @@
 /**
- * Invariants: properties of the nodes' internal state that must hold throughout a
- * simulation, even if no client can observe a violation.
+ * Invariants: properties of the nodes' internal state that must hold throughout
+ * a simulation, even if no client can observe a violation.
  *
  * @module
  */

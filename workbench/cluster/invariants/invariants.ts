@@ -47,7 +47,9 @@ export interface Observer {
   killed(): void;
 }
 
-/** An invariant that has not been violated, with the kind of state it checks. */
+/**
+ * An invariant that has not been violated, with the kind of state it checks.
+ */
 interface Intact {
   readonly kind: string;
   readonly invariant: Invariant<never>;

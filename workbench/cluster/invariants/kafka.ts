@@ -232,7 +232,10 @@ interface Acknowledged {
 const entry = tuple<[offset: number, message: unknown]>(natural, json);
 const sent = tuple(literal("send"), string, entry);
 
-/** Yields the acknowledged sends and commits, ignoring operations of other forms. */
+/**
+ * Yields the acknowledged sends and commits, ignoring operations of other
+ * forms.
+ */
 function* acknowledged(history: History): Iterable<Acknowledged> {
   for (const op of history) {
     if (op.type !== "ok") continue;

@@ -1,5 +1,6 @@
 /**
- * The invariants of `beyond/list_append.ts` under all of its consistency models.
+ * The invariants of `beyond/list_append.ts` under all of its consistency
+ * models.
  *
  * - **Lists**: each node's list only grows and is a prefix of one common list.
  *   At the end of the run, every acknowledged append is either in that list or

@@ -315,8 +315,8 @@ export class RaftInvariant implements Invariant<RaftState> {
   }
 
   /**
-   * Checks Election Safety, Leader Completeness, the leader's match indices, and
-   * that a removed leader steps down (section 4.2.2 of Ongaro's thesis).
+   * Checks Election Safety, Leader Completeness, the leader's match indices,
+   * and that a removed leader steps down (section 4.2.2 of Ongaro's thesis).
    */
   #checkLeader(id: string, server: Server): string | undefined {
     const { isLeader, log, commit, followers, members } = server.raft;
@@ -328,8 +328,8 @@ export class RaftInvariant implements Invariant<RaftState> {
     if (!members.includes(id) && server.changed <= commit) {
       return `${id} is still the leader although its removal is committed`;
     }
-    // The leader of a later term may already have replaced a follower's entries,
-    // even before the follower has stored that term.
+    // The leader of a later term may already have replaced a follower's
+    // entries, even before the follower has stored that term.
     const isStale = term < this.#latestLeaderTerm;
     for (const [other, { match }] of isStale ? [] : followers) {
       const follower = this.#servers.get(other);

@@ -57,7 +57,8 @@ export function stripTypes(text: string, file: string): string {
 
 /**
  * Inserts spaces where types were removed. Sucrase already preserves lines. A
- * token moves only if white space precedes it in the source, outside a template.
+ * token moves only if white space precedes it in the source, outside a
+ * template.
  */
 function withOriginalColumns(
   source: string,

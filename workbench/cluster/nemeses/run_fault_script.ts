@@ -94,7 +94,9 @@ export class FaultScriptRunner {
     }
   }
 
-  /** Reports the effects of the script, or returns undefined if it has no steps. */
+  /**
+   * Reports the effects of the script, or returns undefined if it has no steps.
+   */
   report(): ScriptReport | undefined {
     if (this.steps.length === 0) return undefined;
     const skippedSteps = this.steps.flatMap((step, index) =>

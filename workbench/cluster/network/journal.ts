@@ -206,8 +206,7 @@ export class Journal {
    * Creates an empty journal.
    *
    * @param keep whether to keep the events in memory, which is practical only
-   * for
-   * short runs
+   * for short runs
    * @param sinks functions that receive every event
    */
   constructor(private readonly keep: boolean, ...sinks: JournalSink[]) {

@@ -36,8 +36,8 @@ export class NodeStdout {
 
   /**
    * @param fail called with a description of the problem and the offending
-   * line.
-   * The description is a phrase that can follow the node's name in a sentence.
+   * line. The description is a phrase that can follow the node's name in a
+   * sentence.
    * @param now returns the current time in ms
    */
   constructor(

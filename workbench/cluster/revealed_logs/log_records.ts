@@ -20,7 +20,9 @@ import {
 /** The length at which an entry's text is truncated, in characters. */
 export const MAX_ENTRY_TEXT = 200;
 
-/** An entry of a node's log. Two entries are equal if their term and text are. */
+/**
+ * An entry of a node's log. Two entries are equal if their term and text are.
+ */
 export interface LogEntry {
   readonly term?: number;
   /** An abbreviation of a few characters, such as `3→4`. */

@@ -167,7 +167,8 @@ export async function simulateLoaded(
 
 /**
  * Runs the simulated cluster and checks its invariants. The result does not
- * refer to the nodes, so their memory can be freed while the history is checked.
+ * refer to the nodes, so their memory can be freed while the history is
+ * checked.
  */
 async function runCluster(
   workload: Workload,

@@ -15,7 +15,9 @@ export const SECOND = 1e9;
 
 export const CLOCK = { REALTIME: 0, MONOTONIC: 1 } as const;
 
-/** The clocks that show the date: REALTIME and its COARSE, ALARM and TAI forms. */
+/**
+ * The clocks that show the date: REALTIME and its COARSE, ALARM and TAI forms.
+ */
 const WALL_CLOCKS: ReadonlySet<number> = new Set([0, 5, 8, 11]);
 
 /** The date at the start of a run, in seconds since 1970. */

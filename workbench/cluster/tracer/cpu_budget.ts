@@ -1,7 +1,7 @@
 /**
  * Detects a busy loop that makes system calls now and then. Such a loop stops
- * too often for the limit on one stretch of computation, and too rarely to reach
- * the limit on calls in a reasonable time.
+ * too often for the limit on one stretch of computation, and too rarely to
+ * reach the limit on calls in a reasonable time.
  *
  * @module
  */

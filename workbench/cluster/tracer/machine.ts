@@ -36,14 +36,18 @@ import { type Process, type Thread, type Wait } from "./thread.ts";
  * briefly, and hides small variations in the number of clock reads.
  */
 const TIMER_GRID = MILLISECOND;
-/** A timer that is this close may fire within the step that handles an input. */
+/**
+ * A timer that is this close may fire within the step that handles an input.
+ */
 const NEAR_TIMER = 100 * MICROSECOND;
 const NEAR_TIMERS_PER_INPUT = 4;
 /** The number of calls that a thread may make before another thread can run. */
 const CALLS_PER_SLICE = 200;
 /** The number of calls in one step at which the node counts as spinning. */
 const MAX_CALLS_PER_STEP = 500_000;
-/** The time that clock reads may take in one step before it counts as spinning. */
+/**
+ * The time that clock reads may take in one step before it counts as spinning.
+ */
 const MAX_STEP_DURATION = SECOND;
 
 export interface MachineOptions extends Pick<System, "output" | "folders"> {
@@ -206,7 +210,9 @@ export class Machine implements System {
     return Infinity;
   }
 
-  /** Gives one thread a time slice. Returns false if every thread is waiting. */
+  /**
+   * Gives one thread a time slice. Returns false if every thread is waiting.
+   */
   #runOneThread(): boolean {
     try {
       this.timers.expire(this.clock.now);

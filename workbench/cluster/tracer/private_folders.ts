@@ -14,7 +14,9 @@ import { decodePath } from "./linux/path_bytes.ts";
 const SHARED_FOLDERS = ["/tmp", "/var/tmp", "/dev/shm"];
 
 export class PrivateFolders {
-  /** The run's `TMPDIR`, which also holds the files that it creates in `/tmp`. */
+  /**
+   * The run's `TMPDIR`, which also holds the files that it creates in `/tmp`.
+   */
   readonly temporary: string;
   /** The root, with one character for each byte, like the paths of calls. */
   readonly #root: string;

@@ -25,7 +25,9 @@ import { Process, Thread } from "./thread.ts";
 const FIRST_VIRTUAL_TID = 1 << 30;
 /** The interval at which the outcome of an exec is polled, in microseconds. */
 const EXEC_POLL_INTERVAL = 200;
-/** The number of signals between two calls at which a thread counts as stuck. */
+/**
+ * The number of signals between two calls at which a thread counts as stuck.
+ */
 const MAX_SIGNALS_IN_A_ROW = 100_000;
 
 /** Indices into `siginfo_t`, as an array of 32-bit integers. */

@@ -1,7 +1,8 @@
 /**
  * Decides when a thread is descheduled for a while, as a real kernel would do.
  * Computation takes no virtual time, so without stalls each request would
- * finish before the next one arrived, and races between threads would be hidden.
+ * finish before the next one arrived, and races between threads would be
+ * hidden.
  *
  * @module
  */
@@ -19,7 +20,10 @@ const MAX_SHARE = 0.2;
 
 export class Stalls {
   readonly #probability: number;
-  /** The time before which no stall begins, so that stalls cannot overload a node. */
+  /**
+   * The time before which no stall begins, so that stalls cannot overload a
+   * node.
+   */
   #quietUntil = 0;
 
   constructor(random: Random) {

@@ -125,7 +125,9 @@ export class Thread extends Tracee {
     this.wait = { until: 0, expire: () => this.finish(result) };
   }
 
-  /** Writes bytes to the unused part of the stack, and returns their address. */
+  /**
+   * Writes bytes to the unused part of the stack, and returns their address.
+   */
   push(bytes: Uint8Array<ArrayBuffer>): number {
     const address = this.stackPointer - RED_ZONE - bytes.length;
     this.memory.write(address, bytes);

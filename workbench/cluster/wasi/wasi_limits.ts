@@ -43,7 +43,9 @@ const SYMPTOMS: readonly (readonly [message: RegExp, cause: string])[] = [
   ],
 ];
 
-/** Matches the first line of a panic in Go or Rust, or of an error from `main`. */
+/**
+ * Matches the first line of a panic in Go or Rust, or of an error from `main`.
+ */
 const CRASH = /^(?:panic:|fatal error:|Error:|thread .* panicked at)/;
 
 /**

@@ -1,5 +1,6 @@
 /**
- * The start screen, which shows a live cluster and invites the user to break it.
+ * The start screen, which shows a live cluster and invites the user to break
+ * it.
  *
  * @module
  */

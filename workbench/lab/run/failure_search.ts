@@ -117,8 +117,8 @@ export class FailureSearch {
   /**
    * Shrinks a failing run.
    *
-   * @returns the smallest failing run, or `undefined` if the run is not invalid or
-   * shrinking is interrupted
+   * @returns the smallest failing run, or `undefined` if the run is not invalid
+   * or shrinking is interrupted
    */
   async shrink(
     source: ProgramSource,

@@ -28,7 +28,8 @@ export interface Offer {
 const [JUMP, DELAY] = [1000, 500];
 
 /**
- * Returns the actions available for a target at a given time. The first action is the default, which a click performs.
+ * Returns the actions available for a target at a given time. The first action
+ * is the default, which a click performs.
  */
 export function availableActions(
   run: RunDocument,

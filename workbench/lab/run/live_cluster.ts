@@ -1,5 +1,6 @@
 /**
- * The small cluster on the start screen. It runs a lesson's broadcast program indefinitely on the simulated network and clock.
+ * The small cluster on the start screen. It runs a lesson's broadcast program
+ * indefinitely on the simulated network and clock.
  *
  * @module
  */

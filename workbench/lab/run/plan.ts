@@ -111,7 +111,9 @@ export const planForClaim = (
 });
 
 /**
- * Returns a copy of the plan with some flags overridden. `flags` maps flag names, without dashes, to values. An empty value, or "false" for a switch, clears the flag.
+ * Returns a copy of the plan with some flags overridden. `flags` maps flag
+ * names, without dashes, to values. An empty value, or "false" for a switch,
+ * clears the flag.
  *
  * @throws {UsageError} if a flag or value is invalid
  */

@@ -31,7 +31,8 @@ export function opensAt(run: RunDocument): number {
 }
 
 /**
- * Returns the first whole microsecond after `time`, in ms. A fault injected then cannot change the events that the user has already seen.
+ * Returns the first whole microsecond after `time`, in ms. A fault injected
+ * then cannot change the events that the user has already seen.
  */
 export const justAfter = (time: number): number =>
   (Math.floor(time * 1000) + 1) / 1000;

@@ -6,8 +6,8 @@
 
 /**
  * Replaces each import of the node library with an import of `glomers`, which
- * the lab and the command line resolve wherever the program is stored.
- * Deno resolves `glomers` through the project's `deno.json`, so `--no-config` is
+ * the lab and the command line resolve wherever the program is stored. Deno
+ * resolves `glomers` through the project's `deno.json`, so `--no-config` is
  * removed from the shebang line.
  */
 export const withPortableImports = (text: string): string =>

@@ -1,5 +1,6 @@
 /**
- * Adjusts a run's settings when the user selects another program, workload, challenge or fault, so that the combination still makes sense.
+ * Adjusts a run's settings when the user selects another program, workload,
+ * challenge or fault, so that the combination still makes sense.
  *
  * @module
  */

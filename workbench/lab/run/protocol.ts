@@ -1,5 +1,6 @@
 /**
- * The messages between the page and its workers. The page requests one run at a time, and the worker reports its progress and then the outcome.
+ * The messages between the page and its workers. The page requests one run at a
+ * time, and the worker reports its progress and then the outcome.
  *
  * @module
  */
@@ -130,7 +131,8 @@ export type Answer =
    */
   | { readonly id: number; readonly kind: "checking"; readonly time: number }
   /**
-   * A message is about to be delivered to a node. See {@linkcode Job.reportDeliveriesFrom}.
+   * A message is about to be delivered to a node. See
+   * {@linkcode Job.reportDeliveriesFrom}.
    */
   | {
     readonly id: number;

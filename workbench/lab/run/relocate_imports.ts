@@ -1,5 +1,6 @@
 /**
- * Rewrites a module's relative imports so that they still resolve after the module is moved.
+ * Rewrites a module's relative imports so that they still resolve after the
+ * module is moved.
  *
  * @module
  */

@@ -19,8 +19,8 @@ export interface SearchOptions {
   /** Whether to stop starting new runs once a run has been found invalid. */
   readonly stopsAtFirst: boolean;
   /**
-   * Whether the fuzzer chooses the settings and faults of each run. Such a search
-   * always stops at the first failure. @default false
+   * Whether the fuzzer chooses the settings and faults of each run. Such a
+   * search always stops at the first failure. @default false
    */
   readonly isFuzzing?: boolean;
 }
@@ -105,7 +105,8 @@ export class Search {
   /** Records a run that the fuzzer has chosen. */
   addFuzzed(run: SimulatedRun, verdict: Verdict): void {
     const at = this.#fuzzedRuns.push(run) - 1;
-    // Heavy faults make many runs inconclusive, which is not the program's fault.
+    // Heavy faults make many runs inconclusive, which is not the program's
+    // fault.
     if (verdict.valid !== "unknown") return this.end(at, verdict);
     this.verdicts[at] = verdict;
     this.unknown++;

@@ -1,5 +1,6 @@
 /**
- * Repeats a run over a range of values for one setting and measures messages per operation and latency.
+ * Repeats a run over a range of values for one setting and measures messages
+ * per operation and latency.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * Builds the lab's HTML page, which embeds the worker's code, the programs and the lessons.
+ * Builds the lab's HTML page, which embeds the worker's code, the programs and
+ * the lessons.
  *
  * @module
  */

@@ -32,7 +32,9 @@ export function lessonHtml(markdown: string): string {
   );
 }
 
-/** Turns links to the "Command line" section into links that control the lab. */
+/**
+ * Turns links to the "Command line" section into links that control the lab.
+ */
 const withRunLinks = (html: string): string =>
   html.replaceAll('href="#run-', 'href="#claim=').replaceAll(
     /href="#command-line"(?=><code>--(.*?)<\/code>)/gs,

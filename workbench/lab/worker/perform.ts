@@ -1,5 +1,6 @@
 /**
- * Performs one job for the page: loads the program, runs it in virtual time and returns the outcome.
+ * Performs one job for the page: loads the program, runs it in virtual time and
+ * returns the outcome.
  *
  * @module
  */

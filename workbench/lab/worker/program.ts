@@ -102,7 +102,10 @@ async function define(file: string, code: string): Promise<ModuleFunction> {
   }
 }
 
-/** Replaces the blob URLs in a stack trace with the paths of the program's files. */
+/**
+ * Replaces the blob URLs in a stack trace with the paths of the program's
+ * files.
+ */
 export const withProgramPaths = (stack: string): string =>
   stack.replaceAll(
     /blob:[^\s()]*?(?=:\d+:\d+)/g,

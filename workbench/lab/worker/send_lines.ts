@@ -42,7 +42,8 @@ export class SendLines {
   onMessage({ type, packet }: JournalEvent): void {
     if (type !== "send" || isClient(packet.src)) return;
     // The library sends a reply after the handler has returned, so the stack no
-    // longer contains the program. The reply's type identifies its line instead.
+    // longer contains the program. The reply's type identifies its line
+    // instead.
     const line = isClient(packet.dest)
       ? this.#replyLines.get(packet.body.type)
       : callingLine(this.#main);

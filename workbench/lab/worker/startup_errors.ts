@@ -53,7 +53,9 @@ export class StartupErrors {
     throw error;
   }
 
-  /** Adds the program's line to a run's error, if the startup error caused it. */
+  /**
+   * Adds the program's line to a run's error, if the startup error caused it.
+   */
   locate(error: unknown): unknown {
     const message = messageOf(error);
     const thrown = this.#thrown;

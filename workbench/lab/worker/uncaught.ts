@@ -8,7 +8,9 @@ import { eventLoopTurn } from "@glomers/cluster/simulation";
 /** The number of event loop turns within which a browser reports an error. */
 const REPORT_TURNS = 5;
 
-/** Waits until the browser has reported the errors that have occurred so far. */
+/**
+ * Waits until the browser has reported the errors that have occurred so far.
+ */
 export async function afterUncaughtReports(): Promise<void> {
   for (let turn = 0; turn < REPORT_TURNS; turn++) {
     await new Promise<void>(eventLoopTurn);

@@ -17,7 +17,9 @@ const WARM_UP = 5000;
 /** The time for which all nodes are connected between two partitions, in ms. */
 const RECONNECTION = 2000;
 
-/** The seed, which is fixed so that every check has the same kinds of request. */
+/**
+ * The seed, which is fixed so that every check has the same kinds of request.
+ */
 const SEED = "worst-case";
 
 /**
@@ -51,7 +53,9 @@ function isolateAll(nodeIds: readonly string[]): FaultStep[] {
   );
 }
 
-/** Isolates one node after another, so that any fixed leader is isolated once. */
+/**
+ * Isolates one node after another, so that any fixed leader is isolated once.
+ */
 function isolateInTurn(
   nodeIds: readonly string[],
   duration: number,

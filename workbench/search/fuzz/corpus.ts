@@ -1,7 +1,7 @@
 /**
  * Remembers a run for each behavior that the search has reached. A mutation
- * repeats such a run until a rare behavior has just occurred, aims a fault at the
- * node that showed it, and continues with different faults. Another kind of
+ * repeats such a run until a rare behavior has just occurred, aims a fault at
+ * the node that showed it, and continues with different faults. Another kind of
  * mutation keeps the settings and the fault plan, and changes the seed.
  *
  * @module
@@ -31,11 +31,15 @@ const TOURNAMENT_SIZE = 64;
  */
 export const MAX_BEHAVIORS = 200_000;
 
-/** The range of the number of requests before and after the point of mutation. */
+/**
+ * The range of the number of requests before and after the point of mutation.
+ */
 const MIN_REQUESTS = 64;
 const MAX_REQUESTS = 4096;
 
-/** The probability that a mutation changes the seed instead of the later faults. */
+/**
+ * The probability that a mutation changes the seed instead of the later faults.
+ */
 const RESEED_CHANCE = 0.5;
 
 /** Returns the number of requests that a run makes until a given time. */
@@ -66,7 +70,9 @@ export class Corpus {
     }
   }
 
-  /** Derives a run from an entry, or returns undefined if no entry is suitable. */
+  /**
+   * Derives a run from an entry, or returns undefined if no entry is suitable.
+   */
   mutate(
     { fixed }: SearchSpace,
     seed: string,
@@ -100,7 +106,9 @@ export class Corpus {
     };
   }
 
-  /** Chooses a rare behavior that can be reached within a number of requests. */
+  /**
+   * Chooses a rare behavior that can be reached within a number of requests.
+   */
   #chooseEntry(requests: number, random: Random): Entry | undefined {
     if (this.#entries.length === 0) return undefined;
     return Array.from(

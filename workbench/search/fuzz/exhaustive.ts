@@ -24,7 +24,9 @@ export interface ExhaustiveOptions {
   readonly workload: Workload;
   /** The bounds. Smaller numbers of requests are searched first. */
   readonly bounds: Bounds;
-  /** The time for which the cluster runs before a schedule begins, in seconds. */
+  /**
+   * The time for which the cluster runs before a schedule begins, in seconds.
+   */
   readonly warmUp: number;
   /** Whether to skip equivalent schedules. @default true */
   readonly isReduced?: boolean;
@@ -119,7 +121,8 @@ export class ExhaustiveSearch {
           if (isStopped()) return;
           tasks.push(...this.#record(job, verdict, level));
           yield [job, verdict];
-          // A run that killed its worker leaves the rest of its subtree unknown.
+          // A run that killed its worker leaves the rest of its subtree
+          // unknown.
           if (verdict.exploration === undefined) return;
         }
       }

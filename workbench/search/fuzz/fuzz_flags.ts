@@ -103,7 +103,9 @@ const settingFlags = {
   "p-crash": chosen(virtualTimeFlags["p-crash"]),
 } satisfies Flags;
 
-/** The flags of a search space, except those for the workload and the program. */
+/**
+ * The flags of a search space, except those for the workload and the program.
+ */
 export const searchSpaceFlags = {
   ...claimFlags,
   "vary": varyFlag,
@@ -157,7 +159,8 @@ export function searchSpaceOf(
 }
 
 /**
- * Parses the flags of a search space for a program that is given as source code.
+ * Parses the flags of a search space for a program that is given as source
+ * code.
  *
  * @throws {UsageError}
  */

@@ -42,9 +42,9 @@ const MIN_FEEDBACK_DELAY = 16;
 const MAX_FEEDBACK_DELAY = 2048;
 
 /**
- * Returns how many of its most recent predecessors a run ignores. These runs may
- * still be in progress. Because the number does not depend on their speed or on
- * the number of cores, a seed selects the same runs on every machine.
+ * Returns how many of its most recent predecessors a run ignores. These runs
+ * may still be in progress. Because the number does not depend on their speed
+ * or on the number of cores, a seed selects the same runs on every machine.
  */
 function feedbackDelay(number: number): number {
   return Math.min(
@@ -53,7 +53,9 @@ function feedbackDelay(number: number): number {
   );
 }
 
-/** Returns whether a verdict shows a bug, as opposed to a run that was too long. */
+/**
+ * Returns whether a verdict shows a bug, as opposed to a run that was too long.
+ */
 export const isFailure = ({ valid, wasTooLong }: Verdict): boolean =>
   valid === false && !wasTooLong;
 

@@ -31,7 +31,9 @@ const TRACED_BUDGET = 30_000;
 /** The cost of starting a run, in messages. */
 const RUN_COST = 100;
 
-/** The number of seeds with which the first stage tries each reduced setting. */
+/**
+ * The number of seeds with which the first stage tries each reduced setting.
+ */
 const ATTEMPTS = 8;
 
 /** The fractions to which a run is cut short, from the shortest. */
@@ -128,7 +130,9 @@ class Stage implements Seeds {
 export const operationsIn = ({ mainOperations, operations }: Verdict): number =>
   mainOperations > 0 ? mainOperations : operations;
 
-/** Returns a run whose fault script has the steps that the adversary injected. */
+/**
+ * Returns a run whose fault script has the steps that the adversary injected.
+ */
 export function withScript({ run, verdict }: FailingRun): SimulatedRun {
   return {
     ...run,

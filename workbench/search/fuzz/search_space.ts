@@ -39,13 +39,17 @@ export interface SearchSpace {
   readonly maxRequests: number;
 }
 
-/** The largest number of requests in a run, unless the workload has its own limit. */
+/**
+ * The largest number of requests in a run, unless the workload has its own
+ * limit.
+ */
 const MAX_REQUESTS = 8192;
 
 /**
  * Returns the search space in which the fuzzer chooses every setting.
  *
- * @param fixedWorkloadFlags the workload flags that keep their values, in camel case
+ * @param fixedWorkloadFlags the workload flags that keep their values, in camel
+ * case
  */
 export function defaultSearchSpace(
   base: SimulatedRun,

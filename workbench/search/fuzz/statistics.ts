@@ -25,7 +25,9 @@ export interface Totals {
   runs: number;
   /** The number of runs with a valid verdict. */
   validRuns: number;
-  /** The number of runs that checked `--recovers-within` or `--availability`. */
+  /**
+   * The number of runs that checked `--recovers-within` or `--availability`.
+   */
   livenessRuns: number;
   operations: number;
   messages: number;
@@ -56,7 +58,8 @@ export class Statistics {
   readonly #behaviors = new Set<number>();
   /**
    * The notes of the first run that requested a membership change. The list is
-   * emptied once such a run has no notes, because its requests then had an effect.
+   * emptied once such a run has no notes, because its requests then had an
+   * effect.
    */
   #membershipNotes: readonly string[] | undefined;
 

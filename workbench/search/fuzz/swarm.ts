@@ -24,15 +24,21 @@ function weighted(weights: Readonly<Record<number, number>>): number[] {
     .flatMap(([value, weight]) => Array<number>(weight).fill(Number(value)));
 }
 
-/** The sizes of the cluster. Most bugs appear with three nodes, at a low cost. */
+/**
+ * The sizes of the cluster. Most bugs appear with three nodes, at a low cost.
+ */
 const NODE_COUNTS = weighted({ 1: 2, 2: 3, 3: 12, 4: 2, 5: 4, 7: 1 });
 const CLIENTS_PER_NODE = weighted({ 1: 2, 2: 3, 4: 1, 8: 1 });
 
 /** The number of requests in a run of the smallest size. */
 const SMALLEST_RUN = 32;
-/** The largest number of requests for executables, which run much more slowly. */
+/**
+ * The largest number of requests for executables, which run much more slowly.
+ */
 const MAX_TRACED_REQUESTS = 1024;
-/** The largest number of kills for executables, each of which starts a process. */
+/**
+ * The largest number of kills for executables, each of which starts a process.
+ */
 const MAX_TRACED_KILLS = 8;
 
 /** The number of runs after which the smallest size becomes less frequent. */
@@ -50,19 +56,26 @@ const DISK_LATENCY_RANGE = 300;
 /** The minimum length of a run, as a multiple of its mean latency. */
 const MIN_LATENCIES_PER_RUN = 15;
 
-/** The share of runs that check recovery and availability, if the node claims them. */
+/**
+ * The share of runs that check recovery and availability, if the node claims
+ * them.
+ */
 const LIVENESS_SHARE = 0.1;
 /** The highest mean latency in those runs, in ms. */
 const MAX_LIVENESS_LATENCY = 20;
-/** The highest request rate in those runs, whose load continues past the deadline. */
+/**
+ * The highest request rate in those runs, whose load continues past the
+ * deadline.
+ */
 const MAX_LIVENESS_RATE = 30;
 
 /** Rounds a setting to two digits, so that the replay command is readable. */
 const rounded = (value: number): number => Number(value.toPrecision(2));
 
 /**
- * Returns how often the size of a run is doubled. The sequence 0, 1, 0, 2, 0, 1,
- * 0, 3, … starts with small runs and spends about the same time on each size.
+ * Returns how often the size of a run is doubled. The sequence 0, 1, 0, 2, 0,
+ * 1, 0, 3, … starts with small runs and spends about the same time on each
+ * size.
  */
 function doublingsOf(number: number, max: number, random: Random): number {
   const trailingZeros = 31 - Math.clz32(number & -number);
@@ -202,8 +215,8 @@ class RunDraw {
     const { random } = this;
     const { pLoss, clockSkew, pDuplicate, pCorrupt, wipe } = this.#base;
     return {
-      // Loss and clock skew never end, so a run with them has no last fault from
-      // which to measure recovery.
+      // Loss and clock skew never end, so a run with them has no last fault
+      // from which to measure recovery.
       pLoss: checksLiveness ? 0 : drawUpTo(pLoss, random),
       clockSkew: checksLiveness ? 0 : drawUpTo(clockSkew, random),
       pDuplicate: drawUpTo(pDuplicate, random),
@@ -269,7 +282,8 @@ export function drawJob(
     faultScript: { file: "", steps: [] },
   };
   const mayDelay = !fixed.includes("latency") && !checksLiveness;
-  // The adversary may use the part of each claim that random faults leave unused.
+  // The adversary may use the part of each claim that random faults leave
+  // unused.
   const maxShares = {
     drop: base.pLoss - run.pLoss,
     duplicate: base.pDuplicate - run.pDuplicate,

@@ -6,7 +6,9 @@
 import { type Flag, list, UsageError } from "@glomers/flags";
 import { type Random } from "@glomers/cluster";
 
-/** An option of the node, without its dashes, and the values that it may take. */
+/**
+ * An option of the node, without its dashes, and the values that it may take.
+ */
 export type Variation =
   & { readonly name: string }
   & (
@@ -95,8 +97,8 @@ export function drawArguments(variation: Variation, random: Random): string[] {
 }
 
 /**
- * Draws a number such that each order of magnitude in the range is about equally
- * likely. The number is an integer if both ends are.
+ * Draws a number such that each order of magnitude in the range is about
+ * equally likely. The number is an integer if both ends are.
  */
 function drawFromRange(min: number, max: number, random: Random): number {
   if (random.chance(END_CHANCE)) return random.pick([min, max]);

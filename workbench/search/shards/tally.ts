@@ -82,7 +82,9 @@ export interface TallyFile {
    * field is omitted if there were none.
    */
   readonly unreproduced?: number;
-  /** Where the shard ran. Files from earlier releases do not have this field. */
+  /**
+   * Where the shard ran. Files from earlier releases do not have this field.
+   */
   readonly origin?: Origin;
 }
 

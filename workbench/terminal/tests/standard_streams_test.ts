@@ -14,7 +14,10 @@ const pathOf = (file: string): string =>
 const HOSTILE = "\x1b]0;title\x07\x9b2J\u202e\n::stop-commands::a\n" +
   " ::warning::b\r::notice::c ##[error]d";
 
-/** A node program that prints hostile text in every way it can, and replies with it. */
+/**
+ * A node program that prints hostile text in every way it can, and replies with
+ * it.
+ */
 const HOSTILE_PROGRAM = `
 import process from "node:process";
 import { run } from ${JSON.stringify(pathOf("lib/maelstrom.ts"))};
@@ -33,7 +36,10 @@ if (import.meta.main) await run(program);`;
 
 const ECHO = "-w echo --node-count 1 --rate 20 --no-report";
 
-/** Runs a shell script as in GitHub Actions, with `glomers` and `challenges` defined. */
+/**
+ * Runs a shell script as in GitHub Actions, with `glomers` and `challenges`
+ * defined.
+ */
 async function shell(desk: CheckFolder, script: string) {
   const functions = `
     glomers() { "$DENO" run -A --quiet "$GLOMERS" "$@"; }

@@ -18,6 +18,9 @@ export interface Playhead {
    * reaching the end, playback restarts from this position.
    */
   opened(time: number): void;
-  /** Calls `listener` whenever the playhead moves. Returns a function that unsubscribes. */
+  /**
+   * Calls `listener` whenever the playhead moves. Returns a function that
+   * unsubscribes.
+   */
   watch(listener: () => void): () => void;
 }

@@ -1,5 +1,6 @@
 /**
- * The uPlot setup that all charts of a report share: life cycle, theme and axes.
+ * The uPlot setup that all charts of a report share: life cycle, theme and
+ * axes.
  *
  * @module
  */

@@ -11,7 +11,9 @@ import { type Actions } from "./actions.ts";
 /** The maximum number of operations that get a link. */
 const MAX_LINKS = 24;
 
-/** Returns the paragraphs of the description that do not repeat the headline. */
+/**
+ * Returns the paragraphs of the description that do not repeat the headline.
+ */
 function paragraphsOf({ details, headline }: Finding): string[] {
   const title = plain(headline);
   return details.filter((text) => text !== title && text !== `${title}.`);

@@ -1,6 +1,6 @@
 /**
- * The timeline of a finding. Clicking a step moves the playhead, and the step at
- * the playhead is highlighted.
+ * The timeline of a finding. Clicking a step moves the playhead, and the step
+ * at the playhead is highlighted.
  *
  * @module
  */

@@ -67,7 +67,9 @@ export function verdictLabel(valid: Validity): string {
   return valid === false ? "Failed" : "Unknown";
 }
 
-/** Returns the verdict that appears above the cluster: `Failed: 15 values lost`. */
+/**
+ * Returns the verdict that appears above the cluster: `Failed: 15 values lost`.
+ */
 export function verdictOf(run: RunDocument): string {
   const { valid, findings, forgiven } = run;
   const verdict = verdictLabel(valid);

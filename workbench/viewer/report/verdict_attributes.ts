@@ -14,7 +14,9 @@ function verdictName(valid: Validity): VerdictName {
   return valid ? "valid" : "invalid";
 }
 
-/** Returns the verdict, the types of the findings and the number of lost values. */
+/**
+ * Returns the verdict, the types of the findings and the number of lost values.
+ */
 export function verdictAttributes(run: RunDocument): Record<string, string> {
   const types = new Set(run.findings.map(({ type }) => type));
   return {

@@ -32,7 +32,9 @@ function countFor(from: number, to: number, maxIntervals: number): number {
   return isTooDense ? maxIntervals / MAX_ROUNDING : maxIntervals;
 }
 
-/** Returns round numbers that divide a range into at most `maxIntervals` steps. */
+/**
+ * Returns round numbers that divide a range into at most `maxIntervals` steps.
+ */
 export function ticks(
   from: number,
   to: number,

@@ -48,7 +48,8 @@ function* compare(workspace: Workspace): Generator<Row> {
 
   // Porcupine's memory grows with the square of the operations per key, and a
   // million operations on ten keys would need about 10 GB. Both large histories
-  // are therefore compared with its cost on many keys, which is its better case.
+  // are therefore compared with its cost on many keys, which is its better
+  // case.
   const spread = workspace.write(history(LARGE, MANY_KEYS));
   const theirs = measure({ argv: [porcupine, spread.path] });
   yield ratio("seconds", {

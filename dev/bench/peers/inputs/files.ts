@@ -10,7 +10,9 @@ import { type Op } from "@glomers/checkers/history";
 /** The number of characters that are collected for one write. */
 const CHUNK_LENGTH = 1 << 20;
 
-/** Converts a value to EDN as Jepsen would record it, with strings as keywords. */
+/**
+ * Converts a value to EDN as Jepsen would record it, with strings as keywords.
+ */
 function ednValue(value: unknown): EDNVal {
   if (Array.isArray(value)) return value.map(ednValue);
   if (typeof value === "string") return { key: value };

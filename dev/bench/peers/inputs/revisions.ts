@@ -12,7 +12,9 @@ import { type Input, type Shape } from "./histories.ts";
 
 const KEYS = Array.from({ length: 10 }, (_, i) => `key${i}`);
 
-/** Simulates a store that receives 45% puts, 15% deletes and 40% range reads. */
+/**
+ * Simulates a store that receives 45% puts, 15% deletes and 40% range reads.
+ */
 function store(random: Random): Requests {
   const values = new Map<string, number>();
   let revision = 1;

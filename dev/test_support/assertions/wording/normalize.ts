@@ -22,7 +22,9 @@ const SOURCE_POSITION = /(?<=\.[jt]sx?):\d+:\d+/g;
 const PORT = /\b(localhost|127\.0\.0\.1|0\.0\.0\.0):\d+/g;
 const TIMESTAMP = /\b\d{4}-?\d\d-?\d\dT\d\d[:-]?\d\d[:-]?\d\d(?:[.-]\d+)?Z?/g;
 
-/** Returns a pattern for the files and folders directly in the temporary folder. */
+/**
+ * Returns a pattern for the files and folders directly in the temporary folder.
+ */
 function temporaryPaths(): RegExp {
   const { state } = Deno.permissions.querySync({ name: "env" });
   const configured = state === "granted" ? Deno.env.get("TMPDIR") : undefined;

@@ -6,8 +6,8 @@
 import { formatEntries, parseEntries } from "./snapshot_file.ts";
 
 /**
- * Removes the entries of a snapshot file that are not in use, and the file itself
- * if no entry is left.
+ * Removes the entries of a snapshot file that are not in use, and the file
+ * itself if no entry is left.
  */
 export function pruneSnapshotFile(
   file: URL,

@@ -1,5 +1,6 @@
 /**
- * Arbitrary histories and styles for fast-check, and the verdicts on their files.
+ * Arbitrary histories and styles for fast-check, and the verdicts on their
+ * files.
  *
  * @module
  */
@@ -31,8 +32,8 @@ const MAX_LENGTH = 12;
 const MAX_SEED = 1_000_000;
 
 /**
- * Returns the parameters of a property. Each name has its own fixed seed, so that
- * the few cases of each model together cover many styles.
+ * Returns the parameters of a property. Each name has its own fixed seed, so
+ * that the few cases of each model together cover many styles.
  */
 export function runs(
   name: string,
@@ -75,9 +76,9 @@ export const anyRecordStyle: fc.Arbitrary<RecordStyle> = chosen(RECORD_CHOICES);
 export const anyFileStyle: fc.Arbitrary<FileStyle> = chosen(FILE_CHOICES);
 
 /**
- * The styles that must be read without help. The others can be ambiguous, because
- * they wrap results in rows or records, give counts, or report a failure without
- * saying whether it was definite.
+ * The styles that must be read without help. The others can be ambiguous,
+ * because they wrap results in rows or records, give counts, or report a
+ * failure without saying whether it was definite.
  */
 export const ordinaryRecordStyle: fc.Arbitrary<RecordStyle> = chosen(
   {
@@ -110,7 +111,9 @@ export interface Verdict {
   readonly valid: Validity | "refused";
   /** The entries for `map` that a refusal suggests. */
   readonly suggestions: readonly string[];
-  /** The checker's reason and the file, for the message of a failed assertion. */
+  /**
+   * The checker's reason and the file, for the message of a failed assertion.
+   */
   readonly report: string;
 }
 

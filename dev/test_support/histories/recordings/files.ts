@@ -80,7 +80,9 @@ function toCell(value: unknown): string {
   return /[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
-/** Returns the steps of a transaction, or only its writes if it has no result. */
+/**
+ * Returns the steps of a transaction, or only its writes if it has no result.
+ */
 function stepsOf({ argument, result }: Operation): MicroOperation[] {
   return result as MicroOperation[] | undefined ??
     (argument as MicroOperation[]).filter(([f]) => f === "w");

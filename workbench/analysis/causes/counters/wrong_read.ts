@@ -25,7 +25,9 @@ export interface WrongRead {
   readonly end: number;
   /** The adds that began before the read completed and did not fail. */
   readonly adds: readonly Add[];
-  /** Returns whether the result plus a correction would have been acceptable. */
+  /**
+   * Returns whether the result plus a correction would have been acceptable.
+   */
   readonly isFixedBy: (correction: number) => boolean;
 }
 

@@ -221,7 +221,9 @@ function pollsStop(
   };
 }
 
-/** Returns whether a result such as `[["poll", {key: records}]]` has a record. */
+/**
+ * Returns whether a result such as `[["poll", {key: records}]]` has a record.
+ */
 function hasRecords(result: unknown): boolean {
   if (!Array.isArray(result)) return true;
   return result.some((step) => Object.values(step[1] ?? {}).flat().length > 0);

@@ -31,7 +31,9 @@ export function sendOf(operation: Operation): Send[] {
   }];
 }
 
-/** Returns the micro-operation in a value such as `[["send", key, message]]`. */
+/**
+ * Returns the micro-operation in a value such as `[["send", key, message]]`.
+ */
 function firstStep(value: unknown): readonly unknown[] {
   return Array.isArray(value) && Array.isArray(value[0]) ? value[0] : [];
 }

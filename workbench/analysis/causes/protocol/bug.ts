@@ -65,7 +65,9 @@ export const nameOf = (id: string): string => isClient(id) ? "its client" : id;
 export const times = (count: number): string =>
   count === 1 ? "once" : `${count} times`;
 
-/** Describes a reply by its type or, if it is an error, by its code and text. */
+/**
+ * Describes a reply by its type or, if it is an error, by its code and text.
+ */
 export function describeReply(reply: Message): string {
   const { code, text } = reply.body;
   if (reply.type !== "error") return typeOf(reply);

@@ -217,7 +217,9 @@ function rootOfError(
   return preferredRoot(traffic, awaited, reply.sent, depth) ?? own;
 }
 
-/** Checks whether an error reply repeats the code or the text of an earlier one. */
+/**
+ * Checks whether an error reply repeats the code or the text of an earlier one.
+ */
 function isPassedOn(earlier: Message, reply: Message): boolean {
   if (earlier.type !== "error") return false;
   const { code, text } = earlier.body;

@@ -23,7 +23,10 @@ import { type Traffic } from "./traffic.ts";
 
 /** The longest time that a process takes to print a stack trace, in ms. */
 const PRINTING_TIME = 500;
-/** The longest time between a delivery and an exception that it triggered, in ms. */
+/**
+ * The longest time between a delivery and an exception that it triggered, in
+ * ms.
+ */
 const TRIGGER_TIME = 25;
 /**
  * The fraction of an exception's occurrences that must directly follow one type
@@ -109,7 +112,9 @@ function stepsTo(failure: FailedRequest): Step[] {
   return inOrder(failureSteps(failure).toSpliced(1, 0, ...root));
 }
 
-/** Returns the unanswered requests after which their node logged an exception. */
+/**
+ * Returns the unanswered requests after which their node logged an exception.
+ */
 function silencedBy(
   { occurrences }: LoggedProblem,
   failures: readonly FailedRequest[],

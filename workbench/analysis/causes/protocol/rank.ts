@@ -128,7 +128,10 @@ function failuresOf(
   );
 }
 
-/** Checks whether a bug involves a finding's failed operations or its lost value. */
+/**
+ * Checks whether a bug involves a finding's failed operations or its lost
+ * value.
+ */
 function isRelevant(
   traffic: Traffic,
   bug: Bug,
@@ -159,7 +162,9 @@ function isRelevant(
   return hasValue || preventsReplication(traffic, bug);
 }
 
-/** Checks whether a run ended with most of its recent messages still in flight. */
+/**
+ * Checks whether a run ended with most of its recent messages still in flight.
+ */
 function endsInFlood({ journal: { messages } }: Traffic): boolean {
   const recent = messages.slice(-FLOOD_SAMPLE);
   const inFlight = recent.filter(({ fate }) => fate === "under way");

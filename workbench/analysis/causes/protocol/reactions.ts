@@ -34,7 +34,9 @@ export type Reactions = ReadonlyMap<Message, readonly Message[]>;
 
 const cache = new WeakMap<Traffic, Reactions>();
 
-/** Returns the requests that the recipient of a message sent in reaction to it. */
+/**
+ * Returns the requests that the recipient of a message sent in reaction to it.
+ */
 export function reactionsTo(
   traffic: Traffic,
   message: Message,
@@ -109,7 +111,10 @@ function findTriggers(
   return triggers;
 }
 
-/** Checks whether two messages have a field value in common, apart from the type. */
+/**
+ * Checks whether two messages have a field value in common, apart from the
+ * type.
+ */
 function sharesValue(origin: Message | undefined, request: Message): boolean {
   const { type: _, ...fields } = origin?.payload ?? {};
   const values = Object.values(request.payload);

@@ -69,7 +69,9 @@ function isHeldUp(traffic: Traffic, request: Message): boolean {
     [request, ...later].every((message) => traffic.isUnanswered(message));
 }
 
-/** Finds a cycle of waiting nodes that the recipient of a request belongs to. */
+/**
+ * Finds a cycle of waiting nodes that the recipient of a request belongs to.
+ */
 function findCycle(
   traffic: Traffic,
   { message, deadline }: Silence["root"],
@@ -105,7 +107,10 @@ function findCycle(
   return extend([], message);
 }
 
-/** Checks whether a node may be waiting because a request or its reply was dropped. */
+/**
+ * Checks whether a node may be waiting because a request or its reply was
+ * dropped.
+ */
 function lostExchange(
   traffic: Traffic,
   node: string,

@@ -72,7 +72,9 @@ function exchangesOf(journal: JournalView, node: string): Exchange[] {
   });
 }
 
-/** Yields the exchanges in which a model replies differently than the node did. */
+/**
+ * Yields the exchanges in which a model replies differently than the node did.
+ */
 function* mismatches(
   model: Model,
   exchanges: readonly Exchange[],

@@ -17,7 +17,9 @@ export interface BreakPoint {
   readonly steps: readonly Step[];
 }
 
-/** A condition that may distinguish the values that were lost from the others. */
+/**
+ * A condition that may distinguish the values that were lost from the others.
+ */
 export interface Pattern<Sample> {
   readonly matches: (sample: Sample) => boolean;
 }

@@ -203,7 +203,9 @@ const NUMERIC_KEY = /^-?\d+$/;
 const DATA_KEY = /\d/;
 const ANY_KEY = "*";
 
-/** Visits each scalar and numeric key of a payload, with the path of its field. */
+/**
+ * Visits each scalar and numeric key of a payload, with the path of its field.
+ */
 function visitScalars(
   { type, payload }: Message,
   visit: (value: ValueText, field: string) => void,

@@ -24,7 +24,10 @@ import { skipped } from "./skipped.ts";
 import { timelineOf } from "./timeline.ts";
 import { type Gap, gapsOf, type Trace, traceOf } from "./trace.ts";
 
-/** Adds the timeline of a lost value to its finding, and a cause if one is proven. */
+/**
+ * Adds the timeline of a lost value to its finding, and a cause if one is
+ * proven.
+ */
 export function explainLostValue(run: RunDocument, finding: Finding): Finding {
   const value = subjectOf(finding);
   const isLoss = finding.type === "lost" || finding.type === "missing";

@@ -159,7 +159,9 @@ function mistakeIn(run: RunDocument, routes: Graph): Mistake | undefined {
   };
 }
 
-/** Finds the first node that had the value and did not send it to a neighbor. */
+/**
+ * Finds the first node that had the value and did not send it to a neighbor.
+ */
 export function neighborOmitted(trace: Trace): BreakPoint | undefined {
   const { run, value, origin, source, messages } = trace;
   if (hasKills(run) || origin.type !== "ok") return undefined;

@@ -160,7 +160,9 @@ export function gossipsTotal(
 
 const bump = message("bump", { delta: integer }, {});
 
-/** Resends each add until it is acknowledged, and does not detect duplicates. */
+/**
+ * Resends each add until it is acknowledged, and does not detect duplicates.
+ */
 export const resendsAdds: Program = (node) => {
   let total = 0;
   const deliver = async (peer: string, delta: number): Promise<void> => {

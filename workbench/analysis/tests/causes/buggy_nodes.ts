@@ -112,7 +112,10 @@ export function counterInMemory(replicates: boolean): Program {
   };
 }
 
-/** Increments a key of lin-kv once, and returns its old value even if that fails. */
+/**
+ * Increments a key of lin-kv once, and returns its old value even if that
+ * fails.
+ */
 export async function tryToAdd(
   node: Node,
   key: string,
@@ -127,7 +130,10 @@ export async function tryToAdd(
   return old;
 }
 
-/** Increments a key of lin-kv with a read and a write, and returns its old value. */
+/**
+ * Increments a key of lin-kv with a read and a write, and returns its old
+ * value.
+ */
 export async function overwrite(
   node: Node,
   key: string,
@@ -234,7 +240,9 @@ export function localTransactions(bias: number = 0): Program {
   };
 }
 
-/** Sends each transaction twice to the first node, which may detect duplicates. */
+/**
+ * Sends each transaction twice to the first node, which may detect duplicates.
+ */
 export function asksTwice(detectsDuplicates: boolean): Program {
   return (node) => {
     const store = new Map<unknown, unknown>();

@@ -78,7 +78,9 @@ interface BatcherParts {
   readonly rounds?: number;
 }
 
-/** Returns a program that sends its clients' values to every peer in batches. */
+/**
+ * Returns a program that sends its clients' values to every peer in batches.
+ */
 export function batcher(parts: BatcherParts): Program {
   const {
     batch = (queue) => queue,

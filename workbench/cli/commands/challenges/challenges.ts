@@ -1,5 +1,6 @@
 /**
- * The challenge commands, which run fly.io's tests and print a table of verdicts.
+ * The challenge commands, which run fly.io's tests and print a table of
+ * verdicts.
  *
  * @module
  */

@@ -49,7 +49,9 @@ export interface WorkbenchRun {
 /** A history and its origin. */
 export interface Source {
   readonly contents: Contents;
-  /** The path as the user typed it, `stdin`, or a description of merged files. */
+  /**
+   * The path as the user typed it, `stdin`, or a description of merged files.
+   */
   readonly name: string;
   /** Runs a stage that interprets the records, and explains its refusal. */
   readonly explaining: Explainer;

@@ -26,8 +26,8 @@ import { StageProgress } from "./stage_progress.ts";
 import { formatFigures } from "./stage_text.ts";
 
 /**
- * The CPU time limit of a run, in seconds, in a stage without a large benchmark.
- * It bounds the wait for the diagnosis of a message storm.
+ * The CPU time limit of a run, in seconds, in a stage without a large
+ * benchmark. It bounds the wait for the diagnosis of a message storm.
  */
 const SMALL_RUN_TIMEOUT = 20;
 
@@ -74,7 +74,8 @@ async function runSeeds(
   const result = await checkStage(stage, {
     program,
     isExecutable: isExecutable || undefined,
-    // Once a seed has failed, a limit of the simulator must not hide the failure.
+    // Once a seed has failed, a limit of the simulator must not hide the
+    // failure.
     runner: { all: (jobs) => (hasFailed ? shrinkingRunner : pool).all(jobs) },
     stopAtFirstFailure: true,
     onProgress(state) {

@@ -14,7 +14,10 @@ import { type FailingRun } from "@glomers/search";
 /** The number of steps to print without `--verbose`. */
 const SHOWN_STEPS = 20;
 
-/** Returns one line for each step of a run's script, and one for its other faults. */
+/**
+ * Returns one line for each step of a run's script, and one for its other
+ * faults.
+ */
 export function formatFaults(
   { run, verdict }: FailingRun,
   isVerbose: boolean,

@@ -111,7 +111,9 @@ const boundFlags = {
   }),
 };
 
-/** The flags of the random search that have no meaning in an exhaustive search. */
+/**
+ * The flags of the random search that have no meaning in an exhaustive search.
+ */
 const RANDOM_ONLY_FLAGS = [
   "vary",
   "shard",
@@ -135,7 +137,10 @@ const modeFlag = {
   ),
 };
 
-/** The flags of `fuzz`, except those for the workload, the program and the output. */
+/**
+ * The flags of `fuzz`, except those for the workload, the program and the
+ * output.
+ */
 export const fuzzFlags = {
   ...limitFlags,
   ...searchSpaceFlags,

@@ -34,8 +34,8 @@ export interface Discovery {
 }
 
 /**
- * Replays a failure in a fresh worker, stores the run with its fault script, and
- * prints the findings and the command that replays the run.
+ * Replays a failure in a fresh worker, stores the run with its fault script,
+ * and prints the findings and the command that replays the run.
  */
 export async function reportFailure(
   context: SearchContext,

@@ -28,7 +28,9 @@ export class SearchProgress {
     return (performance.now() - this.#start) / 1000;
   }
 
-  /** Returns whether the run with a given number, from 1, is within the limits. */
+  /**
+   * Returns whether the run with a given number, from 1, is within the limits.
+   */
   readonly allows = (number: number): boolean =>
     number === 1 ||
     number <= this.limits.maxRuns && this.seconds < this.limits.duration;

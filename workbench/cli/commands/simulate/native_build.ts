@@ -62,7 +62,9 @@ export function nativeBuildOf(source: string): NativeBuild | undefined {
   return buildWith(...rustc, ...files);
 }
 
-/** Returns the build of a Cargo binary, or undefined if Cargo cannot read it. */
+/**
+ * Returns the build of a Cargo binary, or undefined if Cargo cannot read it.
+ */
 function cargoBuildOf(source: string, folder: string): NativeBuild | undefined {
   const selection = cargoBinaryArguments(source, process.env);
   const kindIndex = selection.findIndex((word) =>

@@ -60,7 +60,9 @@ Deno.test("build: the error for a Go module with several programs lists them", (
     );
   }));
 
-/** Returns a fake Cargo that can build a project but cannot list its binaries. */
+/**
+ * Returns a fake Cargo that can build a project but cannot list its binaries.
+ */
 const cargo = (script: string) =>
   compiler(`[ $1 = build ] || exit 1\n${script}`);
 

@@ -1,6 +1,7 @@
 /**
- * A simulated cluster that advances one step at a time. Messages between servers
- * wait until a step delivers them, and the clock moves only in a timer step.
+ * A simulated cluster that advances one step at a time. Messages between
+ * servers wait until a step delivers them, and the clock moves only in a timer
+ * step.
  *
  * @module
  */

@@ -4,10 +4,10 @@
  *
  * The search uses sleep sets (Godefroid, "Partial-Order Methods for the
  * Verification of Concurrent Systems", 1996). Two steps are independent if
- * either order leads to the same state. Once the search has tried a step in some
- * state, that step sleeps in the state's other branches until a step occurs on
- * which it depends. The search therefore completes only one of any set of
- * schedules that differ in the order of independent steps.
+ * either order leads to the same state. Once the search has tried a step in
+ * some state, that step sleeps in the state's other branches until a step
+ * occurs on which it depends. The search therefore completes only one of any
+ * set of schedules that differ in the order of independent steps.
  *
  * @module
  */
@@ -89,7 +89,9 @@ export class Explorer {
   readonly #branches: Branch[] = [];
   #sleeping: readonly Transition[];
   #ending: Ending = "complete";
-  /** The step in progress, and whether other steps were possible in its place. */
+  /**
+   * The step in progress, and whether other steps were possible in its place.
+   */
   #chosen:
     | { step: string; depth: number; hasAlternatives: boolean }
     | undefined;
@@ -187,7 +189,10 @@ export class Explorer {
     return steps;
   }
 
-  /** Lists one request for each node and type of operation that has an idle client. */
+  /**
+   * Lists one request for each node and type of operation that has an idle
+   * client.
+   */
   #requests({ busyClients }: ControlledCluster): ScheduleStep[] {
     const requests = new Map<string, ScheduleStep>();
     for (const [client, types] of this.exploration.operations.entries()) {

@@ -1,6 +1,6 @@
 /**
- * Drives a run through a schedule. Before the schedule begins and after it ends,
- * timers fire as usual and every message is delivered without delay.
+ * Drives a run through a schedule. Before the schedule begins and after it
+ * ends, timers fire as usual and every message is delivered without delay.
  *
  * @module
  */
@@ -102,7 +102,9 @@ export class ScheduleDriver {
     return report && { ...report, steps: this.#descriptions };
   }
 
-  /** Continues the run when no event is due. Returns false to advance the clock. */
+  /**
+   * Continues the run when no event is due. Returns false to advance the clock.
+   */
   #onIdle(cluster: ControlledCluster): boolean {
     const control = this.#control;
     if (this.#state !== "stepping") {
@@ -160,7 +162,9 @@ export class ScheduleDriver {
     this.#descriptions.push(cluster.describe(step, this.options.nodeIds));
   }
 
-  /** Adds the value of the request that has just been sent to its description. */
+  /**
+   * Adds the value of the request that has just been sent to its description.
+   */
   #describeArguments({ interpreter: { history } }: RunningParts): void {
     const { value } = history[this.#historyLength];
     if (value === undefined || value === null) return;

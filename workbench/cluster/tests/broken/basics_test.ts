@@ -1,6 +1,6 @@
 /**
- * Each broken node of the simple workloads produces the expected finding, and its
- * correct twin passes under the same faults.
+ * Each broken node of the simple workloads produces the expected finding, and
+ * its correct twin passes under the same faults.
  */
 import assert from "node:assert/strict";
 import { type Program } from "@glomers/maelstrom";
@@ -57,7 +57,9 @@ const expectedTypes: Readonly<Record<string, string>> = {
   "a counter only increases": "wrong",
 };
 
-/** The only cause that the checker may name for a node. The others have none. */
+/**
+ * The only cause that the checker may name for a node. The others have none.
+ */
 const trueCauses: Readonly<Partial<Record<string, string>>> = {
   "echo returns the previous payload": "other-payload",
   "duplicate values are stored twice": "applied-twice",

@@ -132,7 +132,7 @@ for (
   });
 }
 
-// -------------------------------------------------------------- beginners' bugs
+// ------------------------------------------------------------- beginners' bugs
 
 const beginnerBugs: Record<string, Program> = {
   "poll-ignores-offset": node((logs) => ({ read: (key) => logs.read(key, 0) })),

@@ -65,7 +65,9 @@ function onlySeed(seed: string): Seeds {
   };
 }
 
-/** Starts a busy loop that competes with the tracer and its nodes for a core. */
+/**
+ * Starts a busy loop that competes with the tracer and its nodes for a core.
+ */
 async function loadCore(): Promise<AsyncDisposable> {
   const { pinToCurrentCore } = await import(
     "../../tracer/linux/affinity.ts"

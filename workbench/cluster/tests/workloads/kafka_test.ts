@@ -154,7 +154,7 @@ Deno.test("kafka workload: the final phase is empty if nothing was sent", () => 
   assert.equal(spec().finalGenerator?.next(context(0)), undefined);
 });
 
-// ------------------------------------------------------------------- the client
+// ------------------------------------------------------------------ the client
 
 function run(program: Program, flags: string) {
   const args = `-w kafka --bin - --seed test --node-count 1 ${flags}`;

@@ -26,7 +26,9 @@ const FIONREAD = 0x541b;
 /** The size of `struct signalfd_siginfo`, and the offset of its sender. */
 const SIGNALFD_INFO = { SIZE: 128, PID: 12 } as const;
 const CLOSE_RANGE_CLOEXEC = 4;
-/** The number of bytes that a pipe accepts without blocking once it is ready. */
+/**
+ * The number of bytes that a pipe accepts without blocking once it is ready.
+ */
 const PIPE_BUF = 4096;
 /** The kernel's limit on the number of buffers in one call. */
 const IOV_MAX = 1024;
@@ -132,7 +134,9 @@ function blockOnFile(
   });
 }
 
-/** Performs a call that cannot block, and notifies others if it has an effect. */
+/**
+ * Performs a call that cannot block, and notifies others if it has an effect.
+ */
 function performNow(thread: Thread, system: System): void {
   const result = thread.perform(thread.call);
   if (result !== -ERRNO.AGAIN) system.ioEvents++;
@@ -148,7 +152,9 @@ function performNow(thread: Thread, system: System): void {
   thread.finish(result);
 }
 
-/** Executes a call once its descriptor is ready, unless the call cannot block. */
+/**
+ * Executes a call once its descriptor is ready, unless the call cannot block.
+ */
 function passWhenReady(
   thread: Thread,
   system: System,

@@ -141,7 +141,8 @@ export const pollCalls: Handlers = {
   },
   select: (thread, system) => select(thread, system, MICROSECOND),
   pselect6(thread, system) {
-    // The last argument points to a structure that begins with the mask's address.
+    // The last argument points to a structure that begins with the mask's
+    // address.
     const pair = thread.argument(5);
     const mask = pair === 0 ? 0 : thread.memory.peek(pair, 8).word(0);
     select(thread, system, 1, mask);

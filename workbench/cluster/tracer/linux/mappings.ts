@@ -16,7 +16,9 @@ export interface SharedLocation {
 /** Matches a shared mapping: its range, its offset, its file and its path. */
 const SHARED_MAPPING = /^(\w+)-(\w+) ...s (\w+) (\S+ \d+)(.*)$/gm;
 
-/** Returns the location of an address, or undefined if its memory is private. */
+/**
+ * Returns the location of an address, or undefined if its memory is private.
+ */
 export function sharedLocationOf(
   tid: number,
   address: number,

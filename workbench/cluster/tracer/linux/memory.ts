@@ -18,7 +18,9 @@ const stringBuffer = new Block(PATH_MAX);
 /** The size of a first read, which suffices for most strings. */
 const SHORT_STRING = 256;
 
-/** The address space of a process. It becomes invalid when the process execs. */
+/**
+ * The address space of a process. It becomes invalid when the process execs.
+ */
 export class Memory {
   readonly #fd: number;
 

@@ -172,7 +172,9 @@ export const ERRNO = {
   RESTARTSYS: 512,
 } as const;
 
-/** Returns the name of a system call if it is listed, and otherwise its number. */
+/**
+ * Returns the name of a system call if it is listed, and otherwise its number.
+ */
 export function syscallName(number: number): string {
   const found = Object.entries(SYS).find(([, listed]) => listed === number);
   return found?.[0] ?? `number ${number}`;

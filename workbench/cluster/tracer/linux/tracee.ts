@@ -95,7 +95,9 @@ export class Tracee {
     return eventMessage.word(0);
   }
 
-  /** Resumes the thread, optionally delivering a signal, until its next stop. */
+  /**
+   * Resumes the thread, optionally delivering a signal, until its next stop.
+   */
   resume(signal = 0): number {
     this.#request(PTRACE.CONT, signal === 0 ? 0n : BigInt(signal));
     return this.#wait();
@@ -205,7 +207,9 @@ export class Tracee {
     return result;
   }
 
-  /** Makes the thread repeat its syscall instruction, so that it traps again. */
+  /**
+   * Makes the thread repeat its syscall instruction, so that it traps again.
+   */
   #reenter(): void {
     const address = this.#registers.word(REG.RIP) - SYSCALL_INSTRUCTION.length;
     modified.bytes.set(this.#registers.bytes);

@@ -4,8 +4,9 @@
  *
  * Event loops read the monotonic clock many times for each message, and
  * stopping at each read would take most of a run's time. The rewritten
- * `clock_gettime` therefore reads that clock from a page that the tracer shares.
- * The other functions become ordinary system calls, which the tracer answers.
+ * `clock_gettime` therefore reads that clock from a page that the tracer
+ * shares. The other functions become ordinary system calls, which the tracer
+ * answers.
  *
  * @module
  */
@@ -22,10 +23,14 @@ export const CLOCK_PAGE = {
   READS: 2,
 } as const;
 
-/** Reading a clock takes this many ns, so that a loop that waits for it ends. */
+/**
+ * Reading a clock takes this many ns, so that a loop that waits for it ends.
+ */
 export const READ_COST = 200;
 
-/** A bit for each of MONOTONIC, MONOTONIC_RAW, MONOTONIC_COARSE and BOOTTIME. */
+/**
+ * A bit for each of MONOTONIC, MONOTONIC_RAW, MONOTONIC_COARSE and BOOTTIME.
+ */
 const MONOTONIC_CLOCKS = 0b11010010;
 
 const int32 = (value: number) => new Uint8Array(Int32Array.of(value).buffer);

@@ -30,7 +30,7 @@ export function elements(
 }
 
 /**
- * The largest run of `fuzz`, in requests. Every read returns all elements, so the
- * cost of a run is quadratic in its length.
+ * The largest run of `fuzz`, in requests. Every read returns all elements, so
+ * the cost of a run is quadratic in its length.
  */
 export const MAX_FUZZ_REQUESTS = 1024;

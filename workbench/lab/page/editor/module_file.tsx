@@ -1,5 +1,6 @@
 /**
- * Loads node programs from WebAssembly files that the user drops or selects. The files never leave the browser.
+ * Loads node programs from WebAssembly files that the user drops or selects.
+ * The files never leave the browser.
  *
  * @module
  */

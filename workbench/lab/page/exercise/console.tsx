@@ -11,7 +11,9 @@ import { type LogLine, MAX_LOG } from "../../run/protocol.ts";
 import { titleOf } from "./result/run_titles.ts";
 import { type Check } from "./use_check.ts";
 
-/** Renders the console with its heading and node filter. It fills its parent. */
+/**
+ * Renders the console with its heading and node filter. It fills its parent.
+ */
 export function Console({ check }: { readonly check: Check }) {
   const { state, player } = check;
   const { shown } = state;

@@ -41,7 +41,9 @@ interface Props {
   readonly stage: Stage;
 }
 
-/** Renders a stage. Give each stage its own `key`, so that no state is reused. */
+/**
+ * Renders a stage. Give each stage its own `key`, so that no state is reused.
+ */
 export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const values = useSavedValues();
   const work = new SavedWork(values);

@@ -25,7 +25,9 @@ export interface Check {
   readonly show: (seed: string) => void;
 }
 
-/** The delay before the workers start, in ms, so that the editor loads first. */
+/**
+ * The delay before the workers start, in ms, so that the editor loads first.
+ */
 const WARM_UP = 500;
 
 /** Returns the check of a stage. It is reset when the stage changes. */

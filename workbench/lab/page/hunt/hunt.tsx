@@ -1,5 +1,6 @@
 /**
- * The hunt screen, which runs a program with many seeds, shows each verdict and shrinks failing runs.
+ * The hunt screen, which runs a program with many seeds, shows each verdict and
+ * shrinks failing runs.
  *
  * @module
  */

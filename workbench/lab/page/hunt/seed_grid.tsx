@@ -227,7 +227,9 @@ const SWATCH = 13;
 const ROOMY = 16;
 
 /**
- * Draws a square whose state can be recognized without color. A passing run has a ring of dots, or one dot if the square is small. A failing run has a cross, and a run with an unknown verdict has a dash.
+ * Draws a square whose state can be recognized without color. A passing run has
+ * a ring of dots, or one dot if the square is small. A failing run has a cross,
+ * and a run with an unknown verdict has a dash.
  */
 function drawSquare(
   context: CanvasRenderingContext2D,

@@ -40,7 +40,8 @@ export class WorkerPool implements SeedRunnerPool {
   constructor(private readonly source: ProgramSource) {}
 
   /**
-   * Runs one seed when a worker is free. A run that times out counts as a failure.
+   * Runs one seed when a worker is free. A run that times out counts as a
+   * failure.
    *
    * @throws {JobFailed} if the program cannot run with any seed
    * @throws {JobCancelled} if the pool was closed

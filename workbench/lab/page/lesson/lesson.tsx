@@ -49,8 +49,8 @@ export function LessonPage(props: Props) {
   const address = addressOfStep(lesson, step);
   const [before, after] = splitAtRunList(catalog.pages[step.text] ?? "");
   const ref = useRef<HTMLElement>(null);
-  // Start a new step at the top, but restore the scroll position when the reader
-  // returns to the same step from another panel.
+  // Start a new step at the top, but restore the scroll position when the
+  // reader returns to the same step from another panel.
   useLayoutEffect(() => {
     const article = ref.current;
     const { column, page } = savedScroll.address === address

@@ -208,7 +208,8 @@ testRun(
         await page.locator(".cm-content").click();
         await page.keyboard.type(" ");
         await page.getByRole("button", { name: "Undo my changes" }).waitFor();
-        // Reserve room for the running status, which appears too briefly to test.
+        // Reserve room for the running status, which appears too briefly to
+        // test.
         await page.locator(".file [role=status]").evaluate((element) => {
           element.style.minWidth = "45px";
         });

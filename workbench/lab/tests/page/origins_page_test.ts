@@ -1,4 +1,6 @@
-/** Browser tests of the console output and source lines that a worker records. */
+/**
+ * Browser tests of the console output and source lines that a worker records.
+ */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import { type Job, type LogLine } from "../../run/protocol.ts";

@@ -44,8 +44,8 @@ const unknown: Verdict = { ...valid, valid: "unknown", kinds: ["empty"] };
 const numberOf = ({ seed }: SimulatedRun) => Number(seed.split("/").at(-1));
 
 /**
- * A pool whose runs finish immediately if it has a `verdictFor`, or else when the
- * test resolves them.
+ * A pool whose runs finish immediately if it has a `verdictFor`, or else when
+ * the test resolves them.
  */
 class FakePool implements SeedRunnerPool {
   readonly size = 3;

@@ -1,4 +1,6 @@
-/** Tests the exhaustive search, and compares its reduction with a full search. */
+/**
+ * Tests the exhaustive search, and compares its reduction with a full search.
+ */
 import assert from "node:assert/strict";
 import {
   counter,
@@ -31,8 +33,9 @@ interface Explored {
 }
 
 /**
- * Describes everything that nodes and clients can observe in a run: the clients'
- * history, the verdict, and the messages that each server received, in order.
+ * Describes everything that nodes and clients can observe in a run: the
+ * clients' history, the verdict, and the messages that each server received, in
+ * order.
  */
 function outcomeOf({ history, journal, valid }: Simulation): string {
   const operations = history.filter(({ process }) => process !== "nemesis")

@@ -85,7 +85,8 @@ const announce = message("announce", { count: integer });
 
 /**
  * Generates IDs from the number of its starts, which it keeps on disk. After
- * 700 ms, it rewrites that file in two steps. A kill between them resets the number.
+ * 700 ms, it rewrites that file in two steps. A kill between them resets the
+ * number.
  */
 function racyIds(node: Node): void {
   const disk = node.disk() ?? assert.fail("the node needs a disk");

@@ -11,7 +11,9 @@ const flags = "-w g-set --node-count 3 --concurrency 2 --time-limit 3.3 " +
   "--rate 4.25 --latency 190 --down-queue unbounded --seed t0/857 " +
   "--keep-ops 7-8,13";
 
-/** n1 is killed again before its `init` arrives, and then all nodes are killed. */
+/**
+ * n1 is killed again before its `init` arrives, and then all nodes are killed.
+ */
 const steps: readonly FaultStep[] = [
   { at: 3038.995, do: "kill", node: "n1" },
   { at: 3256.754, do: "start", node: "n1" },

@@ -1,4 +1,6 @@
-/** Describes what each node of a counter is doing at a point in time. @module */
+/**
+ * Describes what each node of a counter is doing at a point in time. @module
+ */
 import {
   amountOf,
   isCount,
@@ -140,7 +142,9 @@ export class Activities {
   }
 }
 
-/** Returns an add's arithmetic, if the node has sent the result to the store. */
+/**
+ * Returns an add's arithmetic, if the node has sent the result to the store.
+ */
 function calculationOf(
   { f, value: delta }: Operation,
   read: StoreRequest,

@@ -36,7 +36,10 @@ export interface Column {
 export interface Cell {
   readonly state: EntryState | "empty" | "compacted";
   readonly entry?: ShownEntry;
-  /** Whether the cell shows its term, because the column's heading is not enough. */
+  /**
+   * Whether the cell shows its term, because the column's heading is not
+   * enough.
+   */
   readonly showsTerm: boolean;
   /** Whether the callout points to this cell. */
   readonly isMarked: boolean;

@@ -99,7 +99,9 @@ function Role(
   );
 }
 
-/** States where a log ends, if none of its entries are in the visible columns. */
+/**
+ * States where a log ends, if none of its entries are in the visible columns.
+ */
 function End({ row, unit }: { readonly row: Row; readonly unit: string }) {
   return row.cells.every(({ state }) => state === "empty") && (
     <span class="log-end" role="cell">ends at {unit} {row.endsAt}</span>

@@ -141,7 +141,9 @@ export class ReplicatedLogs {
     return isSettled ? "settled" : "pending";
   }
 
-  /** Finds the lowest index at which the logs differ or lost a committed entry. */
+  /**
+   * Finds the lowest index at which the logs differ or lost a committed entry.
+   */
   #findProblem(
     states: readonly LogState[],
     reference: LogState,

@@ -1,4 +1,6 @@
-/** Selects and describes the anomaly that the transaction picture shows. @module */
+/**
+ * Selects and describes the anomaly that the transaction picture shows. @module
+ */
 import { type Finding, plain } from "@glomers/checkers/findings";
 import { type CycleStep, type Evidence } from "@glomers/checkers/history";
 import { sameJson } from "@glomers/checkers/util";
@@ -21,7 +23,9 @@ export interface Anomaly extends Story {
   readonly isPartial: boolean;
   /** The keys that are involved. */
   readonly keys: readonly unknown[];
-  /** The micro-operations that read a value which the next transaction replaced. */
+  /**
+   * The micro-operations that read a value which the next transaction replaced.
+   */
   readonly staleReads: ReadonlySet<readonly unknown[]>;
 }
 

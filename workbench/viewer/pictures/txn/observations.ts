@@ -11,7 +11,9 @@ import { byTime, countUntil, latestAt, type Timed } from "../parts/timeline.ts";
 /** The value of a key at the end of a transaction. */
 export interface Observation extends Timed {
   readonly value: unknown;
-  /** Whether the value is only the end of a list that the client did not read. */
+  /**
+   * Whether the value is only the end of a list that the client did not read.
+   */
   readonly isSuffix: boolean;
   /** The start of the transaction, if it only read the key. */
   readonly readAt?: number;

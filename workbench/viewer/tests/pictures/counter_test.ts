@@ -87,7 +87,8 @@ Deno.test("counter picture: revealed sums are preferred to what clients saw", as
     CounterRun.of(shown).activities.at(run.duration + 1)
       .map(({ reading }) => `${reading?.source} ${reading?.value}`);
   assert.deepEqual(readings(run), Array(3).fill(`revealed ${total}`));
-  // A run from an earlier release has no revealed state, and may lack a journal.
+  // A run from an earlier release has no revealed state, and may lack a
+  // journal.
   const stored = { ...run, replicas: undefined, messages: undefined };
   assert.deepEqual(readings(stored), Array(3).fill(`client ${total}`));
 });

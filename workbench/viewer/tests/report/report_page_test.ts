@@ -59,7 +59,9 @@ async function until(
   throw new Error(`timed out waiting for ${what}`);
 }
 
-/** Asserts that the panel shows the message or operation that a step refers to. */
+/**
+ * Asserts that the panel shows the message or operation that a step refers to.
+ */
 async function assertSelected(page: Page, step: Locator): Promise<void> {
   const message = await step.getAttribute("data-message");
   const operation = await step.getAttribute("data-operation");

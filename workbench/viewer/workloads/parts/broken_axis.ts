@@ -1,6 +1,6 @@
 /**
- * A time axis that skips long idle periods. Without such breaks, the wait before
- * a run's final reads would take up most of the axis.
+ * A time axis that skips long idle periods. Without such breaks, the wait
+ * before a run's final reads would take up most of the axis.
  *
  * @module
  */

@@ -20,7 +20,9 @@ import { ticks } from "../../ui/ticks.ts";
 /** The space above and to the right of the plotting area, in CSS pixels. */
 const PADDING = 8;
 
-/** The distance that marks may extend below the plotting area, in CSS pixels. */
+/**
+ * The distance that marks may extend below the plotting area, in CSS pixels.
+ */
 const OVERHANG = 4;
 
 /** The minimum distance between two grid lines, in CSS pixels. */

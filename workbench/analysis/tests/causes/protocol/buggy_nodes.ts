@@ -16,7 +16,9 @@ const gossip = message("gossip", { value: json });
 const relay = message("relay", { value: json }, {});
 const never = (): Promise<never> => new Promise(() => {});
 
-/** Builds a broadcast node that calls `spread` before it acknowledges a value. */
+/**
+ * Builds a broadcast node that calls `spread` before it acknowledges a value.
+ */
 function broadcaster(
   spread: (
     node: Node,
@@ -141,7 +143,9 @@ export const throwsInTimer = broadcaster(() => {}, (node) => {
   node.every(100, explode);
 });
 
-/** Never retries, which loses values in a partition. Its exception is harmless. */
+/**
+ * Never retries, which loses values in a partition. Its exception is harmless.
+ */
 export const throwsHarmlessly = broadcaster(sendToPeers, (node, values) => {
   storeGossip(node, values);
   node.every(333, explode);
@@ -154,7 +158,9 @@ export const throwsBeforeReady: Program = (node) => {
 
 export const throwsAtStart: Program = explode;
 
-/** Holds one lock both while it waits for its peers and while it serves them. */
+/**
+ * Holds one lock both while it waits for its peers and while it serves them.
+ */
 export const deadlocks: Program = (node) => {
   let queue: Promise<unknown> = Promise.resolve();
   const locked = <T>(task: () => Awaitable<T>): Promise<T> => {
@@ -201,7 +207,9 @@ export const forwardsForever = broadcaster(sendToPeers, (node, values) => {
   });
 });
 
-/** Does not acknowledge a value that it already has, so its peers retry forever. */
+/**
+ * Does not acknowledge a value that it already has, so its peers retry forever.
+ */
 export const ignoresDuplicates: Program = (node) => {
   const forward = (value: unknown): void => {
     for (const peer of node.peers) void node.retry(peer, relay({ value }));

@@ -1,4 +1,6 @@
-/** Tests the starters and node libraries of the Python, Go and Rust projects. */
+/**
+ * Tests the starters and node libraries of the Python, Go and Rust projects.
+ */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { basename, extname, join } from "node:path";

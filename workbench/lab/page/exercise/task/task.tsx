@@ -19,7 +19,9 @@ interface Props {
   readonly exercise: Exercise;
   readonly stage: Stage;
   readonly work: SavedWork;
-  /** The number of times that the learner has asked for a hint on this screen. */
+  /**
+   * The number of times that the learner has asked for a hint on this screen.
+   */
   readonly hintRequests: number;
   /** Opens the next hint and scrolls to it. */
   readonly showHint: () => void;
