@@ -175,7 +175,7 @@ Deno.test("map: only an error that asks for entries needs a mapping", () => {
     }
     assert.fail("the history was accepted");
   };
-  assert.equal(errorOf("frobnicate", 1).needsMapping, true);
+  assert.equal(errorOf("shuffle", 1).needsMapping, true);
   const quotesFlag = errorOf("add", "--map");
   assert.ok(quotesFlag.message.includes("--map"));
   assert.equal(quotesFlag.needsMapping, false);
