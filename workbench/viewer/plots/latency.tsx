@@ -26,7 +26,8 @@ import {
   shapeOf,
   trace,
 } from "./marks.ts";
-import { type Column, Plot } from "./plot.tsx";
+import { type Column, type Scales } from "./paint.ts";
+import { Plot } from "./plot.tsx";
 
 /**
  * The lowest latency on the logarithmic axis, in ms. Lower latencies are
@@ -74,17 +75,10 @@ export function Latency(props: TabProps) {
       <p class="grey">No operations completed, so there are no latencies.</p>
     );
   }
-  const pick = (
-    time: number,
-    value: number,
-    perPixel: { time: number; value: number },
-  ) => {
+  const pick = (px: number, py: number, { x, y }: Scales) => {
     const nearest = raw.operations.map((at, i) => ({
       at,
-      distance: Math.hypot(
-        (raw.times[i] - time) / perPixel.time,
-        Math.log(raw.latencies[i] / value) / Math.log(perPixel.value),
-      ),
+      distance: Math.hypot(x(raw.times[i]) - px, y(raw.latencies[i]) - py),
     })).reduce((a, b) => b.distance < a.distance ? b : a);
     if (nearest.distance > 8) return false;
     props.actions.show({ kind: "operation", at: nearest.at });
@@ -131,11 +125,11 @@ export function Latency(props: TabProps) {
         <FaultLegend run={run} />
       </Legend>
       <Plot
-        {...props}
+        span={props}
         {...raw}
         label={`Latency of each operation over time: ${summary}`}
         height={280}
-        isLog
+        scale="log"
         text={axisText}
         pick={pick}
       />
@@ -154,11 +148,11 @@ export function Latency(props: TabProps) {
         ))}
       </Legend>
       <Plot
-        {...props}
+        span={props}
         {...quantiles}
         label="Latency quantiles over time. The table below lists the same data."
         height={220}
-        isLog
+        scale="log"
         text={axisText}
         hover={hover}
       />

@@ -1,115 +1,217 @@
 /**
- * A time-series plot of the whole run. Its time axis is aligned with that of
- * the run overview shown above the plot.
+ * The chart that all tabs of a report use. It has a time axis, and draws
+ * series, marks that the caller paints, or both.
  *
  * @module
  */
-import { useEffect, useRef } from "preact/hooks";
-import type uPlot from "uplot";
-import { type View, whole, zoom } from "../diagram/view.ts";
-import { type Colors } from "../ui/colors.ts";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import uPlot from "uplot";
+import { seconds, type View, whole, zoom } from "../diagram/view.ts";
 import { type TabProps } from "../report/actions.ts";
-import { type Chart, timeAxis, useChart, valueAxis } from "./chart.ts";
+import { MARGIN } from "../ui/canvas.ts";
+import { type Colors, colorsOf } from "../ui/colors.ts";
+import { onThemeChange } from "../ui/theme.ts";
+import { ticks, timeTicks } from "../ui/ticks.ts";
 import { drawFaults, stripsHeight } from "./faults.ts";
-import { type LineStyle, type PointStyle } from "./marks.ts";
+import {
+  type Column,
+  type Field,
+  FONT,
+  paintMarks,
+  type Scales,
+  scalesOf,
+  seriesOf,
+} from "./paint.ts";
 
-/** One series of a plot. */
-export interface Column {
-  readonly values: readonly (number | null)[];
-  readonly style: LineStyle | PointStyle;
-}
+/** The width that fits on a printed page, in CSS pixels. */
+const PRINT_WIDTH = 680;
 
-export interface PlotProps extends TabProps {
+/** The space above and to the right of the plotting area, in CSS pixels. */
+const PADDING = 8;
+
+/** The minimum distance between two grid lines, in CSS pixels. */
+const GRID_SPACING = 36;
+
+/** The distance beyond which a click becomes a drag, in CSS pixels. */
+const DRAG = 3;
+
+interface PlotProps {
   /** The description for screen readers. */
   readonly label: string;
   readonly height: number;
-  /** The x values in ms, in ascending order. */
-  readonly times: readonly number[];
-  readonly columns: readonly Column[];
+  /**
+   * The range of the time axis. A tab stands for its whole run, in which case
+   * the plot lines up with the run's overview, shows the faults, and moves the
+   * space-time diagram when it is clicked or dragged.
+   */
+  readonly span: View | TabProps;
+  /**
+   * The vertical axis: fitted to the columns, or a fixed range with grid lines
+   * at integers. A logarithmic axis requires positive values.
+   */
+  readonly scale: "linear" | "log" | Range;
   /** Formats an axis value, including its unit. */
-  text(value: number): string;
-  /** Whether the y axis is logarithmic, which requires positive values. */
-  readonly isLog?: boolean;
+  text?(value: number): string;
+  /** The x values of the columns in ms, in ascending order. */
+  readonly times?: readonly number[];
+  readonly columns?: readonly Column[];
+  paint?(field: Field): void;
   /**
    * Called with the index into `times` at the pointer's position, or with
    * undefined if the pointer is not over any data.
    */
   hover?(at: number | undefined): void;
   /** Selects the point near a click. Returns false if there is none. */
-  pick?(
-    time: number,
-    value: number,
-    perPixel: { time: number; value: number },
-  ): boolean;
+  pick?(x: number, y: number, scales: Scales): boolean;
 }
 
-export function Plot(props: PlotProps) {
-  const { run, view, times, columns, label, height } = props;
-  const ref = useRef<HTMLDivElement>(null);
-  const latest = useRef(props);
-  latest.current = props;
-  const plot = useChart(ref, (colors) => ({
-    options: optionsOf(latest, colors),
-    data: [[...times], ...columns.map(({ values }) => [...values])],
-  }), [run, times, columns, height]);
-
-  useEffect(() => plot && handlePointer(plot, latest), [plot]);
-
-  const bounds = whole(run.duration);
-  const isWhole = view.end - view.start > (bounds.end - bounds.start) * 0.999;
-  const share = (time: number) =>
-    (time - bounds.start) / (bounds.end - bounds.start) * 100;
-  return (
-    <div class="chart" style={{ height: `${height}px` }}>
-      <div ref={ref} role="img" aria-label={label} />
-      <div class="chart-window" aria-hidden="true">
-        {!isWhole && (
-          <div
-            style={{
-              left: `${share(view.start)}%`,
-              width: `${share(view.end) - share(view.start)}%`,
-            }}
-          />
-        )}
-      </div>
-    </div>
-  );
+interface Range {
+  readonly low: number;
+  readonly high: number;
+  /** Labels for the values 0, 1, 2 and so on, instead of numbers. */
+  readonly labels?: readonly string[];
 }
 
 type Latest = { readonly current: PlotProps };
 
-function optionsOf(latest: Latest, colors: Colors): Chart["options"] {
-  const { run, columns, height, isLog, text } = latest.current;
-  const { start, end } = whole(run.duration);
+const tabOf = ({ span }: PlotProps): TabProps | undefined =>
+  "run" in span ? span : undefined;
+
+const boundsOf = ({ span }: PlotProps): View =>
+  "run" in span ? whole(span.run.duration) : span;
+
+export function Plot(props: PlotProps) {
+  const { label, height, scale, times, columns, paint, pick } = props;
+  const [tab, { start, end }] = [tabOf(props), boundsOf(props)];
+  const ref = useRef<HTMLDivElement>(null);
+  const latest = useRef(props);
+  latest.current = props;
+  useLayoutEffect(
+    () => ref.current ? mount(ref.current, latest) : undefined,
+    [
+      tab?.run,
+      start,
+      end,
+      height,
+      JSON.stringify(scale),
+      times,
+      columns,
+      paint,
+    ],
+  );
+
+  const share = (time: number) => (time - start) / (end - start) * 100;
+  const view = tab?.view ?? { start, end };
+  const width = share(view.end) - share(view.start);
+  return (
+    <div
+      class={tab ? "chart" : pick ? "plot picked" : "plot"}
+      style={{ height: `${height}px` }}
+    >
+      <div ref={ref} role="img" aria-label={label} />
+      {width <= 99.9 && (
+        <div class="chart-window" aria-hidden="true">
+          <div style={{ left: `${share(view.start)}%`, width: `${width}%` }} />
+        </div>
+      )}
+    </div>
+  );
+}
+
+/**
+ * Draws a plot in an element, and follows the element's width and the theme.
+ * Returns a function that removes the plot.
+ */
+function mount(element: HTMLElement, latest: Latest): () => void {
+  let plot: uPlot | undefined;
+  const create = () => {
+    plot?.destroy();
+    const width = matchMedia("print").matches
+      ? Math.min(PRINT_WIDTH, element.clientWidth)
+      : element.clientWidth;
+    const options = optionsOf(latest, width, colorsOf(document.body));
+    plot = new uPlot(options, dataOf(latest.current), element);
+    handlePointer(plot, latest);
+  };
+  create();
+  const observer = new ResizeObserver(() => {
+    const width = element.clientWidth;
+    if (plot && plot.width !== width) {
+      plot.setSize({ width, height: plot.height });
+    }
+  });
+  observer.observe(element);
+  const stopFollowingTheme = onThemeChange(create);
+  return () => {
+    observer.disconnect();
+    stopFollowingTheme();
+    plot?.destroy();
+  };
+}
+
+function dataOf({ times, columns = [] }: PlotProps): uPlot.AlignedData {
+  // uPlot does not draw an axis for a scale without data.
+  if (times === undefined) return [[0, 1], [0, 1]];
+  return [[...times], ...columns.map(({ values }) => [...values])];
+}
+
+function optionsOf(
+  latest: Latest,
+  width: number,
+  colors: Colors,
+): uPlot.Options {
+  const { height, scale, columns, paint, text } = latest.current;
+  const [run, bounds] = [tabOf(latest.current)?.run, boundsOf(latest.current)];
+  const labels = typeof scale === "string" ? undefined : scale.labels;
+  const [y, grid] = verticalScale(scale);
+  const axis: uPlot.Axis = {
+    font: FONT,
+    stroke: colors.soft,
+    ticks: { show: false },
+    gap: 8,
+  };
+  const ticksOf = (plot: uPlot) => timeTicks(bounds, plot.width - MARGIN);
   return {
+    width,
     height,
-    padding: [stripsHeight(run.faults) + 6, 0, 0, 0],
+    padding: run
+      ? [stripsHeight(run.faults) + 6, 0, 0, 0]
+      : [PADDING, PADDING, 0, 0],
     legend: { show: false },
     cursor: {
+      show: run !== undefined,
       y: false,
       drag: { x: false, y: false },
       points: { show: false },
     },
-    scales: {
-      x: { time: false, range: () => [start, end] },
-      y: isLog
-        ? { distr: 3, range: (_, low, high) => decades(low, high) }
-        : { range: (_, __, high) => [0, Math.max(1, (high ?? 0) * 1.08)] },
-    },
-    axes: [timeAxis({ start, end }, colors), {
-      ...valueAxis(colors),
-      ...isLog
-        ? {
-          splits: (_: uPlot, __: number, low: number, high: number) =>
-            powers(low, high),
-          filter: (_: uPlot, values: number[]) => values,
-        }
-        : {},
-      values: (_, values) => values.map(text),
+    scales: { x: { time: false, range: () => [bounds.start, bounds.end] }, y },
+    axes: [{
+      ...axis,
+      grid: { show: false },
+      size: 26,
+      splits: (plot) => ticksOf(plot).times,
+      values: (plot, times) => {
+        const { step } = ticksOf(plot);
+        return times.map((time) => seconds(time, step));
+      },
+    }, {
+      ...axis,
+      ...grid,
+      grid: { stroke: colors.line, width: 1 },
+      size: MARGIN,
+      values: (_, values) =>
+        values.map((value) =>
+          labels?.[value] ?? text?.(value) ?? value.toLocaleString("en")
+        ),
     }],
-    series: [{}, ...columns.map((column) => seriesOf(column, colors))],
+    series: [
+      {},
+      ...columns?.map((column) => seriesOf(column, colors)) ??
+        [{ paths: () => null, points: { show: false } }],
+    ],
     hooks: {
-      drawClear: [(plot) => drawFaults(plot, run, colors)],
+      drawClear: [(plot) => run && drawFaults(plot, run, colors)],
+      draw: [(plot) => paint && paintMarks(plot, colors, paint)],
       setCursor: [
         ({ cursor: { idx, left = -1 } }) =>
           latest.current.hover?.(left < 0 ? undefined : idx ?? undefined),
@@ -118,45 +220,27 @@ function optionsOf(latest: Latest, colors: Colors): Chart["options"] {
   };
 }
 
-/**
- * The number of points per partial path. Paths are built in parts because
- * Chromium becomes slower at extending a path as the path grows.
- */
-const PART = 100;
-
-function seriesOf({ style }: Column, colors: Colors): uPlot.Series {
-  const stroke = colors[style.color];
-  if ("dash" in style) {
-    return {
-      stroke,
-      width: style.width,
-      dash: [...style.dash],
-      points: { show: false },
-      spanGaps: false,
-    };
+/** Returns the vertical axis's range and the placement of its grid lines. */
+function verticalScale(scale: PlotProps["scale"]): [uPlot.Scale, uPlot.Axis] {
+  if (scale === "linear") {
+    return [
+      { range: (_, __, high) => [0, Math.max(1, (high ?? 0) * 1.08)] },
+      {},
+    ];
   }
-  return {
-    stroke,
-    fill: stroke,
-    alpha: style.opacity ?? 1,
-    width: 1,
-    points: { show: false },
-    paths(plot, series) {
-      const [times, values] = [plot.data[0], plot.data[series]];
-      const [fill, stroke] = [new Path2D(), new Path2D()];
-      for (let start = 0; start < values.length; start += PART) {
-        const [filled, outline] = [new Path2D(), new Path2D()];
-        values.slice(start, start + PART).forEach((value, i) => {
-          if (value === null || value === undefined) return;
-          const x = plot.valToPos(times[start + i], "x", true);
-          style.mark(filled, outline, x, plot.valToPos(value, "y", true));
-        });
-        fill.addPath(filled);
-        stroke.addPath(outline);
-      }
-      return { fill, stroke };
-    },
-  };
+  if (scale === "log") {
+    return [{ distr: 3, range: (_, low, high) => decades(low, high) }, {
+      splits: (_, __, low, high) => powers(low, high),
+      filter: (_, values) => values,
+    }];
+  }
+  const { low, high, labels } = scale;
+  return [{ range: () => [low, high] }, {
+    splits: ({ bbox }) =>
+      labels?.map((_, i) => i) ??
+        ticks(low, high, bbox.height / devicePixelRatio / GRID_SPACING)
+          .filter(Number.isInteger),
+  }];
 }
 
 /**
@@ -177,59 +261,51 @@ function powers(low: number, high: number): number[] {
 }
 
 /**
- * Installs the plot's pointer handlers. Dragging zooms the space-time diagram
- * to the dragged time range. Clicking selects a nearby point or, if there is
- * none, centers the diagram on the clicked time.
+ * Installs the plot's pointer handlers. Clicking selects a nearby point. In a
+ * plot of the whole run, any other click centers the space-time diagram on the
+ * clicked time, and dragging zooms the diagram to the dragged time range.
  */
-function handlePointer(plot: uPlot, latest: Latest): () => void {
-  const { over } = plot;
-  const down = (event: PointerEvent) => {
+function handlePointer(plot: uPlot, latest: Latest): void {
+  const { over, root } = plot;
+  const pickAt = ({ clientX, clientY }: MouseEvent) => {
+    const { left, top } = root.getBoundingClientRect();
+    return latest.current.pick?.(clientX - left, clientY - top, scalesOf(plot));
+  };
+  if (tabOf(latest.current) === undefined) {
+    return root.addEventListener("click", pickAt);
+  }
+  over.addEventListener("pointerdown", (event) => {
     if (event.button !== 0) return;
-    const { clientX } = event;
-    const from = event.offsetX;
+    const { clientX, offsetX: from } = event;
     over.setPointerCapture(event.pointerId);
-    const width = (to: PointerEvent) => to.clientX - clientX;
-    const move = (to: PointerEvent) => {
-      const by = width(to);
+    const drag = new AbortController();
+    const select = (by: number) =>
       plot.setSelect({
         left: Math.min(from, from + by),
-        width: Math.abs(by) > 3 ? Math.abs(by) : 0,
+        width: Math.abs(by) > DRAG ? Math.abs(by) : 0,
         top: 0,
         height: over.clientHeight,
       }, false);
-    };
     const end = (to: PointerEvent) => {
-      over.removeEventListener("pointermove", move);
-      over.removeEventListener("pointerup", end);
-      over.removeEventListener("pointercancel", end);
-      plot.setSelect({ left: 0, width: 0, top: 0, height: 0 }, false);
-      if (to.type === "pointercancel") return;
-      const { run, view, actions, pick } = latest.current;
-      const timeAt = (x: number) => plot.posToVal(x, "x");
-      const by = width(to);
-      if (Math.abs(by) > 3) {
-        const ends = [timeAt(from), timeAt(from + by)];
-        const stretch: View = {
-          start: Math.min(...ends),
-          end: Math.max(...ends),
-        };
-        return actions.setView(zoom(stretch, 1, stretch.start, run.duration));
-      }
-      const value = plot.posToVal(event.offsetY, "y");
-      const perPixel = {
-        time: timeAt(1) - timeAt(0),
-        value: value / plot.posToVal(event.offsetY + 1, "y"),
-      };
-      if (pick?.(timeAt(from), value, perPixel)) return;
+      drag.abort();
+      select(0);
+      const tab = tabOf(latest.current);
+      if (tab === undefined || to.type === "pointercancel") return;
+      const { run, view, actions } = tab;
+      const show = (start: number, end: number) =>
+        actions.setView(zoom({ start, end }, 1, start, run.duration));
+      const by = to.clientX - clientX;
+      const [time, other] = [from, from + by].map((x) => plot.posToVal(x, "x"));
       const half = (view.end - view.start) / 2;
-      const center = timeAt(from);
-      const around = { start: center - half, end: center + half };
-      actions.setView(zoom(around, 1, center, run.duration));
+      if (Math.abs(by) > DRAG) {
+        show(Math.min(time, other), Math.max(time, other));
+      } else if (!pickAt(event)) show(time - half, time + half);
     };
-    over.addEventListener("pointermove", move);
-    over.addEventListener("pointerup", end);
-    over.addEventListener("pointercancel", end);
-  };
-  over.addEventListener("pointerdown", down);
-  return () => over.removeEventListener("pointerdown", down);
+    const { signal } = drag;
+    over.addEventListener("pointermove", (to) => select(to.clientX - clientX), {
+      signal,
+    });
+    over.addEventListener("pointerup", end, { signal });
+    over.addEventListener("pointercancel", end, { signal });
+  });
 }

@@ -18,7 +18,8 @@ import {
   outcomeLabels,
   pointStyle,
 } from "./marks.ts";
-import { type Column, Plot } from "./plot.tsx";
+import { type Column } from "./paint.ts";
+import { Plot } from "./plot.tsx";
 
 interface Series {
   readonly name: string;
@@ -126,7 +127,7 @@ function RatePlot(
         {hasFaults && <FaultLegend run={run} />}
       </Legend>
       <Plot
-        {...props}
+        span={props}
         times={times}
         columns={columns}
         label={`${title}. Totals: ${
@@ -135,6 +136,7 @@ function RatePlot(
           )
         }. The table below lists the same data.`}
         height={240}
+        scale="linear"
         text={rate}
         hover={hover}
       />

@@ -7,10 +7,11 @@
 import { useCallback, useMemo } from "preact/hooks";
 import { duration, moment } from "../ui/scale.ts";
 import { describeRead, readsOfSums, type SumRead } from "./counters.ts";
+import { dot, type Field, type Scales } from "../plots/paint.ts";
+import { Plot } from "../plots/plot.tsx";
 import { type TabProps } from "../report/actions.ts";
 import { DataTable } from "./parts/data_table.tsx";
 import { OperationLink } from "./parts/operation_link.tsx";
-import { dot, type Field, Plot } from "./parts/plot.tsx";
 import { useSpan } from "./parts/span.tsx";
 
 /** The maximum number of wrong reads that are described in text. */
@@ -72,14 +73,15 @@ export function Counters({ run, view, actions }: TabProps) {
   }, [visible]);
   const pick =
     (valueOf: (read: SumRead) => number) =>
-    (px: number, py: number, { x, y }: Pick<Field, "x" | "y">) => {
+    (px: number, py: number, { x, y }: Scales) => {
       const distance = (read: SumRead) =>
         Math.hypot(x(read.end) - px, y(valueOf(read)) - py);
       const nearest = visible.toSorted((a, b) => distance(a) - distance(b)).at(
         0,
       );
-      if (nearest === undefined || distance(nearest) > HIT_RADIUS) return;
+      if (nearest === undefined || distance(nearest) > HIT_RADIUS) return false;
       actions.show({ kind: "operation", at: nearest.operation });
+      return true;
     };
 
   if (reads.length === 0) {
@@ -93,9 +95,9 @@ export function Counters({ run, view, actions }: TabProps) {
       <h2>Reads and possible sums</h2>
       <Plot
         height={190}
-        view={span}
-        {...sumRange}
-        label="The sums that were read over time, with the range of possible sums."
+        span={span}
+        scale={sumRange}
+        label="The sums that were read over time, with the range of possible sums. The table below lists the same data."
         paint={paintSums}
         pick={pick(({ sum }) => sum ?? 0)}
       />
@@ -137,9 +139,9 @@ export function Counters({ run, view, actions }: TabProps) {
       <h2>Distance from the possible range</h2>
       <Plot
         height={130}
-        view={span}
-        {...errorRange}
-        label="The distance of each read from the range of possible sums."
+        span={span}
+        scale={errorRange}
+        label="The distance of each read from the range of possible sums. The table below lists the same data."
         paint={paintErrors}
         pick={pick(({ off }) => off)}
       />

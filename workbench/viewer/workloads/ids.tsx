@@ -9,10 +9,11 @@ import { truncate } from "@glomers/checkers/util";
 import { type DuplicateId, idsOf, type IssuedIds } from "./ids.ts";
 import { moment } from "../ui/scale.ts";
 import { whole } from "../diagram/view.ts";
+import { dot, type Field } from "../plots/paint.ts";
+import { Plot } from "../plots/plot.tsx";
 import { type TabProps } from "../report/actions.ts";
 import { DataTable } from "./parts/data_table.tsx";
 import { OperationLink, Pages } from "./parts/operation_link.tsx";
-import { dot, type Field, Plot } from "./parts/plot.tsx";
 
 const MAX_ID_LENGTH = 48;
 
@@ -109,11 +110,13 @@ export function Ids({ run, actions }: TabProps) {
       </p>
       <Plot
         height={60 + 52 * Math.min(8, run.nodes.length)}
-        view={view}
-        low={-0.35}
-        high={Math.max(0, run.nodes.length - 1) + 0.9}
-        labels={labels}
-        label="The number of IDs that each node issued over time. Red lines join duplicates."
+        span={view}
+        scale={{
+          low: -0.35,
+          high: Math.max(0, run.nodes.length - 1) + 0.9,
+          labels,
+        }}
+        label="The number of IDs that each node issued over time. Red lines join duplicates. The table below lists the same data."
         paint={paint}
       />
       <p class="small grey">
