@@ -12,13 +12,16 @@
  * not enough evidence by itself, because a node may receive a value some time
  * before it returns the value in reads.
  *
+ * The result is an estimate for pictures. Causes need proof, so they use the
+ * stricter rule of `causes/values/carriers.ts`.
+ *
  * @module
  */
 import { countLeading } from "@glomers/checkers/util";
 import { ARRIVED, type Messages, type RunDocument } from "../run/document.ts";
 import { isClient } from "../run/recording.ts";
 import { micros } from "../run/pack.ts";
-import { PathIndex } from "./json_numbers.ts";
+import { PathIndex } from "./json_paths.ts";
 
 /**
  * The maximum total length of the message bodies, in characters. If the bodies
@@ -130,8 +133,8 @@ function findCandidates(
     if (!isSearched(messages, i)) return none;
     return known.getOrInsertComputed(body, () => {
       const found: number[] = [];
-      places.scan(types[type[i]], body, (value, place) => {
-        const row = rows.get(value);
+      places.scan(types[type[i]], body, (json, place) => {
+        const row = rows.get(Number(json));
         if (row !== undefined) found.push(row, place);
       });
       return Int32Array.from(found);

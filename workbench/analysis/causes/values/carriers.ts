@@ -13,6 +13,7 @@ import {
   type RunDocument,
 } from "../../run/document.ts";
 import { isClient } from "../../run/recording.ts";
+import { ANY_KEY, PathIndex } from "../../values/json_paths.ts";
 import { JournalView, type Message } from "../journal_view.ts";
 
 /** A value as text, so that `5`, `"5"` and the object key `5` are equal. */
@@ -59,6 +60,7 @@ export class Carriers {
   readonly valueTypes: ReadonlySet<string>;
   readonly #journal: JournalView;
   readonly #carried = new Map<Message, readonly ValueText[]>();
+  readonly #paths = new PathIndex();
   readonly #messages: readonly Message[];
   /** The fields that hold something other than values. */
   readonly #otherFields = new Set<string>();
@@ -75,7 +77,7 @@ export class Carriers {
     const candidates = this.#arrivals(run);
     for (const message of this.#messages) {
       const seen = new Set<string>();
-      visitScalars(message, (value, field) => {
+      this.#scan(message, (value, field) => {
         // Values are unique, so a map in which a number occurs twice must hold
         // counters, as a version vector does.
         const entry = `${field} ${value}`;
@@ -154,10 +156,21 @@ export class Carriers {
 
   #valuesIn(message: Message): ValueText[] {
     const values: ValueText[] = [];
-    visitScalars(message, (value, field) => {
+    this.#scan(message, (value, field) => {
       if (!this.#otherFields.has(field)) values.push(value);
     });
     return values;
+  }
+
+  /** Visits the scalars of a body. A truncated body proves nothing. */
+  #scan(
+    { type, text, isReadable }: Message,
+    visit: (value: ValueText, field: string) => void,
+  ): void {
+    if (!isReadable) return;
+    this.#paths.scan(type, text, (json, place) => {
+      visit(`${JSON.parse(json)}`, this.#paths.fieldOf(place));
+    });
   }
 
   /**
@@ -193,35 +206,4 @@ function originsOf({ operations }: RunDocument): Map<ValueText, Operation> {
     origins.getOrInsert(`${operation.value}`, operation);
   }
   return origins;
-}
-
-const NUMERIC_KEY = /^-?\d+$/;
-/**
- * Matches an object key that is data, such as a node's name, rather than a
- * field name. All such keys are treated as one field.
- */
-const DATA_KEY = /\d/;
-const ANY_KEY = "*";
-
-/**
- * Visits each scalar and numeric key of a payload, with the path of its field.
- */
-function visitScalars(
-  { type, payload }: Message,
-  visit: (value: ValueText, field: string) => void,
-): void {
-  const walk = (data: unknown, path: string): void => {
-    if (data === null) return;
-    if (typeof data !== "object") return visit(`${data}`, path);
-    if (Array.isArray(data)) {
-      const elementPath = `${path}[]`;
-      for (const element of data) walk(element, elementPath);
-      return;
-    }
-    for (const [key, field] of Object.entries(data)) {
-      if (NUMERIC_KEY.test(key)) visit(key, `${path}{}`);
-      walk(field, DATA_KEY.test(key) ? `${path}.${ANY_KEY}` : `${path}.${key}`);
-    }
-  };
-  walk(payload, type);
 }

@@ -1,14 +1,23 @@
 /**
- * Finds the numbers in JSON text and assigns each number an ID for its path
- * (its location in the JSON structure). Numbers at the same path in different
- * messages are assumed to have the same meaning.
+ * Scans message bodies for anything that could be a value, and assigns each
+ * scalar an ID for its path (its location in the JSON structure). Scalars at
+ * the same path in different messages are assumed to have the same meaning.
+ * Paths that differ only in array positions belong to the same field.
  *
  * @module
  */
 
-/** Matches a string or key, a number, or a bracket. */
+/** Matches a string or key, a number, a boolean, or a bracket. */
 const TOKEN =
-  /"(?:[^"\\]|\\.)*"(\s*:)?|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|[[\]{}]/g;
+  /"(?:[^"\\]|\\.)*"(\s*:)?|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|true|false|[[\]{}]/g;
+
+const NUMERIC_KEY = /^-?\d+$/;
+
+/**
+ * The name for all keys that contain digits, which usually identify nodes,
+ * versions or data items rather than fields.
+ */
+export const ANY_KEY = "*";
 
 /** The protocol fields, which are not part of a message's content. */
 const ENVELOPE = new Set(["type", "msg_id", "in_reply_to"]);
@@ -30,24 +39,33 @@ const TRUNCATION_MARK = "…";
 export class PathIndex {
   readonly #children: Map<string | number, number>[] = [new Map()];
 
+  readonly #fields: string[] = [""];
+
   #child(place: number, step: string | number): number {
-    return this.#children[place].getOrInsertComputed(
-      step,
-      () => this.#children.push(new Map()) - 1,
-    );
+    return this.#children[place].getOrInsertComputed(step, () => {
+      const suffix = typeof step === "number" ? "[]" : `.${step}`;
+      this.#fields.push(this.#fields[place] + suffix);
+      return this.#children.push(new Map()) - 1;
+    });
+  }
+
+  /** Returns the name of the field that a path belongs to. */
+  fieldOf(place: number): string {
+    return this.#fields[place];
   }
 
   /**
-   * Visits the numbers in a message body.
+   * Visits the numbers, strings, booleans and numeric keys in a message body.
    *
    * @param type The message type, which is the root of the paths.
    * @param text The JSON body. A truncated body is read as far as possible.
-   * @param visit Called for each number outside the protocol fields.
+   * @param visit Called with the JSON text of each scalar outside the protocol
+   * fields.
    */
   scan(
     type: string,
     text: string,
-    visit: (value: number, place: number) => void,
+    visit: (json: string, place: number) => void,
   ): void {
     const containers: Container[] = [{ place: this.#child(0, type), at: "" }];
     for (const match of text.matchAll(TOKEN)) {
@@ -55,15 +73,16 @@ export class PathIndex {
       const container = containers[containers.length - 1];
       if (colon !== undefined) {
         const key = token.slice(1, token.lastIndexOf('"'));
-        // Keys that contain digits usually identify nodes, versions or data
-        // items rather than fields, so all such keys share one path.
-        container.at = /\d/.test(key) ? "*" : key;
+        if (NUMERIC_KEY.test(key)) {
+          visit(`"${key}"`, this.#child(container.place, "{}"));
+        }
+        container.at = /\d/.test(key) ? ANY_KEY : key;
       } else if (token === "}" || token === "]") {
         if (containers.length > 1) containers.pop();
       } else {
         const step = container.at;
-        if (typeof container.at === "number") container.at++;
-        if (token[0] === '"') continue;
+        const isFlag = token === "true" || token === "false";
+        if (typeof container.at === "number" && !isFlag) container.at++;
         const isInner = token === "{" || token === "[";
         if (containers.length <= 2 && ENVELOPE.has(`${step}`) && !isInner) {
           continue;
@@ -78,7 +97,7 @@ export class PathIndex {
         );
         if (isInner) containers.push({ place, at: token === "[" ? 0 : "" });
         else if (text[match.index + token.length] === TRUNCATION_MARK) return;
-        else visit(Number(token), place);
+        else visit(token, place);
       }
     }
   }

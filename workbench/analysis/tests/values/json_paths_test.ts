@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { PathIndex } from "../../values/json_numbers.ts";
+import { PathIndex } from "../../values/json_paths.ts";
 
 /**
  * Lists the numbers in each body, each prefixed with a letter that identifies
@@ -10,7 +10,9 @@ function scanned(...bodies: string[]): string[] {
   const letters = new Map<number, string>();
   return bodies.map((body) => {
     const found: string[] = [];
-    places.scan("news", body, (value, place) => {
+    places.scan("news", body, (json, place) => {
+      const value = Number(json);
+      if (Number.isNaN(value)) return;
       const letter = letters.getOrInsertComputed(
         place,
         () => String.fromCharCode(97 + letters.size),
@@ -42,5 +44,20 @@ Deno.test("paths: truncated JSON is read as far as possible, and invalid JSON do
   assert.deepEqual(
     scanned('{"all":[1,2,33… (90 characters)', "]]}{[[1", "", "[2"),
     ["a1 b2", "c1", "", "d2"],
+  );
+});
+
+Deno.test("paths: a field covers all array positions, and strings, booleans and numeric keys are visited", () => {
+  const places = new PathIndex();
+  const found: [json: string, field: string][] = [];
+  places.scan(
+    "gossip",
+    '{"type":"gossip","all":[1,"2",false,null],"seen":{"3":true}}',
+    (json, place) => found.push([json, places.fieldOf(place)]),
+  );
+  const fields = Map.groupBy(found, ([, field]) => field).values();
+  assert.deepEqual(
+    fields.map((scalars) => scalars.map(([json]) => json)).toArray(),
+    [["1", '"2"', "false"], ['"3"'], ["true"]],
   );
 });
