@@ -28,6 +28,10 @@ export {
   replaceFindings,
 } from "../findings/from_prose.ts";
 export {
+  type MicroOperation,
+  microOperationsOf,
+} from "../findings/micro_operations.ts";
+export {
   and,
   list,
   plain,
@@ -36,7 +40,7 @@ export {
   type Token,
   token,
 } from "../findings/sentence.ts";
-export { eventStep } from "../findings/steps.ts";
+export { eventStep, inHistoryOrder } from "../findings/steps.ts";
 export { type Reported, reported, type Story } from "../findings/stories.ts";
 export {
   type FindingJson,
@@ -52,4 +56,5 @@ export {
   isNothing,
   nameOf,
   show,
+  times,
 } from "../findings/words.ts";

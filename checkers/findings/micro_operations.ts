@@ -25,7 +25,9 @@ export interface Clause {
 }
 
 /** Returns the micro-operations in the value of an event. */
-export function microOperationsOf({ value }: Op): MicroOperation[] {
+export function microOperationsOf(
+  { value }: Pick<Op, "value">,
+): MicroOperation[] {
   if (!Array.isArray(value)) return [];
   return value.filter(Array.isArray)
     .map(([f, key, value = null]) => ({ f, key, value }));

@@ -41,9 +41,18 @@ export function clientStep(
   return eventStep(event, say`${capital(who(event))} ${predicate}.`, ...facts);
 }
 
-/** Sorts steps by the position of their events in the history. */
+/**
+ * Sorts steps by time. Simultaneous events of the history appear in the
+ * history's order, and other simultaneous steps keep their positions.
+ */
 export function inHistoryOrder(steps: readonly Step[]): Step[] {
-  return steps.toSorted((a, b) => (a.operation ?? 0) - (b.operation ?? 0));
+  const sorted = steps.toSorted((a, b) => a.at - b.at);
+  const events = sorted.filter(({ operation }) => operation !== undefined)
+    .sort((a, b) => a.at - b.at || Number(a.operation) - Number(b.operation));
+  let next = 0;
+  return sorted.map((step) =>
+    step.operation === undefined ? step : events[next++]
+  );
 }
 
 /** Returns the fact that the result of an operation contains a value. */

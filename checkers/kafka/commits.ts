@@ -28,8 +28,9 @@ import { assigns, type Call, type Logs, NONE } from "./logs.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
 import { capital, nameOf } from "../findings/words.ts";
-import { inOrder, offsetStep } from "./steps.ts";
+import { offsetStep } from "./steps.ts";
 import { type Formatter } from "./words.ts";
+import { inHistoryOrder } from "../findings/steps.ts";
 
 /** The highest offset of a key that some call committed. */
 interface Commit {
@@ -276,7 +277,7 @@ function describeOffsets(
     headline: say`${node} reported ${offset} for ${
       nameOf(key)
     }, after offset ${`${earlier.offset}`} had been ${verb}`,
-    steps: inOrder(
+    steps: inHistoryOrder(
       [earlier, reply].map(({ call, offset }) => offsetStep(call, key, offset)),
     ),
   };

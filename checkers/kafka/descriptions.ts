@@ -24,7 +24,8 @@ import {
   type PollMistake,
 } from "./offset_mistakes.ts";
 import { type Call, type Logs, NONE } from "./logs.ts";
-import { callStep, inOrder, pollStep, sendSteps } from "./steps.ts";
+import { callStep, pollStep, sendSteps } from "./steps.ts";
+import { inHistoryOrder } from "../findings/steps.ts";
 
 /** The maximum number of messages or offsets that a finding compares. */
 const MAX_COMPARED = 3;
@@ -66,7 +67,7 @@ export class Describer {
     const messages = shown.map((entry) => logs.messageAt.at(entry));
     const offset = logs.offsetAt[shown[0]];
     const place = say`offset ${`${offset}`} of ${this.#key(messages[0])}`;
-    const steps = inOrder(shown.flatMap((entry) => this.#source(entry)));
+    const steps = inHistoryOrder(shown.flatMap((entry) => this.#source(entry)));
     const senders = messages
       .filter((message) => logs.acknowledgedOffset(message) === offset)
       .map((message) => logs.calls[logs.writer[message]].op.node);
@@ -96,7 +97,7 @@ export class Describer {
     const key = this.#key(message);
     const offsets = list(shown.map((entry) => `${logs.offsetAt[entry]}`));
     const polls = Map.groupBy(shown, (entry) => logs.firstPollOf(entry));
-    const steps = inOrder([
+    const steps = inHistoryOrder([
       ...sendSteps(logs, message),
       ...[...polls].flatMap(([call, polled]) =>
         call === undefined ? [] : [pollStep(logs, call, polled)]
@@ -138,7 +139,7 @@ export class Describer {
       headline: say`${
         this.#polled(reader, message)
       }, although its send had failed`,
-      steps: inOrder([
+      steps: inHistoryOrder([
         ...sendSteps(logs, message),
         this.#poll(reader, message, entry),
       ]),
@@ -166,7 +167,7 @@ export class Describer {
         steps: [poll],
       };
     }
-    const steps = inOrder([...sendSteps(logs, original), poll]);
+    const steps = inHistoryOrder([...sendSteps(logs, original), poll]);
     return {
       subject,
       headline: say`${polled}, but the message sent was ${
@@ -221,7 +222,7 @@ export class Describer {
       headline: isAcknowledged
         ? say`Message ${name} was acknowledged, but no successful poll returned it`
         : say`No successful poll returned message ${name}, although its operation took effect`,
-      steps: inOrder(steps),
+      steps: inHistoryOrder(steps),
     };
   }
 
@@ -239,7 +240,10 @@ export class Describer {
         headline: say`${client} sent ${this.#value(first)} and then ${
           this.#value(second)
         } to ${key}, but their offsets are ${from} and ${to}`,
-        steps: inOrder([...sendSteps(logs, first), ...sendSteps(logs, second)]),
+        steps: inHistoryOrder([
+          ...sendSteps(logs, first),
+          ...sendSteps(logs, second),
+        ]),
       };
     }
     const isOnePoll = earlier.call === later.call;
@@ -261,7 +265,7 @@ export class Describer {
         headline: say`${actor} skipped offset ${`${
           logs.offsetAt[gap]
         }`} of ${key}`,
-        steps: inOrder([...this.#source(gap), ...polls]),
+        steps: inHistoryOrder([...this.#source(gap), ...polls]),
         ...(cause && { cause }),
       };
     }
@@ -286,7 +290,10 @@ export class Describer {
       headline: say`The reply to the first poll of ${this.#key(message)} by ${
         who(call.op)
       } omitted offset ${`${logs.offsetAt[skipped]}`}`,
-      steps: inOrder([...this.#source(skipped), pollStep(logs, call, [first])]),
+      steps: inHistoryOrder([
+        ...this.#source(skipped),
+        pollStep(logs, call, [first]),
+      ]),
     };
   }
 
@@ -309,7 +316,7 @@ export class Describer {
       } stopped before offset ${`${
         logs.offsetAt[entry]
       }`} of ${key}, whose message had been polled earlier`,
-      steps: inOrder([
+      steps: inHistoryOrder([
         this.#poll(reader, message, polledAs ?? NONE),
         callStep(ends[0], say`polled and got no messages`),
         callStep(

@@ -88,10 +88,3 @@ export function offsetStep(call: Call, key: string, offset: Integer): Step {
       : say`committed offset ${result} of ${nameOf(key)}`,
   );
 }
-
-/** Sorts steps chronologically. */
-export function inOrder(steps: readonly Step[]): Step[] {
-  return steps.toSorted((a, b) =>
-    a.at - b.at || (a.operation ?? 0) - (b.operation ?? 0)
-  );
-}

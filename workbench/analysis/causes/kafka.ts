@@ -33,6 +33,7 @@ import { raceInStore } from "./store_races.ts";
 import { isUpdate, storeFacts, StoreLog } from "./store_requests.ts";
 import { formatStoredValue } from "./store_steps.ts";
 import { explainWrites } from "./writes/explain.ts";
+import { type DetectedCause } from "./lesson_link.ts";
 
 /**
  * The anomalies that can occur if nodes do not know of each other's operations.
@@ -143,7 +144,6 @@ function assignedAlone(
     text: silence === undefined
       ? say`${assigned} without waiting for another node or a store.`
       : say`${assigned}. The nodes never sent any message to each other or to a store.`,
-    lesson: "kafka/1_each_its_own",
     facts: [...absences, ...issues.flatMap(({ facts }) => facts)],
   };
 }
@@ -193,7 +193,6 @@ function resetBefore(run: RunDocument, send: Send): Cause | undefined {
     }: it had assigned offset ${token(earlier.offset)} before, and assigned ${
       token(offset)
     } after the restart.`,
-    lesson: "kafka/2_one_node_for_all",
     facts: [
       outcomeFact(earlier.operation),
       faultFact(kill, [issue.node]),
@@ -219,7 +218,6 @@ function notReplicated(run: RunDocument, finding: Finding): Cause | undefined {
       say`The nodes never sent any message to each other or to a store, so ${
         formatNodes(nodes)
       } knew only of their own operations.`,
-    lesson: "kafka/1_each_its_own",
     facts: [silence, ...operations.map(outcomeFact)],
   };
 }
@@ -228,7 +226,7 @@ function appendedTwice(
   run: RunDocument,
   { subject }: Finding,
   sends: readonly Send[],
-): Cause | undefined {
+): DetectedCause | undefined {
   const send = sends.find(({ message }) =>
     subject === undefined || message === subject.value
   );
@@ -241,7 +239,7 @@ function appendedTwice(
     type: "done-twice",
     text:
       say`${repeat.description}, and ${repeat.recipient} executed it twice: its two replies differ.`,
-    lesson: "kafka/4_one_log_of_all",
+    variant: "repeated-request",
     facts: repeat.facts,
   };
 }
@@ -250,7 +248,7 @@ function appendedTwice(
  * Detects that the node wrote one message to two store keys, each for a
  * different offset.
  */
-function storedTwice(run: RunDocument, send: Send): Cause | undefined {
+function storedTwice(run: RunDocument, send: Send): DetectedCause | undefined {
   const updates = StoreLog.of(run).during(send.operation).filter((request) =>
     isUpdate(request) && request.value === send.message &&
     JSON.stringify(request.key).includes(`${send.key}`)
@@ -275,7 +273,7 @@ function storedTwice(run: RunDocument, send: Send): Cause | undefined {
       } in ${first.store} under both ${formatStoredValue(first.key)} and ${
         formatStoredValue(second.key)
       }.${reason}`,
-      lesson: "kafka/3_a_key_for_each_message",
+      variant: "two-keys",
       facts: [
         ...storeFacts(first, second),
         ...replies.map((reply) => sentFact(reply)),

@@ -4,34 +4,33 @@
  *
  * @module
  */
+import {
+  type MicroOperation,
+  microOperationsOf,
+} from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../run/document.ts";
 import { killsOf } from "./kills.ts";
 import { KEY_DOES_NOT_EXIST } from "./store_requests.ts";
 
-/** A read, write or append of one key. */
-export type MicroOperation = readonly [f: string, key: unknown, value: unknown];
-
 /** Returns the reads and writes of a transaction or `lin-kv` operation. */
-export function microOperationsOf(
+export function accessesOf(
   { f, type, value, result, error }: Operation,
 ): readonly MicroOperation[] {
   const isMissing = type === "fail" && Array.isArray(error) &&
     error[0] === KEY_DOES_NOT_EXIST;
   if (isMissing && f !== "txn" && Array.isArray(value)) {
-    return [["r", value[0], null]];
+    return [{ f: "r", key: value[0], value: null }];
   }
   if (type !== "ok") return [];
-  if (f === "txn") {
-    return Array.isArray(result)
-      ? result.filter((step) => Array.isArray(step) && step.length === 3)
-      : [];
-  }
+  if (f === "txn") return microOperationsOf({ value: result });
   const pair = f === "read" ? result : value;
   if (!Array.isArray(pair)) return [];
   const [key, argument] = pair;
-  if (f !== "cas") return [[f === "read" ? "r" : "w", key, argument]];
+  if (f !== "cas") {
+    return [{ f: f === "read" ? "r" : "w", key, value: argument }];
+  }
   const [from, to] = Array.isArray(argument) ? argument : [];
-  return [["r", key, from], ["w", key, to]];
+  return [{ f: "r", key, value: from }, { f: "w", key, value: to }];
 }
 
 /**
@@ -56,7 +55,7 @@ export function isLocallyCorrect(
       store.clear();
       nextKill += 1;
     }
-    for (const [f, key, value] of microOperationsOf(operation)) {
+    for (const { f, key, value } of accessesOf(operation)) {
       const name = JSON.stringify(key);
       const stored = store.get(name);
       if (f === "w") {

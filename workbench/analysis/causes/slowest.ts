@@ -7,6 +7,7 @@
 import {
   completeFindings,
   type Finding,
+  inHistoryOrder,
   say,
   type Step,
   token,
@@ -19,7 +20,6 @@ import {
   deliveredStep,
   describeDrop,
   droppedStep,
-  inOrder,
 } from "./steps.ts";
 import { hopsCause, pathTo } from "./values/hops.ts";
 import { originStep } from "./values/timeline.ts";
@@ -73,7 +73,7 @@ export function slowestStory(run: RunDocument): Finding | undefined {
       : say`${subject} took ${total} ms to reach every node`,
     subject,
     cause: path && hopsCause(origin, path),
-    steps: inOrder([
+    steps: inHistoryOrder([
       originStep(origin),
       ...drop === undefined ? [] : [droppedStep(drop, [describeDrop([drop])])],
       ...(path ?? []).slice(0, -1).slice(-MAX_EARLIER_HOPS).map(hopStep),

@@ -170,11 +170,6 @@ export function faultStep(
   };
 }
 
-/** Sorts steps by time. Simultaneous steps keep their order. */
-export function inOrder(steps: readonly Step[]): Step[] {
-  return steps.toSorted((a, b) => a.at - b.at);
-}
-
 /** Names an operation's client at the start of a sentence: `Client 3 (n1)`. */
 export function clientOf(operation: Operation): string {
   return capital(who(operation));

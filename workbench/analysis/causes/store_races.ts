@@ -96,7 +96,6 @@ function causeOf(a: ReadModifyWrite, b: ReadModifyWrite): Cause | undefined {
       type: "lost-update",
       text:
         say`${both} and then overwrote it. A read followed by a write is not atomic, so use compare-and-set.`,
-      lesson: "counter/1_read_then_write",
       facts,
     };
   }
@@ -107,7 +106,6 @@ function causeOf(a: ReadModifyWrite, b: ReadModifyWrite): Cause | undefined {
     type: "cas-not-retried",
     text:
       say`${both}. The compare-and-set of ${loser.read.node} failed, but the node used the number anyway. After a failure, read the key again and retry.`,
-    lesson: "counter/2_compare_and_set",
     facts,
   };
 }

@@ -15,7 +15,7 @@ import { neverCommunicated } from "./absence.ts";
 import { requestsDuring } from "./issuer.ts";
 import { JournalView } from "./journal_view.ts";
 import { killsOf, wasKilled } from "./kills.ts";
-import { isLocallyCorrect, microOperationsOf } from "./local_replay.ts";
+import { accessesOf, isLocallyCorrect } from "./local_replay.ts";
 import { distinctNodes } from "./node_lists.ts";
 import { type RepeatedRequest, repeatedRequest } from "./repeated_requests.ts";
 import { faultFact, operationsOf, outcomeFact } from "./steps.ts";
@@ -106,7 +106,7 @@ function staleStore(
 ): Cause | undefined {
   const log = StoreLog.of(run);
   for (const operation of operations.filter(({ f }) => f === "read")) {
-    const [[, key, value] = []] = microOperationsOf(operation);
+    const { key, value } = accessesOf(operation).at(0) ?? {};
     const read = log.readsDuring(operation).find((request) =>
       `${request.key}` === `${key}` && (request.value ?? null) === value &&
       request.previous !== undefined && request.previous.value !== value &&

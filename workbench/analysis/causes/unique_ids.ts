@@ -3,7 +3,12 @@
  *
  * @module
  */
-import { type Cause, type Finding, say } from "@glomers/checkers/findings";
+import {
+  type Cause,
+  type Finding,
+  inHistoryOrder,
+  say,
+} from "@glomers/checkers/findings";
 import { type RunDocument } from "../run/document.ts";
 import { neverDelivered, serversOf } from "./absence.ts";
 import { describeScatter, determiningInput, numberIn } from "./ids/inputs.ts";
@@ -11,8 +16,9 @@ import { type Issue, issueOf } from "./issuer.ts";
 import { killsOf, wasKilled } from "./kills.ts";
 import { distinctNodes, formatNodes } from "./node_lists.ts";
 import { isSet } from "./setting.ts";
-import { faultFact, faultStep, inOrder, operationsOf } from "./steps.ts";
+import { faultFact, faultStep, operationsOf } from "./steps.ts";
 import { raceInStore } from "./store_races.ts";
+import { type DetectedCause } from "./lesson_link.ts";
 
 /**
  * Adds a cause to a finding about a duplicate ID, if the run's evidence proves
@@ -59,7 +65,7 @@ export function explainDuplicateId(
   if (kill === undefined) return { ...finding, cause };
   const text = say`${first.node} ${wasKilled(kill)}.`;
   const steps = [...finding.steps, faultStep(kill, [first.node], text)];
-  return { ...finding, cause, steps: inOrder(steps) };
+  return { ...finding, cause, steps: inHistoryOrder(steps) };
 }
 
 /** Detects that two nodes chose the same ID without coordination. */
@@ -79,7 +85,6 @@ function independent(
     text: say`${
       formatNodes(nodes)
     } generated the same ID independently, without any message from another node. Make the node's name a distinct part of each ID.`,
-    lesson: "unique_ids/2_name_and_count",
     facts: [absence, ...first.facts, ...second.facts],
   };
 }
@@ -94,7 +99,7 @@ function repeatedByOneNode(
   run: RunDocument,
   first: Issue,
   second: Issue,
-): Cause | undefined {
+): DetectedCause | undefined {
   const { node } = first;
   const facts = [...first.facts, ...second.facts];
   const issues = issuesBy(run, node);
@@ -105,7 +110,7 @@ function repeatedByOneNode(
         type: "same-tick",
         text:
           say`${node}'s IDs are based on its clock, and it handled both requests within a millisecond. Add a counter to the ID.`,
-        lesson: "unique_ids/3_name_and_time",
+        variant: "one-millisecond",
         facts,
       };
     }
@@ -120,7 +125,6 @@ function repeatedByOneNode(
       return {
         type: "clock-jumped",
         text: say`${node}'s IDs are based on its clock, ${reason}.`,
-        lesson: "unique_ids/3_name_and_time",
         facts: jump === undefined ? facts : [...facts, faultFact(jump, [node])],
       };
     }
@@ -133,7 +137,6 @@ function repeatedByOneNode(
     text: say`${node} ${
       wasKilled(kill)
     } and did not remember which IDs it had issued. It repeated IDs only across restarts.`,
-    lesson: "unique_ids/2_name_and_count",
     facts: [...facts, faultFact(kill, [node])],
   };
 }

@@ -7,6 +7,7 @@ import { type Finding } from "@glomers/checkers/findings";
 import { type RunDocument } from "../run/document.ts";
 import { explainCounter } from "./counters/counters.ts";
 import { explainLog } from "./kafka.ts";
+import { withLesson } from "./lesson_link.ts";
 import { explainRegister } from "./registers/registers.ts";
 import { explainAnomaly } from "./transactions.ts";
 import { explainDuplicateId } from "./unique_ids.ts";
@@ -35,5 +36,6 @@ const explainers: ReadonlyMap<string, Explainer> = new Map([
  * cause.
  */
 export function explainByWorkload(run: RunDocument, finding: Finding): Finding {
-  return explainers.get(run.workload)?.(run, finding) ?? finding;
+  const explained = explainers.get(run.workload)?.(run, finding) ?? finding;
+  return withLesson(run.workload, explained);
 }

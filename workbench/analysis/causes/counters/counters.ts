@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { type Finding } from "@glomers/checkers/findings";
+import { type Finding, inHistoryOrder } from "@glomers/checkers/findings";
 import { type RunDocument } from "../../run/document.ts";
-import { inOrder } from "../steps.ts";
 import { explainFromPeers } from "./in_memory.ts";
 import { explainFromStore } from "./in_store.ts";
 import { explainByMerge } from "./merges.ts";
@@ -43,7 +42,7 @@ export function explainCounter(run: RunDocument, finding: Finding): Finding {
   return {
     ...finding,
     cause,
-    steps: inOrder([...steps, ...readSteps]),
+    steps: inHistoryOrder([...steps, ...readSteps]),
     remarks: undefined,
   };
 }

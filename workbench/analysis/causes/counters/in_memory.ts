@@ -162,6 +162,7 @@ function droppedAdds(wrong: WrongRead): Explanation | undefined {
         say`The other nodes sent each add to ${wrong.node} only once, and the result is missing the adds from ${
           counted(dropped.length, "dropped message")
         }. Retry, or send totals instead of increments.`,
+      variant: "duplicated-message",
       facts: dropped.map(({ message }) => droppedFact(message)),
     },
     steps: [addStep(add), droppedStep(message, [describeDrop([message])])],

@@ -5,13 +5,7 @@
  *
  * @module
  */
-import {
-  list,
-  say,
-  type Sentence,
-  type Step,
-  token,
-} from "@glomers/checkers/findings";
+import { list, say, type Step, token } from "@glomers/checkers/findings";
 import { ROUNDING } from "../../run/document.ts";
 import { neverSent, serversOf } from "../absence.ts";
 import {
@@ -30,6 +24,7 @@ import {
   total,
   type WrongRead,
 } from "./wrong_read.ts";
+import { ignoredRejection } from "../writes/in_store.ts";
 
 /**
  * All occurrences of one kind of defect, with one occurrence as the example.
@@ -128,7 +123,6 @@ function staleReads(reads: readonly StoreRequest[]): Defect | undefined {
         } to ${node} after ${previous.node} had stored ${
           formatStoredValue(previous.value)
         }.`,
-      lesson: "counter/2_compare_and_set",
       facts: storeFacts(previous, read),
     },
     steps: [storeStep(previous), storeStep(read)],
@@ -161,7 +155,6 @@ function lostUpdates({ entries }: Ledger): Defect | undefined {
         type: "lost-update",
         text:
           say`Updates were lost because a read followed by a write is not atomic: ${overwrote} ${previous.node} had written in between.`,
-        lesson: "counter/1_read_then_write",
         facts,
       },
     }
@@ -173,7 +166,6 @@ function lostUpdates({ entries }: Ledger): Defect | undefined {
         type: "old-answer",
         text:
           say`Updates were lost because ${store} may serve stale reads: ${overwrote} ${previous.node} had written before the read.`,
-        lesson: "counter/2_compare_and_set",
         facts,
       },
     };
@@ -213,7 +205,6 @@ function repeatedAdds({ entries }: Ledger): Defect | undefined {
       text: say`${add.node} applied an add of ${
         token(add.value)
       } to ${first.store} twice.${reason}`,
-      lesson: "counter/3_write_before_read",
       facts: [
         outcomeFact(add),
         ...storeFacts(first, second),
@@ -227,22 +218,17 @@ function repeatedAdds({ entries }: Ledger): Defect | undefined {
 function unretriedAdds({ omissions }: Ledger): Defect | undefined {
   if (omissions.length === 0) return undefined;
   const [{ add, attempt }] = omissions;
-  const { node, store, reply } = attempt;
-  const { end = Infinity } = add;
-  const isEarly = !reply.isDelivered || end < reply.ended - ROUNDING;
+  const { node, store } = attempt;
   const acknowledged = say`${node} acknowledged an add of ${token(add.value)}`;
-  const text: Sentence = isEarly
-    ? say`${acknowledged} before ${store} had replied. The compare-and-set failed, and the add was never stored.`
-    : say`${acknowledged} although its compare-and-set had failed, and the add was never stored. After a failure, read the key again and retry.`;
   return {
     name: "adds that were never stored",
     value: total(omissions.map(({ add }) => add)),
-    cause: {
-      type: isEarly ? "acknowledged-early" : "cas-not-retried",
-      text,
-      lesson: "counter/2_compare_and_set",
-      facts: [outcomeFact(add), ...storeFacts(attempt)],
-    },
+    cause: ignoredRejection(add, attempt, {
+      early:
+        say`${acknowledged} before ${store} had replied. The compare-and-set failed, and the add was never stored.`,
+      late:
+        say`${acknowledged} although its compare-and-set had failed, and the add was never stored. After a failure, read the key again and retry.`,
+    }),
     steps: [
       storeStep(attempt),
       outcomeStep(add, say`${clientOf(add)} added ${token(add.value)}.`),
@@ -290,7 +276,6 @@ function overtakenWrites(
       } and then a write of ${
         formatStoredValue(newer.value)
       }, but the older value arrived last and replaced the newer one.`,
-      lesson: "counter/4_one_key_each",
       facts: storeFacts(older, newer),
     },
     steps: [storeStep(newer), storeStep(older)],
@@ -331,6 +316,7 @@ function overwrittenTotals(
         say`${other.node} and ${own.node} each wrote the total of their own adds to the key ${
           token(own.key)
         } of ${own.store}, so they overwrote each other. Use one key per node, or compare-and-set.`,
+      variant: "own-totals",
       facts: storeFacts(other, own),
     },
     steps: [storeStep(other), storeStep(own)],

@@ -6,13 +6,10 @@
  * @module
  */
 import { acceptableSums } from "@glomers/checkers/util";
-import {
-  type Cause,
-  type Finding,
-  type Step,
-} from "@glomers/checkers/findings";
+import { type Finding, type Step } from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { operationsOf } from "../steps.ts";
+import { type DetectedCause } from "../lesson_link.ts";
 
 export type Add = Operation & { readonly node: string; readonly value: number };
 
@@ -33,7 +30,7 @@ export interface WrongRead {
 
 /** A cause, and the events that show it. */
 export interface Explanation {
-  readonly cause: Cause;
+  readonly cause: DetectedCause;
   readonly steps: readonly Step[];
 }
 

@@ -78,7 +78,6 @@ export function determiningInput(
   const cause = (type: string, text: Sentence): Cause => ({
     type,
     text: say`${text} ${ADVICE}`,
-    lesson: "unique_ids/2_name_and_count",
     facts: issues.flatMap(({ facts }) => facts),
   });
   if (distinct === 1) {

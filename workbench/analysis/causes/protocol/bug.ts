@@ -61,10 +61,6 @@ export const typeOf = ({ type }: Message): string => `\`${type}\``;
  */
 export const nameOf = (id: string): string => isClient(id) ? "its client" : id;
 
-/** Formats a count as `once` or `3 times`. */
-export const times = (count: number): string =>
-  count === 1 ? "once" : `${count} times`;
-
 /**
  * Describes a reply by its type or, if it is an error, by its code and text.
  */

@@ -4,10 +4,15 @@
  *
  * @module
  */
-import { counted, say } from "@glomers/checkers/findings";
+import {
+  counted,
+  inHistoryOrder,
+  say,
+  times,
+} from "@glomers/checkers/findings";
 import { ErrorCode } from "@glomers/maelstrom/basics";
 import { type Message } from "../journal_view.ts";
-import { inOrder, sentFact } from "../steps.ts";
+import { sentFact } from "../steps.ts";
 import {
   type Bug,
   describeReply,
@@ -15,7 +20,6 @@ import {
   largestFirst,
   receiptStep,
   sendingStep,
-  times,
   typeOf,
 } from "./bug.ts";
 import { type FailureAt, rootOf } from "./failures.ts";
@@ -150,7 +154,7 @@ export function findPassedOnErrors(
             facts: [sentFact(reply, { replyTo: message.id })],
           },
           remarks: [say`${ADVICE.get(reply.body.code) ?? ""}`],
-          steps: inOrder(
+          steps: inHistoryOrder(
             failureSteps(failure).toSpliced(1, 0, sendingStep(message)),
           ),
         },

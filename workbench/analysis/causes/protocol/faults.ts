@@ -6,18 +6,13 @@
 import {
   capital,
   type Draft,
+  inHistoryOrder,
   say,
   type Step,
 } from "@glomers/checkers/findings";
 import { who } from "@glomers/checkers/history";
 import { isClient } from "../../run/recording.ts";
-import {
-  droppedStep,
-  faultStep,
-  inOrder,
-  outcomeFact,
-  sentStep,
-} from "../steps.ts";
+import { droppedStep, faultStep, outcomeFact, sentStep } from "../steps.ts";
 import { failureSteps, largestFirst, nameOf, typeOf } from "./bug.ts";
 import { type FailedRequest } from "./failures.ts";
 
@@ -91,6 +86,6 @@ export function blameFaults(
       text: say`${requests} depended on a message ${clause}.`,
       facts: steps.flatMap(({ facts = [] }) => facts),
     },
-    steps: inOrder([...failureSteps(failure), ...steps]),
+    steps: inHistoryOrder([...failureSteps(failure), ...steps]),
   };
 }

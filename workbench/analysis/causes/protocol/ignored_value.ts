@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { type Finding, say, token } from "@glomers/checkers/findings";
+import { type Finding, say, times, token } from "@glomers/checkers/findings";
 import { who } from "@glomers/checkers/history";
 import { type Operation } from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";
 import { deliveredStep, outcomeStep, readFact } from "../steps.ts";
 import { Carriers } from "../values/carriers.ts";
-import { type Bug, noReplyFact, times, typeOf } from "./bug.ts";
+import { type Bug, noReplyFact, typeOf } from "./bug.ts";
 import { carries, lostValueOf } from "./lost_value.ts";
 import { type Traffic } from "./traffic.ts";
 

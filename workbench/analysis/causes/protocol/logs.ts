@@ -4,17 +4,21 @@
  *
  * @module
  */
-import { say, type Step } from "@glomers/checkers/findings";
+import {
+  inHistoryOrder,
+  say,
+  type Step,
+  times,
+} from "@glomers/checkers/findings";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
 import { ROUNDING } from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";
-import { deliveredFact, inOrder } from "../steps.ts";
+import { deliveredFact } from "../steps.ts";
 import {
   type Bug,
   failureSteps,
   largestFirst,
   receiptStep,
-  times,
   typeOf,
 } from "./bug.ts";
 import { failuresDueTo, type Rejection } from "./error_replies.ts";
@@ -109,7 +113,7 @@ function exceptionBug(
 function stepsTo(failure: FailedRequest): Step[] {
   const { request, root: { message } } = failure;
   const root = message === request ? [] : [receiptStep(message)];
-  return inOrder(failureSteps(failure).toSpliced(1, 0, ...root));
+  return inHistoryOrder(failureSteps(failure).toSpliced(1, 0, ...root));
 }
 
 /**

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { say } from "@glomers/checkers/findings";
+import { say, times } from "@glomers/checkers/findings";
 import { type Message } from "../journal_view.ts";
 import { sentFact } from "../steps.ts";
-import { type Bug, largestFirst, sendingStep, times, typeOf } from "./bug.ts";
+import { type Bug, largestFirst, sendingStep, typeOf } from "./bug.ts";
 import { contentOf, type Traffic } from "./traffic.ts";
 
 /**

@@ -3,9 +3,14 @@
  *
  * @module
  */
-import { say, type Step } from "@glomers/checkers/findings";
+import {
+  inHistoryOrder,
+  say,
+  type Step,
+  times,
+} from "@glomers/checkers/findings";
 import { type Message } from "../journal_view.ts";
-import { deliveredFact, deliveredStep, inOrder } from "../steps.ts";
+import { deliveredFact, deliveredStep } from "../steps.ts";
 import {
   type Bug,
   describeReply,
@@ -14,7 +19,6 @@ import {
   nameOf,
   noReplyFact,
   receiptStep,
-  times,
   typeOf,
 } from "./bug.ts";
 import { type FailureAt } from "./failures.ts";
@@ -52,7 +56,7 @@ export function findSilences(
       if (failure.operation === undefined) return [];
       const bug = noReply(traffic, message);
       const isDirect = message === failure.request;
-      const steps = inOrder([
+      const steps = inHistoryOrder([
         ...failureSteps(failure),
         ...isDirect ? [] : [receiptStep(message)],
         ...lastReply === undefined ? [] : [lastReplyStep(lastReply)],

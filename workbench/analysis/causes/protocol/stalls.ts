@@ -5,9 +5,15 @@
  *
  * @module
  */
-import { and, counted, list, say } from "@glomers/checkers/findings";
+import {
+  and,
+  counted,
+  inHistoryOrder,
+  list,
+  say,
+} from "@glomers/checkers/findings";
 import { type Message, sentDuring } from "../journal_view.ts";
-import { deliveredFact, inOrder, sentFact } from "../steps.ts";
+import { deliveredFact, sentFact } from "../steps.ts";
 import { type Bug, receiptStep, sendingStep, typeOf } from "./bug.ts";
 import { type FailureAt } from "./failures.ts";
 import { REACTION_TIME } from "./reactions.ts";
@@ -162,7 +168,7 @@ function deadlock(
       remarks: [
         say`Check whether a handler holds a lock, or blocks the loop that reads messages, while it waits.`,
       ],
-      steps: inOrder(cycle.map(receiptStep)),
+      steps: inHistoryOrder(cycle.map(receiptStep)),
     },
     // Nodes that wait for a deadlocked node are stuck too.
     failures: silences.filter(({ root }) =>
@@ -211,7 +217,7 @@ function blocked(
       remarks: [
         say`Check for a deadlock: a handler that waits must not block the loop that reads replies, or hold a lock that this loop needs.`,
       ],
-      steps: inOrder([
+      steps: inHistoryOrder([
         receiptStep(message),
         sendingStep(request),
         receiptStep(lastReply),

@@ -14,7 +14,7 @@ import {
 } from "../../run/document.ts";
 import { type Explanation } from "../counters/wrong_read.ts";
 import { JournalView, type Message } from "../journal_view.ts";
-import { microOperationsOf } from "../local_replay.ts";
+import { accessesOf } from "../local_replay.ts";
 import {
   clientOf,
   describeDrop,
@@ -40,7 +40,7 @@ export function falseFailure(
   run: RunDocument,
   operation: Operation,
 ): Explanation | undefined {
-  const [f, key, observed] = microOperationsOf(operation).at(0) ?? [];
+  const { f, key, value: observed } = accessesOf(operation).at(0) ?? {};
   if (f !== "r") return undefined;
   const { start, end = start } = operation;
   const updates = updatesOf(run, key).filter(({ reply }) => reply.sent <= end);

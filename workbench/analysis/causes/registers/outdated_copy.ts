@@ -13,7 +13,7 @@ import {
 import { neverSent, serversOf } from "../absence.ts";
 import { type Explanation } from "../counters/wrong_read.ts";
 import { JournalView, type Message } from "../journal_view.ts";
-import { microOperationsOf } from "../local_replay.ts";
+import { accessesOf } from "../local_replay.ts";
 import {
   deliveredFact,
   deliveredStep,
@@ -34,8 +34,8 @@ export function outdatedCopy(
   const journal = JournalView.of(run);
   const request = journal.clientRequest(read);
   const reply = request && journal.repliesTo(request).at(0);
-  const [, key, observed] = microOperationsOf(read).at(0) ?? [];
-  const [, , value] = microOperationsOf(witness).at(-1) ?? [];
+  const { key, value: observed } = accessesOf(read).at(0) ?? {};
+  const value = accessesOf(witness).at(-1)?.value;
   if (
     !request || !reply || read.f !== "read" || witness.type !== "ok" ||
     (witness.end ?? Infinity) > read.start || value === observed

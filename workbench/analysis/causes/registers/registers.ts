@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type Finding } from "@glomers/checkers/findings";
+import { type Finding, inHistoryOrder } from "@glomers/checkers/findings";
 import { type Operation, type RunDocument } from "../../run/document.ts";
 import { neverCommunicated } from "../absence.ts";
 import { type Explanation } from "../counters/wrong_read.ts";
 import { distinctNodes } from "../node_lists.ts";
-import { inOrder, operationsOf } from "../steps.ts";
+import { operationsOf } from "../steps.ts";
 import { explainAnomaly } from "../transactions.ts";
 import { falseFailure } from "./false_failure.ts";
 import { outdatedCopy } from "./outdated_copy.ts";
@@ -42,7 +42,7 @@ export function explainRegister(run: RunDocument, finding: Finding): Finding {
   const explanation = explanations(run, last, operations)
     .find((candidate) => candidate !== undefined);
   if (explanation === undefined) return general;
-  const steps = inOrder([...finding.steps, ...explanation.steps]);
+  const steps = inHistoryOrder([...finding.steps, ...explanation.steps]);
   return { ...finding, cause: explanation.cause, steps };
 }
 

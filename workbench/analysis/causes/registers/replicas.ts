@@ -14,7 +14,7 @@ import {
 import { mentions, neverDelivered, neverSent, serversOf } from "../absence.ts";
 import { type Explanation } from "../counters/wrong_read.ts";
 import { JournalView, type Message, sentDuring } from "../journal_view.ts";
-import { microOperationsOf } from "../local_replay.ts";
+import { accessesOf } from "../local_replay.ts";
 import {
   deliveredStep,
   describeDrop,
@@ -37,15 +37,15 @@ export function staleReplica(
   const journal = JournalView.of(run);
   const request = journal.clientRequest(operation);
   const reply = request && journal.repliesTo(request).at(0);
-  const written = microOperationsOf(update).find(([f]) => f === "w");
+  const written = accessesOf(update).find(({ f }) => f === "w");
   if (!request || !reply || !written || operation.f === "write") {
     return undefined;
   }
-  const [, key, value] = written;
-  const observed = microOperationsOf(operation).at(0);
+  const { key, value } = written;
+  const observed = accessesOf(operation).at(0);
   // A node need not know of an update that has not been acknowledged yet.
   const isAcknowledged = (update.end ?? Infinity) <= reply.sent + ROUNDING;
-  if (observed?.[2] === value || !isAcknowledged) return undefined;
+  if (observed?.value === value || !isAcknowledged) return undefined;
   const node = request.to;
   const inbound = { from: serversOf(run), to: [node], until: reply.sent };
   const after = request.ended - ROUNDING;
@@ -136,7 +136,7 @@ export function ignoredRefusal(
   const { f, type, node = "", start, end = start } = operation;
   if (f !== "cas" || type !== "ok") return undefined;
   const journal = JournalView.of(run);
-  const [[, key, from] = [], [, , to] = []] = microOperationsOf(operation);
+  const { key, from, to } = casOf(operation);
   const requests = sentDuring(journal.sentBy(node), start, end)
     .filter(({ type, body }) =>
       type === "cas" && `${body.key}` === `${key}` && body.from === from &&
@@ -170,7 +170,7 @@ export function nonAtomicCas(
   operation: Operation,
 ): Explanation | undefined {
   if (operation.f !== "cas" || operation.type !== "ok") return undefined;
-  const [[, key, from] = [], [, , to] = []] = microOperationsOf(operation);
+  const { key, from, to } = casOf(operation);
   const requests = StoreLog.of(run).during(operation)
     .filter((request) => `${request.key}` === `${key}`);
   const writes = requests
@@ -199,4 +199,10 @@ export function nonAtomicCas(
     },
     steps: [storeStep(read), storeStep(write)],
   };
+}
+
+/** Returns the key and the two values of a successful `cas`. */
+function casOf(operation: Operation): Record<"key" | "from" | "to", unknown> {
+  const [read, write] = accessesOf(operation);
+  return { key: read?.key, from: read?.value, to: write?.value };
 }

@@ -34,6 +34,7 @@ import {
 import { storeFacts, StoreLog } from "../store_requests.ts";
 import { Carriers } from "./carriers.ts";
 import { type Gap, gapsOf, type Trace } from "./trace.ts";
+import { type DetectedCause } from "../lesson_link.ts";
 
 /**
  * Returns the cause of the trace's gaps of the given kind. A gap is a node that
@@ -194,7 +195,6 @@ function forgotten(trace: Trace): Cause {
     text: say`${formatNodes(nodesOf(gaps))} had ${token(trace.value)}, ${
       wasKilled(gaps[0].kill, gaps.length)
     }, and restarted without it.${afterwards}`,
-    lesson: "broadcast/3_compare_notes",
     facts: [...killFacts(trace), ...absences ?? []],
   };
 }
@@ -309,7 +309,6 @@ function notRepeated(trace: Trace): Cause | undefined {
   return {
     type: "never-repeated",
     text: say`${sent} once. ${loss}${ending}.${advice}`,
-    lesson: "broadcast/2_until_heard",
     facts,
   };
 }
@@ -331,7 +330,7 @@ function tooLate(trace: Trace): Cause | undefined {
  * Detects that the source sent no messages. This check works regardless of how
  * the program encodes values.
  */
-function sentNothing(trace: Trace): Cause | undefined {
+function sentNothing(trace: Trace): DetectedCause | undefined {
   const { run, value, origin, source } = trace;
   const silence = neverCommunicated(run);
   if (silence !== undefined) {
@@ -341,7 +340,7 @@ function sentNothing(trace: Trace): Cause | undefined {
         say`The nodes never sent each other any message, so only ${source} knew of ${
           token(value)
         }. If the nodes are meant to communicate, check that the list of recipients is not empty and that any timer for sending messages is started.`,
-      lesson: "broadcast/1_tell_all",
+      variant: "no-messages",
       facts: [silence, outcomeFact(origin)],
     };
   }

@@ -3,7 +3,12 @@
  *
  * @module
  */
-import { say, type Step, token } from "@glomers/checkers/findings";
+import {
+  inHistoryOrder,
+  say,
+  type Step,
+  token,
+} from "@glomers/checkers/findings";
 import {
   type Fault,
   type Operation,
@@ -19,7 +24,6 @@ import {
   describeDrop,
   droppedStep,
   faultStep,
-  inOrder,
   invokedStep,
   outcomeFact,
   outcomeStep,
@@ -50,7 +54,7 @@ export function timelineOf(
   const isShown = events.some(({ operation }) =>
     operation === focus.read.completed
   );
-  return inOrder([
+  return inHistoryOrder([
     originStep(origin),
     ...events,
     ...kind === "discarded" ? [] : confirmation(trace),

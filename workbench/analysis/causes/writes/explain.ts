@@ -3,10 +3,9 @@
  *
  * @module
  */
-import { type Finding } from "@glomers/checkers/findings";
+import { type Finding, inHistoryOrder } from "@glomers/checkers/findings";
 import { type RunDocument } from "../../run/document.ts";
 import { JournalView } from "../journal_view.ts";
-import { inOrder } from "../steps.ts";
 import {
   crossedCopies,
   droppedCopy,
@@ -89,7 +88,7 @@ export function explainWrites(run: RunDocument, finding: Finding): Finding {
 
 function withTrace(finding: Finding, trace: Trace, isCause: boolean): Finding {
   const { steps: added, ...cause } = trace;
-  const steps = inOrder([...added, ...finding.steps]);
+  const steps = inHistoryOrder([...added, ...finding.steps]);
   if (isCause) return { ...finding, cause, steps };
   return {
     ...finding,

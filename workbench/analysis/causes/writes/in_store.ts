@@ -3,9 +3,18 @@
  *
  * @module
  */
-import { type Finding, say } from "@glomers/checkers/findings";
+import {
+  type Cause,
+  type Finding,
+  say,
+  type Sentence,
+} from "@glomers/checkers/findings";
 import { who } from "@glomers/checkers/history";
-import { ROUNDING, type RunDocument } from "../../run/document.ts";
+import {
+  type Operation,
+  ROUNDING,
+  type RunDocument,
+} from "../../run/document.ts";
 import { operationsOf, outcomeFact } from "../steps.ts";
 import {
   isUpdate,
@@ -62,18 +71,35 @@ export function rejectedWrite(
   const isStored = StoreLog.of(run).updates
     .some((update) => includes(update, update.value, write));
   if (isStored) return undefined;
-  const { node, store, reply } = attempt;
+  const { node, store } = attempt;
+  const acknowledged = say`${node} acknowledged ${describeWrite(write)}`;
+  const cause = ignoredRejection(operation, attempt, {
+    early:
+      say`${acknowledged} without waiting for the result of its compare-and-set, which ${store} rejected.`,
+    late:
+      say`${acknowledged} although ${store} had rejected its compare-and-set. After a failure, read the key again and retry until the compare-and-set succeeds.`,
+  });
+  return { ...cause, steps: [storeStep(attempt)] };
+}
+
+/**
+ * Returns the cause for an acknowledged operation whose compare-and-set failed.
+ *
+ * @param texts the explanations for an acknowledgment before and after the node
+ * received the store's reply
+ */
+export function ignoredRejection(
+  operation: Operation,
+  attempt: StoreRequest,
+  texts: Readonly<Record<"early" | "late", Sentence>>,
+): Cause {
+  const { reply } = attempt;
   const { end = Infinity } = operation;
   const isEarly = !reply.isDelivered || end < reply.ended - ROUNDING;
-  const acknowledged = say`${node} acknowledged ${describeWrite(write)}`;
   return {
     type: isEarly ? "acknowledged-early" : "cas-not-retried",
-    text: isEarly
-      ? say`${acknowledged} without waiting for the result of its compare-and-set, which ${store} rejected.`
-      : say`${acknowledged} although ${store} had rejected its compare-and-set. After a failure, read the key again and retry until the compare-and-set succeeds.`,
-    lesson: "counter/2_compare_and_set",
+    text: isEarly ? texts.early : texts.late,
     facts: [outcomeFact(operation), ...storeFacts(attempt)],
-    steps: [storeStep(attempt)],
   };
 }
 
@@ -119,7 +145,6 @@ export function overwrittenWrite(
     } from ${store} and received a value without ${
       describeWrite(write)
     }. It then overwrote that key, which erased the change. A read followed by a write is not atomic, so use compare-and-set, with \`create_if_not_exists\` for a new key.${staleness}`,
-    lesson: "counter/1_read_then_write",
     facts: storeFacts(read, stored, eraser),
     steps: [stored, eraser].map(storeStep),
   };
