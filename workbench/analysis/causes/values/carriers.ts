@@ -60,6 +60,8 @@ export class Carriers {
   readonly valueTypes: ReadonlySet<string>;
   readonly #journal: JournalView;
   readonly #carried = new Map<Message, readonly ValueText[]>();
+  /** The results of `#valuesIn`, which depend on `#otherFields`. */
+  readonly #scanned = new Map<Message, readonly ValueText[]>();
   readonly #paths = new PathIndex();
   readonly #messages: readonly Message[];
   /** The fields that hold something other than values. */
@@ -89,6 +91,7 @@ export class Carriers {
         if (arrival > message.sent + ROUNDING) this.#otherFields.add(field);
       });
     }
+    this.#scanned.clear();
     const arrivals = this.#arrivals(run);
     const reads = run.operations.filter(isRead);
     this.keepsRemoteValues = reads.some(({ node, result }) =>
@@ -154,12 +157,14 @@ export class Carriers {
     return request !== undefined && this.#valuesIn(request).includes(value);
   }
 
-  #valuesIn(message: Message): ValueText[] {
-    const values: ValueText[] = [];
-    this.#scan(message, (value, field) => {
-      if (!this.#otherFields.has(field)) values.push(value);
+  #valuesIn(message: Message): readonly ValueText[] {
+    return this.#scanned.getOrInsertComputed(message, () => {
+      const values: ValueText[] = [];
+      this.#scan(message, (value, field) => {
+        if (!this.#otherFields.has(field)) values.push(value);
+      });
+      return values;
     });
-    return values;
   }
 
   /** Visits the scalars of a body. A truncated body proves nothing. */
