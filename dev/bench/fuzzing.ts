@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { fuzzTargets } from "../tools/fuzz_targets.ts";
+import { targets } from "../tools/targets.ts";
 import { type Bug } from "../tools/mutants/bug.ts";
 import { mutants as allMutants } from "../tools/mutants/list.ts";
 import { ProjectCopy, root } from "../tools/mutants/planting.ts";
@@ -62,7 +62,7 @@ async function measure(
   const found: Partial<Record<Method, Found>> = JSON.parse(
     new TextDecoder().decode(stdout),
   );
-  const program = `${root}${fuzzTargets[bug.target].program}`;
+  const program = `${root}${targets[bug.target].program}`;
   const times: Times = {};
   for (const method of METHODS) {
     if (found[method] === undefined) continue;
@@ -85,7 +85,7 @@ async function measureAll(bugs: readonly Bug[]): Promise<Map<Bug, Times>> {
   const results = new Map<Bug, Times>();
   const queue = bugs.values();
   const programs = new Set(
-    bugs.map(({ target }) => `${root}${fuzzTargets[target].program}`),
+    bugs.map(({ target }) => `${root}${targets[target].program}`),
   );
   await using control = new SeedPool({
     programs: [...programs],

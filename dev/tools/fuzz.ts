@@ -14,7 +14,7 @@ import {
   type Command,
   usage,
 } from "@glomers/flags/command";
-import { fuzzTargets } from "./fuzz_targets.ts";
+import { fuzzArguments, targets } from "./targets.ts";
 
 const { duration, runs, seed, shard } = fuzzFlags;
 const commandFlags = { duration, runs, seed, shard };
@@ -30,12 +30,17 @@ export const syntax: Command = {
 
 async function main(signal: AbortSignal): Promise<number> {
   const given = new Arguments(Deno.args, syntax);
-  const unknown = given.words.find((name) => !Object.hasOwn(fuzzTargets, name));
+  const fuzzed = Object.entries(targets).filter(([, { fuzz }]) =>
+    fuzz !== false
+  );
+  const known = fuzzed.map(([name]) => name);
+  const unknown = given.words.find((name) => !known.includes(name));
   if (unknown !== undefined) {
-    const known = Object.keys(fuzzTargets).join(", ");
-    throw new UsageError(`unknown target ${unknown}; choose from ${known}`);
+    throw new UsageError(
+      `unknown target ${unknown}; choose from ${known.join(", ")}`,
+    );
   }
-  const targets = Object.entries(fuzzTargets)
+  const chosen = fuzzed
     .filter(([name]) => given.words.length === 0 || given.words.includes(name));
   const values = given.values(commandFlags);
   const limits = argumentsFor(commandFlags, values);
@@ -44,13 +49,12 @@ async function main(signal: AbortSignal): Promise<number> {
     limits.push(`--duration=${values.duration}`);
   }
   let failed = 0;
-  for (const [name, { program, flags }] of targets) {
+  for (const [name, target] of chosen) {
     say(`== ${name}`);
-    const args = ["--program", program, ...limits, ...flags.split(" ")];
-    if (await fuzz.run(args, signal) !== 0) failed++;
+    if (await fuzz.run(fuzzArguments(target, limits), signal) !== 0) failed++;
     say("");
   }
-  say(`${targets.length - failed} passed, ${failed} failed`);
+  say(`${chosen.length - failed} passed, ${failed} failed`);
   return failed === 0 ? 0 : 1;
 }
 

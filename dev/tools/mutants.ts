@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { searchSpaceOfTarget } from "./fuzz_targets.ts";
+import { searchSpaceOfTarget } from "./targets.ts";
 import { type Bug } from "./mutants/bug.ts";
 import { allMutants } from "./mutants/list.ts";
 import { ProjectCopy, root } from "./mutants/planting.ts";

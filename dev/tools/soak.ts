@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { resolve } from "node:path";
 import { counted } from "@glomers/checkers/findings";
 import { number, text } from "@glomers/flags";
 import { runCommand } from "@glomers/cli";
@@ -15,7 +16,8 @@ import { freshSeed } from "@glomers/cluster";
 import { describeSeed, SeedPool } from "@glomers/search/pool";
 import { type SeedJob, type SeedRunner } from "@glomers/search";
 import { inShard, type Shard, sizeOf, Tally } from "@glomers/search/shards";
-import { named, programsOf, type Subject } from "./subjects.ts";
+import { named } from "./subjects.ts";
+import { argumentsOf, type Claims, type SoakRow, targets } from "./targets.ts";
 import { say } from "@glomers/terminal";
 
 const commandFlags = {
@@ -53,196 +55,12 @@ export function parseSoakOptions(args: readonly string[]) {
   return given.values(commandFlags);
 }
 
-/**
- * The time within which a node must serve clients again after the last fault,
- * in seconds, if the node serves requests from its own state.
- */
-const LOCAL_RECOVERY = 2;
-/**
- * The same deadline for nodes that need a storage service or a majority of the
- * cluster to serve requests.
- */
-const COORDINATED_RECOVERY = 10;
+/** A solution at one size, which is a row of the printed table. */
+export type SoakSubject = Claims & SoakRow;
 
-const subjects: readonly Subject[] = [
-  {
-    name: "echo",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w echo --program echo.ts --node-count 3 --rate 50",
-    // Kills and pauses leave requests unanswered, and the echo workload
-    // requires a reply to every request, as it does in Maelstrom.
-    except: ["kill", "pause"],
-  },
-  {
-    name: "unique ids",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w unique-ids --program unique_ids.ts --node-count 3 --rate 100",
-  },
-  {
-    name: "broadcast, 5 nodes",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w broadcast --program broadcast.ts --node-count 5 --rate 30 " +
-      "--check-sessions " +
-      "--allow-loss-on-kill",
-  },
-  {
-    name: "broadcast, 25 nodes",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w broadcast --program broadcast.ts --node-count 25 --rate 50 " +
-      "--check-sessions " +
-      "--allow-loss-on-kill",
-  },
-  {
-    name: "broadcast --durable",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w broadcast --program broadcast.ts --node-count 5 --rate 30 " +
-      "--check-sessions",
-    nodeArguments: ["--durable"],
-  },
-  {
-    name: "broadcast --max-wait 1000",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w broadcast --program broadcast.ts --node-count 9 --rate 30 " +
-      "--check-sessions " +
-      "--allow-loss-on-kill",
-    nodeArguments: ["--max-wait", "1000"],
-  },
-  {
-    name: "broadcast --max-wait 0",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w broadcast --program broadcast.ts --node-count 9 --rate 30 " +
-      "--check-sessions " +
-      "--allow-loss-on-kill",
-    nodeArguments: ["--max-wait", "0"],
-  },
-  {
-    name: "g-set",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w g-set --program beyond/g_set.ts --node-count 5 --rate 30 " +
-      "--check-sessions " +
-      "--allow-loss-on-kill",
-  },
-  {
-    name: "g-counter",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w g-counter --program counter.ts --node-count 3 " +
-      "--concurrency 4n --rate 50 --check-sessions --check-convergence",
-  },
-  {
-    name: "pn-counter",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w pn-counter --program counter.ts --node-count 5 " +
-      "--concurrency 4n --rate 50 --check-sessions --check-convergence",
-  },
-  {
-    name: "kafka",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w kafka --program kafka.ts --node-count 3 --concurrency 2n " +
-      "--rate 100 --check-convergence",
-  },
-  {
-    name: "kafka, 100,000 messages",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w kafka --program kafka.ts --node-count 3 --concurrency 20n " +
-      "--rate 2500 --check-convergence --max-writes-per-key 1000 " +
-      "--latency 1 --p-loss 0.01 --time-limit 100 --nemesis-interval 10",
-    mixes: ["kill"],
-    every: 20,
-  },
-  {
-    name: "txn, causal, 3 nodes",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w txn-rw-register --program txn.ts --node-count 3 " +
-      "--concurrency 2n --rate 100 --check-convergence " +
-      "--consistency-models causal-cerone,strong-session-read-committed",
-  },
-  {
-    name: "txn, sessions, 3 nodes",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w txn-rw-register --program txn.ts --node-count 3 " +
-      "--concurrency 2n --rate 100 --check-convergence " +
-      "--consistency-models causal-cerone,PRAM",
-    // A killed node loses its unreplicated writes, which breaks session
-    // guarantees.
-    except: ["kill"],
-  },
-  {
-    name: "txn, read committed, 5 nodes",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w txn-rw-register --program txn.ts --node-count 5 " +
-      "--concurrency 2n --rate 100 --check-convergence " +
-      "--consistency-models read-committed",
-  },
-  {
-    name: "lin-kv, 1 node",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 1 " +
-      "--concurrency 4 --rate 100 --disk",
-  },
-  {
-    name: "lin-kv, 3 nodes",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 3 " +
-      "--concurrency 2n --rate 100 --disk",
-    hasMembers: true,
-  },
-  {
-    // A node with a corrupt disk stops permanently, so there is no recovery
-    // deadline.
-    name: "lin-kv, 5 nodes, disk corruption",
-    flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 5 " +
-      "--concurrency 2n --rate 100 --disk --p-corrupt 0.02 --disk-latency 5",
-    hasMembers: true,
-  },
-  {
-    name: "lin-kv, 7 nodes",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 7 " +
-      "--concurrency 2n --rate 100 --disk",
-    hasMembers: true,
-    every: 2,
-  },
-  {
-    name: "lin-kv, no disk",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w lin-kv --program beyond/lin_kv.ts --node-count 5 " +
-      "--concurrency 2n --rate 100",
-    hasMembers: true,
-    except: ["kill"],
-  },
-  {
-    name: "list-append, strict",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w txn-list-append --program beyond/list_append.ts " +
-      "--node-count 3 --concurrency 2n --rate 100 --check-convergence",
-  },
-  {
-    name: "list-append, snapshots, registers",
-    recoversWithin: COORDINATED_RECOVERY,
-    flags: "-w txn-rw-register --program beyond/list_append.ts " +
-      "--node-count 3 --concurrency 2n --rate 100 " +
-      "--consistency-models snapshot-isolation",
-    nodeArguments: ["--consistency", "snapshot-isolation"],
-  },
-  {
-    name: "list-append, monotonic atomic view",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w txn-list-append --program beyond/list_append.ts " +
-      "--node-count 3 --concurrency 2n --rate 100 --check-convergence " +
-      "--consistency-models monotonic-atomic-view",
-    except: ["kill"],
-    nodeArguments: ["--consistency", "monotonic-atomic-view"],
-  },
-  {
-    name: "list-append, causal, registers",
-    recoversWithin: LOCAL_RECOVERY,
-    flags: "-w txn-rw-register --program beyond/list_append.ts " +
-      "--node-count 3 --concurrency 2n --rate 100 --check-convergence " +
-      "--consistency-models causal-cerone",
-    except: ["kill"],
-    nodeArguments: ["--consistency", "causal"],
-  },
-];
+const subjects: readonly SoakSubject[] = Object.values(targets).flatMap((
+  target,
+) => (target.soak ?? []).map((row) => ({ ...target, ...row })));
 
 interface Mix {
   readonly name: string;
@@ -288,37 +106,27 @@ const CRASH_SHARE = 0.5;
 
 /** One combination of a solution and a mix of faults. */
 interface Cell {
-  readonly subject: Subject;
+  readonly subject: SoakSubject;
   readonly mix: Mix;
 }
 
-/** Returns whether a solution tolerates a fault. */
-const tolerates = ({ except, hasMembers }: Subject, fault: string): boolean =>
-  fault === "membership" ? hasMembers === true : !except?.includes(fault);
-
 function runOf({ subject, mix }: Cell): SimulatedRun {
-  const { recoversWithin } = subject;
-  const faults = mix.faults.filter((fault) => tolerates(subject, fault));
-  const hasDisk = subject.flags.split(" ").includes("--disk");
-  return parseRun([
-    ...[COMMON, mix.flags, subject.flags].join(" ").split(" "),
-    ...(hasDisk && faults.includes("kill")
-      ? [`--p-process-crash=${CRASH_SHARE}`]
-      : []),
-    ...(recoversWithin ? [`--recovers-within=${recoversWithin}`] : []),
-    ...(faults.length > 0 ? ["--nemesis", faults.join(",")] : []),
-    ...(subject.nodeArguments ? ["--", ...subject.nodeArguments] : []),
-  ]);
+  const faults = mix.faults.filter((fault) => subject.faults.includes(fault));
+  const settings = [COMMON, mix.flags, subject.size].join(" ").split(" ");
+  if (subject.flags.split(" ").includes("--disk") && faults.includes("kill")) {
+    settings.push(`--p-process-crash=${CRASH_SHARE}`);
+  }
+  return parseRun(argumentsOf({ ...subject, faults }, settings));
 }
 
 /**
  * Returns every combination of a solution and a mix of faults, except where the
  * mix consists of a single fault that the solution does not tolerate.
  */
-function cellsOf(subjects: readonly Subject[]): Cell[] {
+function cellsOf(subjects: readonly SoakSubject[]): Cell[] {
   return subjects.flatMap((subject) =>
     mixes.filter(({ name, faults }) =>
-      (faults.length !== 1 || tolerates(subject, faults[0])) &&
+      (faults.length !== 1 || subject.faults.includes(faults[0])) &&
       (subject.mixes?.includes(name) ?? true)
     ).map((mix) => ({ subject, mix }))
   );
@@ -329,7 +137,7 @@ export interface SoakOptions {
   readonly seeds: number;
   /** The seed prefix. The seeds are `base/1`, `base/2` and so on. */
   readonly base: string;
-  readonly subjects?: readonly Subject[];
+  readonly subjects?: readonly SoakSubject[];
   /** The subset of the seeds to run. @default all */
   readonly shard?: Shard;
   /** The file or folder in which to save the verdict counts. @default none */
@@ -410,7 +218,7 @@ if (import.meta.main) {
     const { seed = freshSeed(), only, ...rest } = options;
     const chosen = named(only ?? "", subjects);
     await using pool = new SeedPool({
-      programs: programsOf(chosen),
+      programs: [...new Set(chosen.map(({ program }) => resolve(program)))],
       timeout: 120,
       signal,
     });

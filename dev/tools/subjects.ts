@@ -1,34 +1,16 @@
 /**
- * Defines `Subject`, which describes a solution that the `soak`, `limits` and
- * `scenarios` tools run.
+ * Defines `Subject`, which describes a solution that the `limits` and
+ * `scenarios` tools measure.
  *
  * @module
  */
 import { UsageError } from "@glomers/flags";
 import { parseRun } from "@glomers/cluster/options";
 
-/** A solution, with its `simulate` flags and the faults that it tolerates. */
+/** A solution, with its `simulate` flags. */
 export interface Subject {
   readonly name: string;
   readonly flags: string;
-  /**
-   * The time after the last fault within which every node must serve clients
-   * again, in seconds.
-   */
-  readonly recoversWithin?: number;
-  /** The faults that the solution does not tolerate. */
-  readonly except?: readonly string[];
-  /** Whether the solution supports membership changes. @default false */
-  readonly hasMembers?: boolean;
-  /** The names of the fault mixes to run. @default all */
-  readonly mixes?: readonly string[];
-  /**
-   * How often the solution runs. With a value of n, it gets a seed only in
-   * every nth round of the soak, which saves time on slow runs.
-   *
-   * @default 1
-   */
-  readonly every?: number;
   /** The arguments for the node program. */
   readonly nodeArguments?: readonly string[];
 }
@@ -46,7 +28,7 @@ export function programsOf(subjects: readonly Subject[]): string[] {
  *
  * @throws {UsageError} if no subject matches
  */
-export function named<S extends Subject>(
+export function named<S extends Pick<Subject, "name">>(
   only: string,
   subjects: readonly S[],
 ): S[] {

@@ -8,10 +8,7 @@
  * @module
  */
 import process from "node:process";
-import {
-  searchSpaceOfTarget,
-  type TargetName,
-} from "../../tools/fuzz_targets.ts";
+import { searchSpaceOfTarget, type TargetName } from "../../tools/targets.ts";
 import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { Fuzzer, isFailure, type SearchSpace } from "@glomers/search/fuzz";
 import { perform } from "@glomers/search/worker";

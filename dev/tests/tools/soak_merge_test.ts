@@ -8,8 +8,12 @@ import {
 } from "@glomers/cli/commands";
 import { normalized, rejection } from "@glomers/test-support/system";
 import { assertSnapshot } from "@glomers/test-support";
-import { parseSoakOptions, soak, type SoakOptions } from "../../tools/soak.ts";
-import { type Subject } from "../../tools/subjects.ts";
+import {
+  parseSoakOptions,
+  soak,
+  type SoakOptions,
+  type SoakSubject,
+} from "../../tools/soak.ts";
 import {
   InProcessSeeds,
   printed as capturePrinted,
@@ -38,11 +42,12 @@ async function withFolder(test: (folder: string) => Promise<void>) {
   }
 }
 
-const forgetful: Subject = {
+const forgetful: SoakSubject = {
   name: "forgetful",
-  flags:
-    `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts --node-count 3`,
-  except: ["kill", "pause"],
+  program: `${root}dev/test_support/nodes/forgetful.ts`,
+  flags: "-w broadcast",
+  size: "--node-count 3",
+  faults: ["partition", "one-way"],
 };
 
 function soakAll(options: Partial<SoakOptions>) {

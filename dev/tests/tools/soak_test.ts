@@ -1,24 +1,28 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseSimulateOptions } from "@glomers/cli/commands";
-import { soak } from "../../tools/soak.ts";
-import { type Subject } from "../../tools/subjects.ts";
+import { soak, type SoakSubject } from "../../tools/soak.ts";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
 import { assertMentions } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
+const ids: SoakSubject = {
+  name: "ids",
+  program: `${root}unique_ids.ts`,
+  flags: "-w unique-ids",
+  size: "--node-count 3",
+  faults: ["partition", "one-way", "pause", "kill"],
+};
+
 /** Runs a soak and returns its output and exit code. */
-const output = (subject: Subject, seeds: number) =>
+const output = (subject: SoakSubject, seeds: number) =>
   printed(() =>
     soak({ seeds, base: "test", subjects: [subject] }, new InProcessSeeds())
   );
 
 Deno.test("soak: a correct solution passes", async () => {
-  const { code, text } = await output({
-    name: "ids",
-    flags: `-w unique-ids --program ${root}unique_ids.ts --node-count 3`,
-  }, 16);
+  const { code, text } = await output(ids, 16);
   assert.equal(code, 0, text);
   assertMentions(text, "test", 16);
   assert.match(text, /ids +2 +2 +2 +2 +2 +2 +- +2 +2/);
@@ -26,10 +30,11 @@ Deno.test("soak: a correct solution passes", async () => {
 
 Deno.test("soak: a failing program is reported with a command that replays the failure", async () => {
   const { code, text } = await output({
+    ...ids,
     name: "forgetful",
-    flags:
-      `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts --node-count 3`,
-    except: ["kill", "pause"],
+    program: `${root}dev/test_support/nodes/forgetful.ts`,
+    flags: "-w broadcast",
+    faults: ["partition", "one-way"],
   }, 7);
   assert.equal(code, 1, text);
   assert.match(text, /forgetful .*\b1\/1\b/);
@@ -43,9 +48,9 @@ Deno.test("soak: a failing program is reported with a command that replays the f
 
 Deno.test("soak: a program that never recovers fails only if recovery is required", async () => {
   const tired = {
+    ...ids,
     name: "tired",
-    flags:
-      `-w unique-ids --program ${root}dev/test_support/nodes/tired.ts --node-count 3`,
+    program: `${root}dev/test_support/nodes/tired.ts`,
     mixes: ["partition"],
   };
   const { text, code } = await output({ ...tired, recoversWithin: 2 }, 1);
@@ -56,10 +61,7 @@ Deno.test("soak: a program that never recovers fails only if recovery is require
 });
 
 Deno.test("soak: skips faults that the solution does not tolerate", async () => {
-  const { text } = await output({
-    name: "ids",
-    flags: `-w unique-ids --program ${root}unique_ids.ts --node-count 3`,
-    except: ["kill"],
-  }, 7);
+  const faults = ["partition", "one-way", "pause"];
+  const { text } = await output({ ...ids, faults }, 7);
   assert.match(text, /ids +1 +1 +1 +1 +1 +- +- +1 +1/);
 });

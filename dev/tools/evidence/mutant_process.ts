@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { searchSpaceOfTarget, type TargetName } from "../fuzz_targets.ts";
+import { searchSpaceOfTarget, type TargetName } from "../targets.ts";
 import { Fuzzer, isFailure, withScript } from "@glomers/search/fuzz";
 import {
   completeRun,

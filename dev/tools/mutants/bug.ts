@@ -1,4 +1,4 @@
-import { type TargetName } from "../fuzz_targets.ts";
+import { type TargetName } from "../targets.ts";
 
 /** A deliberate bug, expressed as one text replacement in one source file. */
 export interface Replacement {
