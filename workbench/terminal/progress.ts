@@ -1,6 +1,6 @@
 /**
- * Shows the progress of a search over many seeds. It draws a status line if
- * stderr is a terminal, and otherwise prints a log line periodically.
+ * Shows the progress of a long task. It draws a status line if stderr
+ * is a terminal, and otherwise prints a log line periodically.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { StatusLine } from "./status_line.ts";
 import { say } from "./print.ts";
 
 /** The interval between log lines, in ms. */
-export const LINE_INTERVAL = 10_000;
+const LINE_INTERVAL = 10_000;
 /** The interval between updates of the status line, in ms. */
 const DRAW_INTERVAL = 100;
 /** The width of the progress bar, in characters. */
@@ -21,64 +21,86 @@ export function formatBar(fraction: number): string {
   return "━".repeat(done) + "─".repeat(WIDTH - done);
 }
 
-/** A progress display that counts finished and failed seeds. */
-export class Progress {
+/** A status that is redrawn on a terminal, and otherwise printed periodically. */
+export class ProgressLine implements Disposable {
   readonly #start = performance.now();
   #shownAt = this.#start;
+
+  constructor(private readonly line: StatusLine = new StatusLine()) {}
+
+  /** The time since the task began, in seconds. */
+  get seconds(): number {
+    return (performance.now() - this.#start) / 1000;
+  }
+
+  /**
+   * Shows a status, unless the previous one is too recent.
+   *
+   * @param fraction the finished part of the task, or undefined to omit the bar
+   */
+  protected update(status: () => string, fraction?: number): void {
+    const now = performance.now();
+    const interval = this.line.isVisible ? DRAW_INTERVAL : LINE_INTERVAL;
+    if (now - this.#shownAt < interval) return;
+    this.#shownAt = now;
+    if (this.line.isVisible) this.draw(status(), fraction);
+    else say(status());
+  }
+
+  /** Shows a status immediately, but only on a terminal. */
+  protected draw(text: string, fraction?: number): void {
+    this.line.draw(
+      fraction === undefined ? text : `${formatBar(fraction)} ${text}`,
+    );
+  }
+
+  /** Prints a permanent message in place of the status line. */
+  say(text: string): void {
+    this.erase();
+    say(text);
+  }
+
+  /** Erases the status line, so that other output can follow. */
+  erase(): void {
+    this.line.erase();
+  }
+
+  [Symbol.dispose](): void {
+    this.erase();
+  }
+}
+
+/** A progress line that counts finished and failed seeds. */
+export class Progress extends ProgressLine {
   #count = 0;
   #failed = 0;
 
-  constructor(
-    private readonly total: number,
-    private readonly line: StatusLine = new StatusLine(),
-  ) {
-    this.#draw();
+  constructor(private readonly total: number, line?: StatusLine) {
+    super(line);
+    this.draw(this.#text, 0);
   }
 
   /** Counts a finished run. */
   ended(failed: boolean): void {
     this.#count++;
     if (failed) this.#failed++;
-    const now = performance.now();
-    const interval = this.line.isVisible ? DRAW_INTERVAL : LINE_INTERVAL;
-    if (now - this.#shownAt < interval) return;
-    this.#shownAt = now;
-    if (this.line.isVisible) this.#draw();
-    else say(this.#text);
-  }
-
-  #draw(): void {
-    this.line.draw(`${formatBar(this.#count / this.total)} ${this.#text}`);
-  }
-
-  get #rate(): string {
-    const seconds = (performance.now() - this.#start) / 1000;
-    const rate = this.#count / seconds;
-    return rate < 10 ? rate.toFixed(1) : rate.toFixed();
+    this.update(() => this.#text, this.#count / this.total);
   }
 
   get #text(): string {
-    return `${this.#count}/${
-      counted(this.total, "seed")
-    }, ${this.#failed} failed, ` +
-      `${this.#rate}/s`;
+    const rate = this.#count / this.seconds;
+    return `${this.#count}/${counted(this.total, "seed")}, ` +
+      `${this.#failed} failed, ${rate.toFixed(rate < 10 ? 1 : 0)}/s`;
   }
 
   /** Prints a permanent message above the status line. */
-  say(text: string): void {
-    this.line.erase();
-    say(text);
-    this.#draw();
+  override say(text: string): void {
+    super.say(text);
+    this.draw(this.#text, this.#count / this.total);
   }
 
   /** Replaces the status line with the final counts. */
   stop(): void {
-    this.line.erase();
-    say(this.#text);
-  }
-
-  /** Erases the status line if it is still shown. */
-  [Symbol.dispose](): void {
-    this.line.erase();
+    super.say(this.#text);
   }
 }

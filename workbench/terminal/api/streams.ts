@@ -4,7 +4,7 @@
  * @module
  */
 export { showActivity, startActivityLine } from "../activity_line.ts";
-export { formatBar, LINE_INTERVAL, Progress } from "../progress.ts";
+export { formatBar, Progress, ProgressLine } from "../progress.ts";
 export {
   guardOutput,
   onOutputFailure,
