@@ -4,13 +4,8 @@
  *
  * @module
  */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-
-/**
- * The number of clock ticks per second. `/proc` reports CPU time in these
- * ticks.
- */
-const TICKS_PER_SECOND = 100;
+import { existsSync, readdirSync } from "node:fs";
+import { readStat } from "@glomers/cluster/system";
 
 /**
  * The wall-clock limit as a multiple of the CPU limit. It catches processes
@@ -18,16 +13,11 @@ const TICKS_PER_SECOND = 100;
  */
 const WALL_CLOCK_FACTOR = 10;
 
-/**
- * The range of utime, stime, cutime and cstime among the fields after the name.
- */
-const TIME_FIELDS = [11, 15] as const;
-
 /** Whether the CPU time of other processes is available, as it is on Linux. */
 const hasProcStat = existsSync("/proc/self/stat");
 
-/** The fields of `/proc/PID/stat` that are used here. */
-interface ProcessStat {
+/** A process, with its place in the process tree. */
+interface Process {
   readonly pid: number;
   readonly parent: number;
   readonly session: number;
@@ -36,18 +26,13 @@ interface ProcessStat {
 }
 
 /** Reads the status of a process, or returns undefined if it has exited. */
-function statOf(pid: number): ProcessStat | undefined {
-  let stat: string;
+function statOf(pid: number): Process | undefined {
   try {
-    stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    const { parent, session, seconds, childSeconds } = readStat(pid);
+    return { pid, parent, session, seconds: seconds + childSeconds };
   } catch {
     return undefined; // the process has exited
   }
-  // Skip the command name, which may contain spaces.
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ").map(Number);
-  const [_state, parent, _group, session] = fields;
-  const ticks = fields.slice(...TIME_FIELDS).reduce((sum, each) => sum + each);
-  return { pid, parent, session, seconds: ticks / TICKS_PER_SECOND };
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Executables and child processes: what kind of program a file is, where Deno
- * is, and how to stop a process.
+ * is, and how to inspect or stop a process.
  *
  * @module
  */
@@ -17,5 +17,6 @@ export {
   isCompiled,
   namesDeno,
 } from "../nodes/executable.ts";
+export { readStat } from "../nodes/process_stat.ts";
 export { JAVASCRIPT_FILE, scriptKindOf } from "../nodes/script_kind.ts";
 export { signalGroup, Watchdog } from "../nodes/watchdog.ts";

@@ -25,6 +25,11 @@ export class LogLines {
       : lines;
   }
 
+  /** The text after the last newline. */
+  get rest(): string {
+    return this.#lines.rest;
+  }
+
   /** Removes and returns the unterminated line, if there is one. */
   flush(): string[] {
     const { rest } = this.#lines;

@@ -1,5 +1,5 @@
 /**
- * Collects the stderr of one incarnation of a simulated node.
+ * Collects the stderr of one incarnation of a node.
  *
  * @module
  */
@@ -23,9 +23,9 @@ export class NodeStderr {
     return this.#tail;
   }
 
-  /** The tail, formatted to follow an error message. */
+  /** The tail and any unterminated line, formatted to follow an error message. */
   get evidence(): string {
-    const lines = this.#tail
+    const lines = [...this.#tail, this.#lines.rest].filter(Boolean)
       .map((line) => `\n    ${truncate(line, MAX_QUOTED_LINE)}`);
     return lines.length === 0
       ? ""

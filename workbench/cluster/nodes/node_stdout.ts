@@ -35,15 +35,13 @@ export class NodeStdout {
   #hasFailed = false;
 
   /**
-   * @param fail called with a description of the problem and the offending
-   * line. The description is a phrase that can follow the node's name in a
-   * sentence.
+   * @param fail called with an error message if the node violates the protocol
    * @param now returns the current time in ms
    */
   constructor(
     private readonly id: string,
     private readonly sent: NodeEvents["sent"],
-    private readonly fail: (problem: string, line?: string) => void,
+    private readonly fail: (message: string) => void,
     private readonly now: () => number,
   ) {}
 
@@ -110,7 +108,10 @@ export class NodeStdout {
   #refuse(problem: string, line?: string): void {
     this.#hasFailed = true;
     this.#lines = new Lines(); // Do not also report an unterminated line.
-    this.fail(problem, line);
+    const quotation = line
+      ? `\n  The line: ${truncate(line, MAX_QUOTED_LINE)}`
+      : "";
+    this.fail(`Node ${this.id} ${problem}.${quotation}`);
   }
 
   /**

@@ -6,17 +6,16 @@
  */
 import { existsSync, realpathSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { truncate } from "@glomers/checkers/util";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { quoted } from "@glomers/flags";
 import { findShebangProblem, startCommand } from "./executable.ts";
 import { type Packet } from "../network/journal.ts";
 import { type NodeEvents, type NodeHost } from "./node_host.ts";
 import { RunError, UnusableError } from "../errors.ts";
-import { MAX_QUOTED_LINE, NodeStdout } from "./node_stdout.ts";
+import { NodeStdout } from "./node_stdout.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
 import { type LogBudget } from "./log_limit.ts";
-import { LogLines } from "./log_lines.ts";
+import { NodeStderr } from "./node_stderr.ts";
 import { print } from "@glomers/terminal";
 
 /** The file that stores a node's stderr. */
@@ -54,8 +53,6 @@ export interface ProcessOptions {
 const MAX_UNREAD = 256 << 20;
 /** The time to wait for an exited process's streams to close, in ms. */
 const STREAMS_TIMEOUT = 1000;
-/** The number of lines from the end of stderr to show when the node fails. */
-const TAIL = 12;
 
 export class ProcessNode implements NodeHost {
   #child: Deno.ChildProcess | undefined;
@@ -64,7 +61,8 @@ export class ProcessNode implements NodeHost {
   /** The number of characters that have not been written to the pipe yet. */
   #unread = 0;
   #wasKilled = false;
-  #tail: string[] = [];
+  /** The stderr of the latest incarnation. */
+  #stderr: NodeStderr | undefined;
   /** The stdout of the latest incarnation. */
   #output: NodeStdout;
   #streams: Promise<unknown> = Promise.resolve();
@@ -84,8 +82,8 @@ export class ProcessNode implements NodeHost {
       (...message) => {
         if (this.#output === output) events.sent(...message);
       },
-      (problem, line) => {
-        if (this.#output === output) this.#fail(problem, line);
+      (message) => {
+        if (this.#output === output) this.#fail(message);
       },
       () => performance.now(),
     );
@@ -158,7 +156,7 @@ export class ProcessNode implements NodeHost {
     this.#unread += line.length + 1;
     if (this.#unread > MAX_UNREAD) {
       return this.#fail(
-        `is not reading its stdin, where ${this.#unread} characters are queued`,
+        `Node ${this.id} is not reading its stdin, where ${this.#unread} characters are queued.`,
       );
     }
     this.#toWrite.push(line, "\n");
@@ -196,36 +194,30 @@ export class ProcessNode implements NodeHost {
 
   async #readLog(child: Deno.ChildProcess): Promise<void> {
     const { log, logBudget, logStderr } = this.options;
-    const fail = (finding: string) =>
-      this.events.failed(finding + this.evidence);
+    const fail = (finding: string) => this.#fail(finding);
     const decoder = new TextDecoder();
-    const wholeLines = new LogLines();
+    const stderr = new NodeStderr((line) => this.events.logged?.(line));
+    this.#stderr = stderr;
     // Forward each chunk without waiting for a newline, so that partial lines
     // such as prompts appear immediately.
     for await (const chunk of child.stderr) {
       if (logBudget?.admit(this.id, chunk.length, fail) === false) continue;
       log.writeBytes(chunk);
-      for (const line of wholeLines.add(chunk)) this.events.logged?.(line);
-      const text = decoder.decode(chunk, { stream: true });
+      stderr.add(chunk);
       if (logStderr) {
+        const text = decoder.decode(chunk, { stream: true });
         const prefix = `${this.id}: `;
         print(
           "stderr",
           prefix + text.trimEnd().replaceAll("\n", `\n${prefix}`),
         );
       }
-      const lines = text.split("\n").filter((line) => line !== "");
-      this.#tail = [...this.#tail, ...lines.slice(-TAIL)].slice(-TAIL);
     }
-    for (const line of wholeLines.flush()) this.events.logged?.(line);
+    stderr.flush();
   }
 
-  #fail(problem: string, line?: string): void {
-    this.events.failed(
-      `Node ${this.id} ${problem}.` +
-        (line ? `\n  The line: ${truncate(line, MAX_QUOTED_LINE)}` : "") +
-        this.evidence,
-    );
+  #fail(finding: string): void {
+    this.events.failed(finding + this.evidence);
   }
 
   get outputAdvice(): string | undefined {
@@ -235,15 +227,12 @@ export class ProcessNode implements NodeHost {
   }
 
   get evidence(): string {
-    const tail = this.#tail.map((text) =>
-      `    ${truncate(text, MAX_QUOTED_LINE)}`
-    ).join("\n");
+    const tail = this.#stderr?.evidence;
     const { outputAdvice } = this;
     const fault = findShebangProblem(this.options.bin);
     return (fault ? `\n  ${fault}.` : "") +
       (outputAdvice ? `\n  ${outputAdvice}` : "") +
-      (tail ? `\n  The end of its stderr:\n${tail}` : "") +
-      (tail ? `\n  Its full stderr: ${this.options.log.path}` : "") +
+      (tail ? `${tail}\n  Its full stderr: ${this.options.log.path}` : "") +
       (this.#output.hasPrinted
         ? ""
         : `\n  To test it manually: ${this.#manualTestCommand()}`);

@@ -258,7 +258,9 @@ export class Interpreter {
     const context = { thread: index, process: thread.process, time: 0 };
     for (let draw = 0; draw < MAX_DRAWS; draw++) {
       const invocation = generator.next(context);
-      // Adding 0 to a counter could not reveal a lost or repeated update.
+      // Adding 0 to a counter could not reveal a lost or repeated update. The
+      // rule also skips the first element of a set or broadcast, so restricting
+      // it to counters would change the runs that saved schedules replay.
       if (invocation?.f !== f || invocation.value === 0) continue;
       this.#perform(thread, invocation, generator, ended);
       return true;

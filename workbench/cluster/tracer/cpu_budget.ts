@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { TracerLimit } from "./linux/libc.ts";
-import { cpuSecondsOf } from "./linux/wait.ts";
+import { busyLoop } from "./linux/libc.ts";
+import { readStat } from "../nodes/process_stat.ts";
 import { type Process } from "./thread.ts";
 
 /** The CPU time that one step may use, which suffices to start any runtime. */
@@ -35,14 +35,10 @@ export class CpuBudget {
   charge(process: Process): void {
     this.#calls++;
     if (this.#calls % CALLS_PER_MEASUREMENT !== 0) return;
-    const reading = cpuSecondsOf(process.pid);
+    const reading = readStat(process.pid).seconds;
     this.#seconds += reading - (this.#readings.get(process) ?? reading);
     this.#readings.set(process, reading);
     if (this.#seconds < STEP_SECONDS) return;
-    throw new TracerLimit(
-      `it computed for ${STEP_SECONDS} s without waiting for input, a lock ` +
-        "or a timer. Virtual time advances only while all threads wait, so a " +
-        "busy loop cannot be simulated",
-    );
+    throw busyLoop(`it computed for ${STEP_SECONDS} s`);
   }
 }

@@ -15,7 +15,7 @@ import {
 import { CpuBudget } from "./cpu_budget.ts";
 import { KernelTimers } from "./kernel_timers.ts";
 import { editAuxiliaryVector } from "./linux/auxiliary_vector.ts";
-import { TracerLimit } from "./linux/libc.ts";
+import { busyLoop, TracerLimit } from "./linux/libc.ts";
 import { BadAddress } from "./linux/memory.ts";
 import { installFilter } from "./linux/seccomp.ts";
 import { hasDeliverableSignal } from "./linux/signals.ts";
@@ -258,11 +258,7 @@ export class Machine implements System {
         this.#calls > MAX_CALLS_PER_STEP ||
         now - this.#stepStart > MAX_STEP_DURATION
       ) {
-        throw new TracerLimit(
-          "it keeps reading a clock or making system calls without waiting " +
-            "for input, a lock or a timer. Virtual time advances only while " +
-            "all threads wait, so a busy loop cannot be simulated",
-        );
+        throw busyLoop("it keeps reading a clock or making system calls");
       }
       const stall = this.#stalls.draw(thread, now, this.#stallRandom);
       if (stall > 0) return void (thread.wait = { until: now + stall });

@@ -6,7 +6,6 @@
 import { rmSync } from "node:fs";
 import { constants } from "node:os";
 import { isClient } from "@glomers/checkers/history";
-import { truncate } from "@glomers/checkers/util";
 import { type Timer, type VirtualScheduler } from "../clock/scheduler.ts";
 import { type Clock, createFaultyClock } from "../clock/skewed_clock.ts";
 import { type Packet } from "../network/journal.ts";
@@ -14,7 +13,7 @@ import { findShebangProblem } from "../nodes/executable.ts";
 import { type HostOptions } from "../nodes/launcher.ts";
 import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";
 import { NodeStderr } from "../nodes/node_stderr.ts";
-import { MAX_QUOTED_LINE, NodeStdout } from "../nodes/node_stdout.ts";
+import { NodeStdout } from "../nodes/node_stdout.ts";
 import { MILLISECOND, VirtualClock } from "./clock.ts";
 import { TracerLimit } from "./linux/libc.ts";
 import { type Command, ExecError } from "./linux/spawn.ts";
@@ -80,12 +79,7 @@ export class TracedNode implements NodeHost, Disposable {
         else if (isClient(dest)) this.#noteReply(dest, body?.in_reply_to);
         this.events.sent(src, dest, body, text);
       },
-      (problem, line) => {
-        const quotation = line === undefined
-          ? ""
-          : `\n  The line: ${truncate(line, MAX_QUOTED_LINE)}`;
-        this.#abort(`Node ${id} ${problem}.${quotation}`);
-      },
+      (message) => this.#abort(message),
       () => scheduler.now(),
     );
     this.#stdout = stdout;

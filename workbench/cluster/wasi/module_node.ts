@@ -100,8 +100,8 @@ export class ModuleNode implements NodeHost {
       (...message) => {
         if (isAlive()) this.events.sent(...message);
       },
-      (problem, line) => {
-        if (isAlive()) this.#fail(problem, line);
+      (message) => {
+        if (isAlive()) this.#abort(message);
       },
       () => scheduler.now(),
     );
@@ -199,15 +199,6 @@ export class ModuleNode implements NodeHost {
 
   get #tail(): readonly string[] {
     return this.#stderr?.tail ?? [];
-  }
-
-  #fail(problem: string, line?: string): void {
-    this.#abort(
-      `Node ${this.id} ${problem}.` +
-        (line === undefined
-          ? ""
-          : `\n  The line: ${truncate(line, MAX_QUOTED_LINE)}`),
-    );
   }
 
   /** Fails the run with the given error message and terminates the module. */

@@ -177,3 +177,31 @@ Deno.test("process: a symlink is resolved before the node starts, as in Maelstro
     await Deno.remove(folder, { recursive: true });
   }
 });
+
+/** Runs a callback while `n0` runs a shell script. */
+async function withScript(
+  script: string,
+  act: Parameters<typeof withNode>[1],
+): Promise<void> {
+  const bin = await Deno.makeTempFile();
+  try {
+    await Deno.writeTextFile(bin, `#!/bin/sh\n${script}\n`, { mode: 0o700 });
+    await withNode("", act, bin);
+  } finally {
+    await Deno.remove(bin);
+  }
+}
+
+Deno.test("process node: a Go panic is reported with its cause, however long its stack trace is", () =>
+  withScript(
+    "{ echo 'panic: nil map'; seq 50; } >&2; exit 2",
+    async (_node, events) =>
+      assertMentions(`${await events.next()}`, "nil map"),
+  ));
+
+Deno.test("process node: the evidence includes a log line that has no newline yet", () =>
+  withScript(
+    "printf 'Password:' >&2; read line",
+    (node) =>
+      until("the prompt is quoted", () => node.evidence.includes("Password:")),
+  ));

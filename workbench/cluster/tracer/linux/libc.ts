@@ -76,6 +76,13 @@ export class TracerLimit extends Error {
   override readonly name = "TracerLimit";
 }
 
+/** Returns the error for a busy loop, given a clause that describes the loop. */
+export const busyLoop = (activity: string): TracerLimit =>
+  new TracerLimit(
+    `${activity} without waiting for input, a lock or a timer. Virtual time ` +
+      "advances only while all threads wait, so a busy loop cannot be simulated",
+  );
+
 /** Returns the result of a call, or throws if the result reports a failure. */
 export function check(result: number, call: string): number {
   if (result >= 0) return result;

@@ -4,8 +4,10 @@
  * @module
  */
 import { readFileSync } from "node:fs";
+import { readStat } from "../../nodes/process_stat.ts";
 import {
   Block,
+  busyLoop,
   check,
   libc,
   retryInterrupted,
@@ -37,12 +39,10 @@ export const eventOf = (status: number): number => status >> 16;
 export const stopSignalOf = (status: number): number => status >> 8 & 0xff;
 
 /** The CPU time that a thread may use between two stops, in seconds. */
-export const BUSY_SECONDS = 5;
+const BUSY_SECONDS = 5;
 /** The time that a thread may sleep in a real system call, in seconds. */
 const BLOCKED_SECONDS = 3;
 const TICKS_PER_SECOND = 10;
-/** `/proc` reports CPU time in hundredths of a second. */
-const PROC_TICKS_PER_SECOND = 100;
 
 const waitStatus = new Block(4);
 const signalInfo = new Block(128);
@@ -81,24 +81,11 @@ export function hasStatus(tid: number): boolean {
   return signalInfo.ints[0] !== 0;
 }
 
-/** Returns the fields of a `stat` file in `/proc` that follow the name. */
-function readStat(folder: string): string[] {
-  const stat = readFileSync(`${folder}/stat`, "utf8");
-  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-}
-
-const cpuSecondsIn = (fields: readonly string[]): number =>
-  (Number(fields[11]) + Number(fields[12])) / PROC_TICKS_PER_SECOND;
-
-/** Returns the CPU time that all threads of a process have used. */
-export const cpuSecondsOf = (pid: number): number =>
-  cpuSecondsIn(readStat(`/proc/${pid}`));
-
 /** Returns the parent of a process that has ended but has not been reaped. */
 export function parentOfZombie(pid: number): number | undefined {
   try {
-    const [state, parent] = readStat(`/proc/${pid}`);
-    return state === "Z" ? Number(parent) : undefined;
+    const { state, parent } = readStat(pid);
+    return state === "Z" ? parent : undefined;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ESRCH") return undefined;
@@ -114,20 +101,15 @@ class ProgressMonitor {
   constructor(private readonly tid: number) {}
 
   inspect(): void {
-    const folder = `/proc/${this.tid}/task/${this.tid}`;
-    const fields = readStat(folder);
     // Measure CPU time, so that a busy machine does not cause a false alarm.
-    const cpu = cpuSecondsIn(fields);
+    const { state, seconds: cpu } = readStat(this.tid, this.tid);
     this.#cpuAtFirstTick ??= cpu;
     if (cpu - this.#cpuAtFirstTick >= BUSY_SECONDS) {
-      throw new TracerLimit(
-        `one of its threads computed for ${BUSY_SECONDS} s without waiting ` +
-          "for input, a lock or a timer. Virtual time advances only while " +
-          "all threads wait, so a busy loop cannot be simulated",
-      );
+      throw busyLoop(`one of its threads computed for ${BUSY_SECONDS} s`);
     }
-    this.#ticksAsleep = fields[0] === "S" ? this.#ticksAsleep + 1 : 0;
+    this.#ticksAsleep = state === "S" ? this.#ticksAsleep + 1 : 0;
     if (this.#ticksAsleep >= BLOCKED_SECONDS * TICKS_PER_SECOND) {
+      const folder = `/proc/${this.tid}/task/${this.tid}`;
       const call = parseInt(readFileSync(`${folder}/syscall`, "utf8"));
       throw new TracerLimit(
         `it blocked in the system call ${syscallName(call)}, which the ` +
