@@ -17,8 +17,11 @@ export function eventName(op: Op): string {
 }
 
 /** Formats a count with its noun: `1 seed`, `2 seeds`. */
-export const counted = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? "" : "s"}`;
+export const counted = (
+  count: number,
+  noun: string,
+  digits: string = `${count}`,
+): string => `${digits} ${noun}${count === 1 ? "" : "s"}`;
 
 /** Formats a frequency: `once`, `twice`, `3 times`. */
 export function times(count: number): string {

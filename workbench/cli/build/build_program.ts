@@ -19,11 +19,13 @@ import process from "node:process";
 import { pathArgument, quoted } from "@glomers/flags";
 import { RunError, UnsupportedError } from "@glomers/cluster/errors";
 import { warn } from "@glomers/terminal";
-import { cargoBinaryArguments, isInCargoProject } from "./cargo_binaries.ts";
+import {
+  cargoBinaryArguments,
+  type Environment,
+  isInCargoProject,
+} from "./cargo_binaries.ts";
 import { goSourceArguments } from "./go_overlay.ts";
 import { severalPrograms } from "./several_programs.ts";
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * The working directory and environment of a compiler. Either can determine

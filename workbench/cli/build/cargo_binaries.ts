@@ -12,7 +12,8 @@ import { dirname, join, sep } from "node:path";
 import { RunError } from "@glomers/cluster/errors";
 import { severalPrograms } from "./several_programs.ts";
 
-type Environment = Readonly<Record<string, string | undefined>>;
+/** The environment variables of a compiler. */
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The relevant fields of a package in the output of `cargo metadata`. */
 interface Package {

@@ -10,7 +10,7 @@ import {
 } from "@glomers/search/fuzz";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type SeedRunner } from "@glomers/search";
-import { STEPS_FILE } from "./plan.ts";
+import { runOf } from "./plan.ts";
 import { type Search } from "./search.ts";
 
 /** The largest run, in requests. The page must be able to draw every run. */
@@ -54,10 +54,10 @@ export async function fuzz(
     if (search.isOver) return;
     const { adversary, ...rest } = verdict;
     const steps = adversary?.steps ?? [];
-    const faultScript = steps.length > 0
-      ? { file: STEPS_FILE, steps }
-      : undefined;
-    search.addFuzzed({ ...job.run, faultScript }, rest);
+    search.addFuzzed(
+      runOf({ run: { ...job.run, faultScript: undefined }, steps }),
+      rest,
+    );
     onRun();
   }
 }

@@ -53,7 +53,9 @@ export const programOf = (run: SimulatedRun): string =>
 export const STEPS_FILE = "faults.jsonl";
 
 /** Returns a plan's run, including its manual faults. */
-export const runOf = ({ run, steps }: Plan): SimulatedRun =>
+export const runOf = (
+  { run, steps }: Pick<Plan, "run" | "steps">,
+): SimulatedRun =>
   steps.length === 0
     ? run
     : { ...run, faultScript: { file: STEPS_FILE, steps } };

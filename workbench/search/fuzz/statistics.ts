@@ -55,6 +55,7 @@ export class Statistics {
     behaviors: 0,
     lastNewBehavior: 0,
   };
+  /** The corpus cannot supply this set, because it omits the latest runs. */
   readonly #behaviors = new Set<number>();
   /**
    * The notes of the first run that requested a membership change. The list is

@@ -8,7 +8,6 @@ import { quoted } from "@glomers/flags";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import {
   commandFor,
-  displayPath,
   flagTextIn,
   type SimulatedRun,
 } from "@glomers/cluster/options";
@@ -19,6 +18,7 @@ import { Store } from "@glomers/store";
 import { loadWorkload } from "@glomers/cluster/user-modules";
 import { printRun } from "../../print_run.ts";
 import { printResult } from "../../terminal/output.ts";
+import { adviseSaving } from "../../terminal/script_advice.ts";
 import { fuzzSyntax } from "./options.ts";
 import { type SearchContext } from "./search_context.ts";
 
@@ -130,19 +130,12 @@ function saveScript(
 ): { run: SimulatedRun; advice?: string } {
   if (run.faultScript === undefined) return { run };
   const { steps } = run.faultScript;
-  const script = formatFaultScript(steps);
-  const file = store.path === ""
-    ? `./${SCRIPT_FILE}`
-    : `${store.path}/${SCRIPT_FILE}`;
+  const faultScript = { file: `${store.path || "."}/${SCRIPT_FILE}`, steps };
   const writer = store.file(SCRIPT_FILE);
-  writer.write(script);
+  writer.write(formatFaultScript(steps));
   writer.close();
   return {
-    run: { ...run, faultScript: { file, steps } },
-    advice: store.path === ""
-      ? `Before replaying, save this fault script as ${
-        displayPath(file)
-      }:\n\n${script.trimEnd()}`
-      : undefined,
+    run: { ...run, faultScript },
+    advice: store.path === "" ? adviseSaving(faultScript) : undefined,
   };
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { plain } from "@glomers/checkers/findings";
+import { counted, plain } from "@glomers/checkers/findings";
 import { type Level, type Range, type Totals } from "@glomers/search/fuzz";
 import { type Bounds } from "@glomers/cluster/faults";
 import { type Verdict } from "@glomers/search";
@@ -11,7 +11,7 @@ import { row } from "../../terminal/summary.ts";
 
 /** Formats a count with thousands separators and its noun: `1,200 runs`. */
 export const countOf = (count: number, noun: string): string =>
-  `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
+  counted(count, noun, count.toLocaleString("en"));
 
 /** The steps that begin a fault, with their nouns. */
 const faultNouns = [

@@ -22,6 +22,7 @@ import {
 } from "@glomers/search";
 import { say } from "@glomers/terminal";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";
+import { adviseSaving } from "../../terminal/script_advice.ts";
 
 /** Shrinks a failing run, prints the result, and returns the exit code. */
 export async function shrink(
@@ -56,9 +57,7 @@ export async function shrink(
     pool,
     run,
   );
-  const newScript = script && script.file !== original?.file
-    ? { file: displayPath(script.file), text: formatFaultScript(script.steps) }
-    : undefined;
+  const newScript = script?.file === original?.file ? undefined : script;
   const reductions = [
     `from ${verdict.mainOperations} operations to ${shrinker.kept.ops}`,
     `from ${verdict.faults} faults to ${shrinker.kept.faults}`,
@@ -78,7 +77,11 @@ export async function shrink(
       stories: findings.map(findingToJson),
       replay,
       reproduced: run.isExecutable && isReproduced,
-      faultScript: newScript,
+      faultScript: newScript &&
+        {
+          file: displayPath(newScript.file),
+          text: formatFaultScript(newScript.steps),
+        },
       before: { operations: verdict.mainOperations, faults: verdict.faults },
       after: { operations: shrinker.kept.ops, faults: shrinker.kept.faults },
     },
@@ -87,11 +90,7 @@ export async function shrink(
       ...isReproduced && !isOriginalRepeatable
         ? [`About the original seed, ${run.seed}: ${REPLAY_DIFFERS}`]
         : [],
-      ...newScript
-        ? [
-          `Before replaying, save this fault script as ${newScript.file}:\n\n${newScript.text.trimEnd()}`,
-        ]
-        : [],
+      ...newScript ? [adviseSaving(newScript)] : [],
       `\n${trace}\n`,
       verdict.valid === "unknown"
         ? UNKNOWN_IS_NOT_SHRUNK
