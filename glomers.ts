@@ -7,9 +7,14 @@
  */
 import { loadOrExit, tryQuickStart } from "@glomers/cli/quick-start";
 
-await tryQuickStart(Deno.args);
+const loadLab = () =>
+  loadOrExit<typeof import("@glomers/lab")>(
+    import.meta.resolve("@glomers/lab"),
+  );
+
+await tryQuickStart(Deno.args, loadLab);
 
 const { runWorkbench } = await loadOrExit<typeof import("@glomers/cli")>(
   import.meta.resolve("@glomers/cli"),
 );
-await runWorkbench(() => loadOrExit(import.meta.resolve("@glomers/lab")));
+await runWorkbench(loadLab);

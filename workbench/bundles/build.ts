@@ -12,6 +12,8 @@ import { type BundleKey, type Manifest, stampOf } from "./manifest.ts";
 
 /** The instructions for building a bundle. */
 export interface Recipe extends BundleKey {
+  /** Further entry points that share code with the main one. */
+  readonly otherEntries?: readonly string[];
   /** The project's folder, with a trailing slash. */
   readonly root: string;
   /**
@@ -40,16 +42,18 @@ const UNSETTLED = "recently edited";
 
 /** Builds a bundle in an empty folder. The manifest reports any failure. */
 export function build(recipe: Recipe, folder: string): Manifest {
-  const { root, entry, settings } = recipe;
+  const { root, entry, otherEntries = [], settings } = recipe;
   const time = Date.now();
   const files = [entry, ...settings];
   let outcome: Pick<Manifest, "script" | "failure" | "outputs">;
   try {
     const flags = recipe.configure(folder);
-    // A source map would omit modules that only re-export, so use the graph.
-    const graph = runDeno(["info", "--json", ...flags, entry], recipe);
     const isGenerated = (file: string) => dirname(file) === resolve(folder);
-    files.push(...modulesIn(graph).filter((file) => !isGenerated(file)));
+    for (const module of [entry, ...otherEntries]) {
+      // A source map would omit modules that only re-export, so use the graph.
+      const graph = runDeno(["info", "--json", ...flags, module], recipe);
+      files.push(...modulesIn(graph).filter((file) => !isGenerated(file)));
+    }
     const script = recipe.write(folder, flags);
     outcome = { script, outputs: flushFiles(folder) };
   } catch (error) {

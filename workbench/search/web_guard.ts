@@ -177,13 +177,10 @@ const isFrame = (line: string): boolean =>
   /^ +at .*:\d+:\d+\)?$|@.*:\d+:\d+$/.test(line);
 
 /**
- * The URLs of the guard's own modules. In a web worker, the guard is part of a
- * single bundle.
+ * The names of the guard's own modules in a stack trace. In a bundle without a
+ * source map, both are part of the file that contains this code.
  */
-const guards = [
-  import.meta.url,
-  import.meta.url.replace("web_guard", "machine_guard"),
-];
+const guards = ["/web_guard.ts", "/machine_guard.ts", import.meta.url];
 
 const isOfProgram = (line: string): boolean =>
   isFrame(line) && !guards.some((url) => line.includes(url));

@@ -1,12 +1,14 @@
 /**
- * The recipe for the bundle of `check`.
+ * The recipes for the bundles of the commands.
  *
  * @module
  */
+import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Recipe, runDeno } from "@glomers/bundles";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { CHECK_BUNDLE } from "./key.ts";
+import { type BundleKey } from "@glomers/bundles/manifest";
+import { CHECK_BUNDLE, SIMULATION_BUNDLE } from "./key.ts";
 
 /** The time limit of each step, including the bundler's download, in ms. */
 const TIMEOUT = 30_000;
@@ -18,7 +20,7 @@ const CONFIG = `${INSTALLATION}deno.json`;
 const LOCK = `${INSTALLATION}deno.lock`;
 
 /** The replacements of slow modules; see `builtins/on_demand.ts`. */
-const replacements = {
+const QUICK_BUILT_INS = {
   "node:fs": urlOf("builtins/fs.ts"),
   "node:path": urlOf("builtins/path.ts"),
   "node:process": urlOf("builtins/process.ts"),
@@ -39,29 +41,61 @@ const FIXED_INSTALLATION = `export const INSTALLATION = ${
   export const IS_PACKAGE = false;`;
 
 /** @param timeout the time limit of each step, in ms */
-export const checkRecipe = (timeout: number = TIMEOUT): Recipe => ({
-  ...CHECK_BUNDLE,
-  root: INSTALLATION,
-  settings: [LOCK, fileURLToPath(import.meta.url)],
-  isOptional: true,
-  timeout,
-  configure,
-  write(folder, flags) {
-    runDeno([
-      "bundle",
-      ...flags,
-      // For Deno, the bundler would add an import of `node:module`.
-      "--platform=browser",
-      "--code-splitting",
-      "--minify",
-      `--outdir=${folder}`,
-      CHECK_BUNDLE.entry,
-    ], { root: INSTALLATION, timeout });
-    return `${folder}/entry.js`;
-  },
-});
+export const checkRecipe = (timeout: number = TIMEOUT): Recipe =>
+  recipeOf(CHECK_BUNDLE, timeout, {
+    // For Deno, the bundler would add an import of `node:module`.
+    flags: ["--platform=browser", "--minify"],
+    replacements: QUICK_BUILT_INS,
+  });
 
-function configure(folder: string): string[] {
+/** @param timeout the time limit of each step, in ms */
+export const simulationRecipe = (timeout: number = TIMEOUT): Recipe =>
+  recipeOf(SIMULATION_BUNDLE, timeout, {
+    // A node's stack traces include the library's frames, so they need a map.
+    flags: ["--platform=deno", "--sourcemap=linked"],
+    otherEntries: [`${import.meta.dirname}/simulation/seed_worker.ts`],
+  });
+
+/** The differences between the bundles. */
+interface Variant extends Pick<Recipe, "otherEntries"> {
+  /** The flags of the bundler. */
+  readonly flags: readonly string[];
+  /** The URLs of the modules that replace some imports. */
+  readonly replacements?: Readonly<Record<string, string>>;
+}
+
+function recipeOf(
+  key: BundleKey,
+  timeout: number,
+  { flags, otherEntries = [], replacements = {} }: Variant,
+): Recipe {
+  return {
+    ...key,
+    otherEntries,
+    root: INSTALLATION,
+    settings: [LOCK, fileURLToPath(import.meta.url)],
+    isOptional: true,
+    timeout,
+    configure: (folder) => configure(folder, replacements),
+    write(folder, resolution) {
+      runDeno([
+        "bundle",
+        ...resolution,
+        ...flags,
+        "--code-splitting",
+        `--outdir=${folder}`,
+        key.entry,
+        ...otherEntries,
+      ], { root: INSTALLATION, timeout });
+      return `${folder}/${basename(key.entry, ".ts")}.js`;
+    },
+  };
+}
+
+function configure(
+  folder: string,
+  replacements: Readonly<Record<string, string>>,
+): string[] {
   Deno.writeTextFileSync(`${folder}/installation.js`, FIXED_INSTALLATION);
   const imports = {
     ...npmImports(),

@@ -1,58 +1,87 @@
 /**
- * Runs `check` from a cached bundle. Loading the command's several hundred
- * modules one by one takes longer than checking 100,000 operations.
+ * Runs `check`, `simulate` and `fuzz` from cached bundles. Loading a command's
+ * several hundred modules one by one takes longer than checking 100,000
+ * operations, or than simulating a short run.
  *
- * The bundle is only a cache. It is used only while all its sources are
+ * A bundle is only a cache. It is used only while all its sources are
  * unchanged, and the command runs from source whenever it is unavailable. This
  * module must load quickly, so it imports no `node:` module and no package.
  *
  * @module
  */
 import {
+  type BundleKey,
   cacheFolders,
   findBundle,
   type Manifest,
 } from "@glomers/bundles/manifest";
-import { CHECK_BUNDLE } from "./key.ts";
+import type { CommandLoader } from "@glomers/flags/command";
+import { CHECK_BUNDLE, SIMULATION_BUNDLE } from "./key.ts";
 import { loadOrExit } from "./load.ts";
 
 /**
- * The environment variable that makes `check` run from source, which gives
- * readable stack traces and profiles.
+ * The environment variable that makes the commands run from source, which gives
+ * readable profiles and measures coverage.
  */
 const FROM_SOURCE = "GLOMERS_NO_BUNDLE";
 
 /**
- * Runs the command and ends the process, if the command is a `check` that the
- * bundle can run. Otherwise it returns, and the caller must run the command.
+ * Matches a flag that names a user's workload, fault or latency distribution.
+ * Such a module imports the sources, whose classes differ from their copies in
+ * a bundle.
  */
-export async function tryQuickStart(args: readonly string[]): Promise<void> {
+const EXTENSION =
+  /\0(?:-w|--workload|--nemesis|--latency-dist)[\0=]?[^\0]*[./\\]/;
+
+/**
+ * Runs the command and ends the process, if a bundle can run it. Otherwise it
+ * returns, and the caller must run the command.
+ */
+export async function tryQuickStart(
+  args: readonly string[],
+  loadLab: CommandLoader,
+): Promise<void> {
   const [name, ...rest] = args[0] === "workbench" ? args.slice(1) : args;
-  if (name !== "check" || import.meta.dirname === undefined) return;
-  if (Deno.env.get(FROM_SOURCE)) return;
-  const root = import.meta.dirname.slice(
-    0,
-    -"workbench/cli/quick_start".length,
-  );
+  if (name === "check") {
+    const entry = await importBundle<typeof import("./entry.ts")>(CHECK_BUNDLE);
+    await entry?.tryCheck(rest);
+  } else if (name === "simulate" || name === "fuzz") {
+    if (EXTENSION.test(args.join("\0"))) return;
+    const entry = await importBundle<typeof import("../main.ts")>(
+      SIMULATION_BUNDLE,
+    );
+    await entry?.runWorkbench(loadLab);
+  }
+}
+
+/** Imports a bundle, and builds it first unless it is cached. */
+async function importBundle<Module>(
+  key: BundleKey,
+): Promise<Module | undefined> {
+  const folder = import.meta.dirname;
+  if (folder === undefined || Deno.env.get(FROM_SOURCE)) return undefined;
+  const root = folder.slice(0, -"workbench/cli/quick_start".length);
   const folders = cacheFolders(root);
-  const { script } = findBundle(CHECK_BUNDLE, folders) ??
-    await build(folders) ?? {};
-  if (script === undefined) return;
+  const { script } = findBundle(key, folders) ?? await build(key, folders) ??
+    {};
+  if (script === undefined) return undefined;
   const url = `file://${script.split("/").map(encodeURIComponent).join("/")}`;
   // Another process may have deleted the bundle since the manifest was read.
-  const entry: typeof import("./entry.ts") | undefined = await import(url)
-    .catch(() => undefined);
-  await entry?.tryCheck(rest);
+  return await import(url).catch(() => undefined);
 }
 
 async function build(
+  key: BundleKey,
   folders: readonly string[],
 ): Promise<Manifest | undefined> {
-  const { checkRecipe } = await loadOrExit<typeof import("./build.ts")>(
+  const recipes = await loadOrExit<typeof import("./build.ts")>(
     import.meta.resolve("./build.ts"),
   );
-  const { cachedBundle } = await loadOrExit<
-    typeof import("@glomers/bundles")
-  >(import.meta.resolve("@glomers/bundles"));
-  return cachedBundle(checkRecipe(), folders);
+  const { cachedBundle } = await loadOrExit<typeof import("@glomers/bundles")>(
+    import.meta.resolve("@glomers/bundles"),
+  );
+  const recipe = key === CHECK_BUNDLE
+    ? recipes.checkRecipe()
+    : recipes.simulationRecipe();
+  return cachedBundle(recipe, folders);
 }

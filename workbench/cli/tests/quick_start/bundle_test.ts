@@ -1,10 +1,10 @@
-/** Builds the bundle of `check`, and compares it with the sources. */
+/** Builds the bundles of the commands, and compares them with the sources. */
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { cachedBundle } from "@glomers/bundles";
-import { checkRecipe } from "../../quick_start/build.ts";
+import { checkRecipe, simulationRecipe } from "../../quick_start/build.ts";
 import * as quickFs from "../../quick_start/builtins/fs.ts";
 import * as quickPath from "../../quick_start/builtins/path.ts";
 import { CheckFolder } from "@glomers/test-support/system";
@@ -25,6 +25,8 @@ async function outcomeOf(folder: string, module: string, args: string[]) {
   const files = ["history.jsonl", "test.json", "results.json", "../.gitignore"]
     .map((name) =>
       Deno.readTextFileSync(path.join(folder, "store/latest", name))
+        // The source map of a bundle gives other columns in a stack trace.
+        .replaceAll(/(?<=\.ts:\d+):\d+/g, "")
     );
   Deno.removeSync(`${folder}/store`, { recursive: true });
   return { code, files, text: text.join("").replaceAll(/[\dT.-]+Z-\d+/g, "") };
@@ -67,6 +69,32 @@ Deno.test("the bundle of check behaves like the sources", async (test) => {
       await outcomeOf(folder.path, `${ROOT}glomers.ts`, ["check", ...args]),
     );
   });
+});
+
+Deno.test("the bundle of simulate behaves like the sources", async () => {
+  using folder = new CheckFolder();
+  const manifest = cachedBundle(simulationRecipe(BUILD_TIMEOUT), [folder.path]);
+  assert.ok(manifest?.script, manifest?.failure);
+  folder.write(
+    "main.js",
+    `import { runWorkbench } from ${JSON.stringify(manifest.script)};`,
+    "await runWorkbench();",
+  ).write(
+    "node.ts",
+    'import { type Node } from "glomers";',
+    "export default (node: Node) =>",
+    '  node.serve("echo", { echo: () => node.send(undefined!, { type: "a" }) });',
+  );
+  const args = "simulate -w echo --program node.ts --time-limit 1 --seed 1 " +
+    "--no-report";
+  const bundled = await outcomeOf(folder.path, "main.js", args.split(" "));
+  assert.equal(bundled.code, 1, bundled.text);
+  // The library throws the error, but the finding names the program's line.
+  assert.match(bundled.text, /node\.ts:3\b/);
+  assert.deepEqual(
+    bundled,
+    await outcomeOf(folder.path, `${ROOT}glomers.ts`, args.split(" ")),
+  );
 });
 
 Deno.test("a build that times out leaves a record but no bundle", () => {
