@@ -33,8 +33,8 @@ export class MessageFaults {
   #filters: MessageFilter[] = [];
   #sent = 0;
   readonly #used = { drop: 0, duplicate: 0 };
-  /** The number of consecutive drops, by link and shape. */
-  readonly #series = new Map<string, number>();
+  /** The number of consecutive drops, by sender, recipient and shape. */
+  readonly #series = new Map<string, Map<string, Map<number, number>>>();
 
   constructor(private readonly maxShares: FaultPlan["maxShares"]) {}
 
@@ -52,11 +52,12 @@ export class MessageFaults {
     now: number,
   ): UntimedStep<MessageStep> | undefined {
     this.#sent++;
-    if (this.#filters.length === 0 && this.#series.size === 0) return undefined;
-    const seriesKey = `${src} ${dest} ${shape}`;
-    const series = this.#series.get(seriesKey) ?? 0;
-    this.#series.delete(seriesKey);
-    this.#filters = this.#filters.filter(({ until }) => until > now);
+    if (this.#filters.some(({ until }) => until <= now)) {
+      this.#filters = this.#filters.filter(({ until }) => until > now);
+    }
+    const seriesByShape = this.#seriesOn(src, dest);
+    const series = seriesByShape.get(shape) ?? 0;
+    if (series > 0) seriesByShape.delete(shape);
     const index = this.#filters.findIndex((filter) =>
       filter.from <= now && (filter.shape ?? shape) === shape &&
       filter.nodes.includes(filter.direction === "outgoing" ? src : dest) &&
@@ -69,8 +70,13 @@ export class MessageFaults {
       return { do: kind, message: id, by: Math.ceil(until - now) };
     }
     this.#used[kind]++;
-    if (kind === "drop") this.#series.set(seriesKey, series + 1);
+    if (kind === "drop") seriesByShape.set(shape, series + 1);
     return { do: kind, message: id };
+  }
+
+  #seriesOn(src: string, dest: string): Map<number, number> {
+    return this.#series.getOrInsertComputed(src, () => new Map())
+      .getOrInsertComputed(dest, () => new Map());
   }
 
   /**

@@ -26,6 +26,7 @@ import { copyJson, parseJson, stringifyJson } from "@glomers/checkers/util";
 export class Packet {
   #text: string | undefined;
   #body: Body | undefined;
+  #line: string | undefined;
   /**
    * Whether the recipient is the only user of the body, which can therefore be
    * handed over without a copy.
@@ -105,7 +106,7 @@ export class Packet {
   /** The message as a line of JSON, without a newline. */
   get line(): string {
     const { id, src, dest, text } = this;
-    return `{"id":${id},"src":${JSON.stringify(src)},"dest":${
+    return this.#line ??= `{"id":${id},"src":${JSON.stringify(src)},"dest":${
       JSON.stringify(dest)
     },"body":${text}}`;
   }
@@ -165,7 +166,8 @@ export const involvesClient = ({ src, dest }: Pick<Packet, "src" | "dest">) =>
 
 /**
  * A function that receives each event as it happens, so that the journal does
- * not have to keep events in memory.
+ * not have to keep events in memory. It must read a body at once, because the
+ * recipient may change that body afterward.
  */
 export type JournalSink = (event: JournalEvent) => void;
 
@@ -216,6 +218,11 @@ export class Journal {
   /** @internal Whether the journal keeps packets or passes them to a sink. */
   get isObserved(): boolean {
     return this.keep || this.#sinks.length > 0;
+  }
+
+  /** @internal Whether packets may be read after they have been received. */
+  get keepsPackets(): boolean {
+    return this.keep;
   }
 
   /** @internal Records that a message was sent or received. */

@@ -304,12 +304,12 @@ export class Network {
 
   /**
    * Sends a message whose body is a result of `plainCopy` that the sender no
-   * longer refers to. The recipient gets that same object, unless the journal,
-   * a scripted fault or a duplicate also needs it.
+   * longer refers to. The recipient gets that same object, unless the journal
+   * keeps it, or a scripted fault or a duplicate also needs it.
    */
   sendCopy(src: string, dest: string, body: Body): void {
     const packet = new Packet(this.#nextId, src, dest, body, undefined);
-    if (!this.journal.isObserved) packet.markExclusive();
+    if (!this.journal.keepsPackets) packet.markExclusive();
     this.#post(packet);
   }
 

@@ -92,7 +92,7 @@ export class RpcClient {
     const timer = this.scheduler.after(timeout, () => {
       this.#timedOut.add(msgId);
       this.#settle({
-        error: new RpcError(
+        error: rpcError(
           ErrorCode.timeout,
           `${dest} did not answer ${body.type} within ${timeout} ms`,
         ),
@@ -171,7 +171,19 @@ function errorIn(body: Body): RpcError {
     const message = typeof text === "string" || text === undefined
       ? text
       : stringifyJson(text);
-    return new RpcError(code, message ?? "");
+    return rpcError(code, message ?? "");
   }
-  return new RpcError(NaN, stringifyJson(body));
+  return rpcError(NaN, stringifyJson(body));
+}
+
+/**
+ * Creates an `RpcError` without a stack trace, which would only show the
+ * simulator. The constructor takes longer than the delivery of the reply.
+ */
+function rpcError(code: number, message: string): RpcError {
+  const error = Object.create(RpcError.prototype);
+  error.name = "RpcError";
+  error.code = code;
+  error.message = message;
+  return error;
 }

@@ -80,10 +80,8 @@ class KeyGroups implements Generator {
     // linearizability search slower.
     const seen = group.processes.get(thread) ?? new Set();
     group.processes.set(thread, seen.add(process));
-    const count = group.processes.values().reduce(
-      (n, processes) => n + processes.size,
-      0,
-    );
+    let count = 0;
+    for (const processes of group.processes.values()) count += processes.size;
     if (count > MAX_PROCESSES || group.operations >= MAX_OPERATIONS) {
       group = this.#groups[index] = this.#newGroup();
       group.processes.set(thread, new Set([process]));
