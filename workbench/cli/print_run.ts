@@ -3,21 +3,13 @@
  *
  * @module
  */
-import { basename, dirname, relative } from "node:path";
+import { basename, dirname } from "node:path";
 import { verdictName } from "@glomers/checkers/history";
-import { warn } from "@glomers/terminal";
-import { calledAs } from "@glomers/flags/command";
 import { type TestResult } from "@glomers/cluster";
-import { ReportQueue } from "./report_queue.ts";
+import { formatOffer, type ReportOffer, ReportQueue } from "./report_queue.ts";
 import { summarizeRun } from "./run_summary.ts";
 import { printResult, type ReportOptions } from "./terminal/output.ts";
 import { formatRun, type RunTextOptions } from "./terminal/run_text.ts";
-
-/**
- * The number of operations above which a run's report is written only on
- * request, because rendering it needs several gigabytes of memory.
- */
-const MAX_REPORTED_OPERATIONS = 500_000;
 
 /** The advice and follow-up commands to show with a run's result. */
 export interface RunAdvice extends Pick<RunTextOptions, "hint" | "next"> {
@@ -40,30 +32,27 @@ export function printRun(
 ): ReportQueue {
   const { storePath, valid, findings } = result;
   const pages = new ReportQueue();
-  const isWanted = !options.noReport && storePath !== "";
-  const isTooLong = result.operations > MAX_REPORTED_OPERATIONS;
-  const report = isWanted && !isTooLong
-    ? pages.enqueue(storePath, replay)
-    : undefined;
+  const offer: ReportOffer = options.noReport || storePath === ""
+    ? {}
+    : pages.offer(storePath, result, replay);
   const name = storePath === "" ? "run" : basename(dirname(storePath));
   printResult(options, {
     title: `${name}: ${verdictName(valid)}`,
     summary: {
-      ...summarizeRun(result, report),
+      ...summarizeRun(result, offer.report),
+      reportCommand: offer.reportCommand,
       hint,
       next,
       reproduced,
       ...more,
     },
-    text: formatRun(result, { verbose: options.verbose, hint, report, next }),
+    text: formatRun(result, {
+      verbose: options.verbose,
+      hint,
+      report: formatOffer(offer),
+      next,
+    }),
     findings,
   });
-  if (isWanted && isTooLong) {
-    warn(
-      "No report was written, because the report of such a long run needs " +
-        "several gigabytes of memory. To write it anyway, run: " +
-        `${calledAs("workbench report")} ${relative("", storePath)}`,
-    );
-  }
   return pages;
 }

@@ -5,8 +5,10 @@
  * @module
  */
 import { relative } from "node:path";
+import { calledAs } from "@glomers/flags/command";
+import { pathArgument, quoted } from "@glomers/flags";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { REPORT } from "@glomers/store";
+import { isLongAndValid, REPORT, type RunExtent } from "@glomers/store";
 import { warn } from "@glomers/terminal";
 import { withoutSignalHandlers } from "./terminal/interruption.ts";
 import { StatusLine } from "@glomers/terminal/streams";
@@ -18,6 +20,26 @@ interface PendingReport {
   /** The command that repeats the run. */
   readonly command?: string;
 }
+
+/**
+ * The number of operations above which even a failed run's report is written
+ * only on request, because rendering it needs several gigabytes of memory.
+ */
+const MAX_REPORTED_OPERATIONS = 500_000;
+
+/** The way to a run's report. Exactly one of the fields is set. */
+export interface ReportOffer {
+  /** The path to which the report will be written. */
+  readonly report?: string;
+  /** The command that writes the report. */
+  readonly reportCommand?: string;
+}
+
+/** Formats an offer for the row `report` of a summary. */
+export const formatOffer = (
+  { report, reportCommand }: ReportOffer,
+): string | undefined =>
+  report ?? (reportCommand && `to write it, run: ${reportCommand}`);
 
 /** A queue of reports to write. */
 export class ReportQueue {
@@ -31,6 +53,18 @@ export class ReportQueue {
     const page = relative("", `${folder}/${REPORT}`);
     this.#pending.push({ folder, page, command });
     return page;
+  }
+
+  /**
+   * Queues a run's report, unless the run is so long that its report should be
+   * written only on request.
+   */
+  offer(folder: string, run: RunExtent, command?: string): ReportOffer {
+    if (!isLongAndValid(run) && run.operations <= MAX_REPORTED_OPERATIONS) {
+      return { report: this.enqueue(folder, command) };
+    }
+    const argument = quoted([pathArgument(relative("", folder))]);
+    return { reportCommand: `${calledAs("workbench report")} ${argument}` };
   }
 
   /**

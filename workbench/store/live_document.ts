@@ -36,6 +36,7 @@ import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
 import { type FaultScript } from "@glomers/cluster/faults";
 import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
 import { excusedLossesIn, figuresOf, type Measured } from "./figures.ts";
+import { isLongAndValid } from "./long_runs.ts";
 
 /**
  * Collects a run's messages and builds the document (the data for the run's
@@ -76,13 +77,17 @@ export class LiveDocument {
     if (hasOverflowed && result.logged === undefined) {
       return { notes: [...result.notes, ...limits] };
     }
-    const run = composeUndiagnosed(this.#runData(options, result, history));
-    const { findings, notes } = diagnose(run, result.logged);
     const isSlow = figuresOf(measured(result), options).some((
       { unit, value, beside },
     ) =>
       unit === "ms" && beside.some(({ asked = Infinity }) => value >= asked)
     );
+    // The report of such a run has the analysis, if the user asks for it.
+    if (isLongAndValid(result) && !isSlow && result.logged === undefined) {
+      return { notes: result.notes };
+    }
+    const run = composeUndiagnosed(this.#runData(options, result, history));
+    const { findings, notes } = diagnose(run, result.logged);
     const slowest = result.valid === true && isSlow
       ? slowestStory(run)
       : undefined;
@@ -94,7 +99,7 @@ export class LiveDocument {
         ...limits,
         slowest?.cause &&
         `${plainText(slowest.headline)}. ${plainText(slowest.cause.text)}`,
-        describeEarlyRetries(this.#recording.messages(), result.operations),
+        run.messages && describeEarlyRetries(run.messages, result.operations),
       ].filter((note) => note !== undefined),
     };
   }
@@ -150,7 +155,8 @@ function networkEvent(event: JournalEvent): NetworkEvent {
   const { id, src, dest } = packet;
   return {
     time: Math.round(event.time * 1e6) / 1e6,
-    ...type === "drop" ? { type, fate: event.why } : { type },
+    type,
+    fate: type === "drop" ? event.why : undefined,
     id,
     src,
     dest,

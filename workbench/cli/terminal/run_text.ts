@@ -17,7 +17,7 @@ export interface RunTextOptions {
   readonly verbose: boolean;
   /** A paragraph to print before the findings. */
   readonly hint?: string;
-  /** The path of the report, if there is one. */
+  /** The path of the report, or the way to write it. */
   readonly report?: string;
   /** The command to run next. */
   readonly next?: string;

@@ -85,3 +85,15 @@ Deno.test("reports: each failed report prints one warning and does not stop the 
     Deno.removeSync(folder, { recursive: true });
   }
 });
+
+Deno.test("reports: only a long run is offered a command instead of a report", () => {
+  const offer = (valid: boolean, operations: number) =>
+    new ReportQueue().offer("store/my run", { valid, operations });
+  const written = { report: "store/my run/report.html" };
+  assert.deepEqual(offer(true, 10_000), written);
+  assert.deepEqual(offer(false, 500_000), written);
+  for (const deferred of [offer(true, 10_001), offer(false, 500_001)]) {
+    assert.equal(deferred.report, undefined);
+    assert.match(`${deferred.reportCommand}`, / report 'store\/my run'$/);
+  }
+});

@@ -5,6 +5,7 @@
  */
 export { toEdn } from "../edn.ts";
 export { eachLineIn } from "../file_lines.ts";
+export { isLongAndValid, type RunExtent } from "../long_runs.ts";
 export {
   authorOf,
   dateOf,

@@ -22,7 +22,11 @@ import {
 import { converterStarter } from "@glomers/checkers/files";
 import { type CompactHistory } from "@glomers/checkers/encoding";
 import { list } from "@glomers/flags";
-import { ReportQueue } from "../../report_queue.ts";
+import {
+  formatOffer,
+  type ReportOffer,
+  ReportQueue,
+} from "../../report_queue.ts";
 import {
   prepareOutput,
   printResult,
@@ -159,7 +163,8 @@ export function summaryOf(
     operations,
     outcomes: verdict.outcomes,
     results: stored?.folder,
-    report: stored?.page,
+    report: stored?.report,
+    reportCommand: stored?.reportCommand,
   };
 }
 
@@ -379,13 +384,15 @@ function storeChecked(
   if (store.path === "") return { folder: "not stored" };
   const folder = relative("", store.path);
   if (noReport) return { folder };
-  return { folder, page: pages.enqueue(store.path) };
+  const { checked, failed, indeterminate } = verdict.outcomes;
+  const operations = checked + failed + indeterminate;
+  const extent = { valid: verdict.valid, operations };
+  return { folder, ...pages.offer(store.path, extent) };
 }
 
 /** The paths of a checked history's results and report. */
-interface StoredPaths {
+interface StoredPaths extends ReportOffer {
   readonly folder: string;
-  readonly page?: string;
 }
 
 /**
@@ -395,7 +402,7 @@ interface StoredPaths {
 function formatChecked(
   { source, checker, own, verdict }: Checked,
   { asMaelstrom, verbose }: CheckOptions,
-  { folder, page }: StoredPaths,
+  { folder, ...offer }: StoredPaths,
 ): string {
   const { valid, checked, findings, notes, outcomes, latencies } = verdict;
   const isDetailed = verbose || valid === true;
@@ -407,8 +414,8 @@ function formatChecked(
     ...row("checked", [checker.name, ...requested].join(", ")),
     ...row("operations", formatOutcomes(outcomes)),
     ...isDetailed ? row("latency", formatQuantiles(latencies)) : [],
-    ...isDetailed || page === undefined ? row("results", folder) : [],
-    ...row("report", page),
+    ...isDetailed || offer.report === undefined ? row("results", folder) : [],
+    ...row("report", formatOffer(offer)),
     formatVerdictLine(valid, explainedTypes(checked)),
     ...asMaelstrom ? [formatMaelstromVerdict(verdict.asMaelstrom)] : [],
   ];
@@ -436,6 +443,6 @@ function formatLine(
         ", ",
       )
     }`,
-    ...stored === undefined ? [] : [`  ${stored.page ?? stored.folder}`],
+    ...stored === undefined ? [] : [`  ${stored.report ?? stored.folder}`],
   ].join("");
 }
