@@ -213,11 +213,6 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
       "100,000 `rw-register` transactions as EDN: CPU time",
     ],
     [
-      "check",
-      /default report/,
-      "100,000 register operations with a report: CPU time",
-    ],
-    [
       "kafka_growth",
       /^1,000,000 Kafka/,
       "1,000,000 Kafka operations: peak memory",
@@ -231,14 +226,25 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
       /^3d, the whole/,
       "the whole `simulate` command for 3d: CPU time",
     ],
-    [
-      "simulate",
-      /^5b, the whole/,
-      "the whole `simulate` command for 5b: CPU time",
-    ],
     ["simulate", /^a tiny/, "a tiny `lin-kv` run: CPU time"],
+  ],
+  "Distance from the limits": [
+    ["speed", /^fuzzing/, "`fuzz` on a plain Raft: messages per CPU second"],
+    ["speed", /5b without/, "`simulate --no-report` of 5b: CPU time"],
+    ["speed", /5b by default/, "`simulate` of 5b: CPU time"],
+    ["speed", /one echo request/, "`simulate` of one echo request: CPU time"],
     [
-      "kafka_long_run",
+      "speed",
+      /on 1,000 keys/,
+      "`check` of 100,000 register operations on 1,000 keys: CPU time",
+    ],
+    [
+      "speed",
+      /operations by default/,
+      "`check` of 100,000 register operations without `--no-report`: CPU time",
+    ],
+    [
+      "speed",
       /^30 minutes/,
       "30 minutes of Kafka at 1,000 requests per second: peak memory",
     ],

@@ -103,6 +103,7 @@ const areas: Record<
     const { longRunRows } = await import("./peers/areas/simulate.ts");
     return { rows: () => longRunRows("kafka_long_run") };
   },
+  speed: () => import("./peers/areas/speed.ts"),
   fuzzing: () => import("./fuzzing.ts"),
   report: () => import("./report.ts"),
   lab: () => import("./lab.ts"),

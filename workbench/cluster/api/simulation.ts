@@ -5,7 +5,7 @@
  * @module
  */
 export { afterPromiseJobs, eventLoopTurn } from "../clock/promise_jobs.ts";
-export { RealScheduler } from "../clock/scheduler.ts";
+export { RealScheduler, TimeQueue } from "../clock/scheduler.ts";
 export { Cluster } from "../cluster.ts";
 export { SimulatedDisk } from "../disk/simulated_disk.ts";
 export { NodeScope } from "../globals/node_scope.ts";

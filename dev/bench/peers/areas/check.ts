@@ -23,7 +23,12 @@ const ROUNDS = 3;
 const REPETITIONS = 20;
 
 /** The targets, as multiples of the other command's CPU time. */
-const LIMITS = { oneOperation: 4, transactions: 3, edn: 1.2 } as const;
+const LIMITS = {
+  oneOperation: 4,
+  transactions: 3,
+  edn: 1.2,
+  report: 1.3,
+} as const;
 
 function startup(workspace: Workspace): Row {
   const file = workspace.write(ONE_OPERATION);
@@ -66,7 +71,8 @@ function* transactions(workspace: Workspace): Generator<Row> {
   }
 }
 
-function report(workspace: Workspace): Row {
+/** Measures how much the default of offering a report adds to `check`. */
+export function reportRow(area: string, workspace: Workspace): Row {
   const shape = {
     operations: OPERATIONS,
     clients: CLIENTS,
@@ -80,13 +86,16 @@ function report(workspace: Workspace): Row {
     check(file),
   ]);
   const work = `${OPERATIONS.toLocaleString("en")} register operations ` +
-    "with the default report";
-  return ratio("seconds", { area, work, ours, other: "--no-report", theirs });
+    "by default";
+  return ratio(
+    "seconds",
+    { area, work, ours, other: "--no-report", theirs },
+    LIMITS.report,
+  );
 }
 
 export const rows = (): Iterable<Row> =>
   inWorkspace(function* (workspace) {
     yield startup(workspace);
     yield* transactions(workspace);
-    yield report(workspace);
   });

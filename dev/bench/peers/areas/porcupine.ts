@@ -7,7 +7,7 @@ import { type Row } from "../../row.ts";
 import { baseline, buildPorcupine, check } from "../commands.ts";
 import { CLIENTS, FEW_VALUES, registerHistory } from "../inputs/histories.ts";
 import { type Cost, measure, measureInTurns } from "../measure.ts";
-import { GROWTH, growth, ratio } from "../ratios.ts";
+import { type Comparison, GROWTH, growth, ratio } from "../ratios.ts";
 import { inWorkspace, type Workspace } from "../workspace.ts";
 
 const area = "porcupine";
@@ -28,20 +28,38 @@ const describe = (operations: number, keys: number) =>
   `${operations.toLocaleString("en")} register operations on ` +
   `${keys.toLocaleString("en")} keys`;
 
+/** Compares the CPU time on a small history with many keys. */
+export function* manyKeysRows(
+  area: string,
+  workspace: Workspace,
+): Generator<Row> {
+  const porcupine = buildPorcupine(workspace.folder);
+  if (porcupine === undefined) return;
+  const comparison = compareSmall(MANY_KEYS, porcupine, workspace);
+  yield ratio("seconds", { ...comparison, area }, LIMITS.smallTime);
+}
+
+function compareSmall(
+  keys: number,
+  porcupine: string,
+  workspace: Workspace,
+): Comparison {
+  const file = workspace.write(history(SMALL, keys));
+  const [ours, theirs] = measureInTurns(ROUNDS, [
+    check(file),
+    { argv: [porcupine, file.path] },
+  ]);
+  return { area, work: describe(SMALL, keys), ours, other, theirs };
+}
+
 function* compare(workspace: Workspace): Generator<Row> {
   const porcupine = buildPorcupine(workspace.folder);
   if (porcupine === undefined) return;
 
   const small = new Map<number, Cost>();
   for (const keys of [FEW_KEYS, MANY_KEYS]) {
-    const file = workspace.write(history(SMALL, keys));
-    const [ours, theirs] = measureInTurns(ROUNDS, [
-      check(file),
-      { argv: [porcupine, file.path] },
-    ]);
-    small.set(keys, ours);
-    const work = describe(SMALL, keys);
-    const comparison = { area, work, ours, other, theirs };
+    const comparison = compareSmall(keys, porcupine, workspace);
+    small.set(keys, comparison.ours);
     yield ratio("seconds", comparison, LIMITS.smallTime);
     yield ratio("megabytes", comparison);
   }
