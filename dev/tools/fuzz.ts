@@ -16,8 +16,8 @@ import {
 } from "@glomers/flags/command";
 import { fuzzArguments, targets } from "./targets.ts";
 
-const { duration, runs, seed, shard } = fuzzFlags;
-const commandFlags = { duration, runs, seed, shard };
+const { duration, runs, seed, shard, jobs } = fuzzFlags;
+const commandFlags = { duration, runs, seed, shard, jobs };
 
 /** The command line. */
 export const syntax: Command = {

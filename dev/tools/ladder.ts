@@ -18,7 +18,7 @@ import {
 import { Progress } from "@glomers/terminal/streams";
 import { simulate } from "@glomers/cluster/run";
 import { type Answer, TestCluster } from "@glomers/cluster/testing";
-import { SeedPool } from "@glomers/search/pool";
+import { jobsFlags, SeedPool } from "@glomers/search/pool";
 import { type SeedJob, type Verdict } from "@glomers/search";
 import { measuredAt } from "./measured_at.ts";
 
@@ -29,6 +29,7 @@ const commandFlags = {
     default: 1000,
   }),
   "seed": seedPrefixFlag("ladder"),
+  ...jobsFlags,
 };
 
 /** The command line. */
@@ -412,6 +413,7 @@ if (import.meta.main) {
   await runCommand("ladder", () => usage(syntax), async (signal) => {
     const options = parseLadderOptions(Deno.args);
     await using pool = new SeedPool({
+      size: options.jobs,
       programs: ["beyond/list_append.ts"],
       timeout: 120,
       signal,

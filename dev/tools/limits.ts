@@ -18,7 +18,7 @@ import {
   parseRun,
   type SimulatedRun,
 } from "@glomers/cluster/options";
-import { SeedPool } from "@glomers/search/pool";
+import { jobsFlags, SeedPool } from "@glomers/search/pool";
 import { type SeedJob } from "@glomers/search";
 import { named, programsOf, type Subject } from "./subjects.ts";
 import { measuredAt } from "./measured_at.ts";
@@ -33,6 +33,7 @@ const commandFlags = {
   }),
   "seed": seedPrefixFlag("limits"),
   "only": onlyFlag,
+  ...jobsFlags,
 };
 
 /** The command line. */
@@ -410,6 +411,7 @@ if (import.meta.main) {
     const options = parseLimitsOptions(Deno.args);
     const chosen = named(options.only ?? "", subjects);
     await using pool = new SeedPool({
+      size: options.jobs,
       programs: programsOf(chosen),
       timeout: 300,
       signal,

@@ -15,7 +15,11 @@ import { runCommand } from "@glomers/cli";
 import { Arguments, type Command, usage } from "@glomers/flags/command";
 import { number, toggle, UsageError } from "@glomers/flags";
 import { Fuzzer, type FuzzResult, isFailure } from "@glomers/search/fuzz";
-import { SeedPool } from "@glomers/search/pool";
+import {
+  jobsFlags,
+  SeedPool,
+  type SeedPoolOptions,
+} from "@glomers/search/pool";
 import { type Verdict } from "@glomers/search";
 import { say } from "@glomers/terminal";
 
@@ -26,6 +30,7 @@ const commandFlags = {
     default: 20_000,
   }),
   "update": toggle("write the results to docs/data/mutants.md"),
+  ...jobsFlags,
 };
 
 /** The command line. */
@@ -54,6 +59,8 @@ export interface Catch {
   readonly falseAlarms: number;
 }
 
+type PoolSettings = Pick<SeedPoolOptions, "size" | "signal">;
+
 /** The CPU time limit of one run, in seconds. */
 const TIMEOUT = 60;
 
@@ -67,14 +74,14 @@ export async function hunt(
   mutant: Bug,
   maxRuns: number,
   copy: ProjectCopy,
-  signal?: AbortSignal,
+  settings: PoolSettings = {},
 ): Promise<Catch> {
   await copy.plant(mutant);
   const { number, job, verdict } = await lastRun(
     mutant,
     maxRuns,
     copy.folder,
-    signal,
+    settings,
   );
   if (!isFailure(verdict)) return { mutant, seeds: number, falseAlarms: 0 };
   const { program } =
@@ -82,7 +89,7 @@ export async function hunt(
   await using pool = new SeedPool({
     programs: [program],
     timeout: TIMEOUT,
-    signal,
+    ...settings,
   });
   const control = await pool.run({ ...job, run: { ...job.run, program } });
   return {
@@ -100,7 +107,7 @@ async function lastRun(
   { target, name, beyondClaims }: Bug,
   maxRuns: number,
   project: string,
-  signal: AbortSignal | undefined,
+  settings: PoolSettings,
 ): Promise<FuzzResult> {
   const space = searchSpaceOfTarget(target, project, name, beyondClaims);
   const programs = [space.base.program];
@@ -108,7 +115,7 @@ async function lastRun(
     programs,
     timeout: TIMEOUT,
     project,
-    signal,
+    ...settings,
   });
   let last: FuzzResult | undefined;
   for await (
@@ -214,14 +221,14 @@ function chosenMutants(names: readonly string[]): typeof allMutants {
 }
 
 async function main(signal: AbortSignal): Promise<number> {
-  const { seeds, update, names } = parseMutantsOptions(Deno.args);
+  const { seeds, update, jobs, names } = parseMutantsOptions(Deno.args);
   const chosen = chosenMutants(names);
   const results: (Catch | TestCatch)[] = [];
   await using copy = await ProjectCopy.create();
   for (const mutant of chosen) {
     const result = "test" in mutant
       ? await huntWithTests(mutant, signal)
-      : await hunt(mutant, seeds, copy, signal);
+      : await hunt(mutant, seeds, copy, { size: jobs, signal });
     results.push(result);
     say(describe(result));
   }

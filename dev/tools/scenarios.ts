@@ -14,7 +14,7 @@ import { fullGrid, measure, settingsOf } from "./scenarios/grid.ts";
 import { type MeasurementOptions, pageOf } from "./scenarios/page.ts";
 import { drawFaults, drawLatency, drawSize } from "./scenarios/pictures.ts";
 import { solutions } from "./scenarios/solutions.ts";
-import { SeedPool } from "@glomers/search/pool";
+import { jobsFlags, SeedPool } from "@glomers/search/pool";
 import { type Seeds } from "@glomers/search";
 import { named, programsOf, type Subject } from "./subjects.ts";
 
@@ -26,6 +26,7 @@ const commandFlags = {
   }),
   "seed": seedPrefixFlag("scenarios"),
   "only": onlyFlag,
+  ...jobsFlags,
 };
 
 /** The command line. */
@@ -93,9 +94,10 @@ async function write({ page, pictures }: Scenarios): Promise<void> {
 if (import.meta.main) {
   const help = () => usage(syntax);
   await runCommand("scenarios", help, async (signal) => {
-    const { only, seeds, seed: base } = parseScenariosOptions(Deno.args);
+    const { only, seeds, seed: base, jobs } = parseScenariosOptions(Deno.args);
     const chosen = named(only ?? "", solutions);
     await using pool = new SeedPool({
+      size: jobs,
       programs: programsOf(chosen),
       timeout: 300,
       signal,

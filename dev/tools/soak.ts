@@ -13,7 +13,7 @@ import { checkShardFlags, shardFlags } from "@glomers/cli/commands";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { Progress } from "@glomers/terminal/streams";
 import { freshSeed } from "@glomers/cluster";
-import { describeSeed, SeedPool } from "@glomers/search/pool";
+import { describeSeed, jobsFlags, SeedPool } from "@glomers/search/pool";
 import { type SeedJob, type SeedRunner } from "@glomers/search";
 import { inShard, type Shard, sizeOf, Tally } from "@glomers/search/shards";
 import { named } from "./subjects.ts";
@@ -37,6 +37,7 @@ const commandFlags = {
     help: "run only the solutions whose name contains this text, such as kafka",
     defaultText: "all",
   }),
+  ...jobsFlags,
 };
 
 /** The definition of the command's syntax and flags. */
@@ -218,6 +219,7 @@ if (import.meta.main) {
     const { seed = freshSeed(), only, ...rest } = options;
     const chosen = named(only ?? "", subjects);
     await using pool = new SeedPool({
+      size: options.jobs,
       programs: [...new Set(chosen.map(({ program }) => resolve(program)))],
       timeout: 120,
       signal,

@@ -15,6 +15,7 @@ export {
   explainHashMismatch,
   NOT_DETERMINISTIC,
 } from "../describe.ts";
+export { jobsFlags } from "../jobs_flag.ts";
 export {
   SeedPool,
   type SeedPoolOptions,

@@ -5,6 +5,7 @@
  * @module
  */
 import { toggle } from "@glomers/flags";
+import { jobsFlags } from "@glomers/search/pool";
 import { RunError, UnsupportedError } from "@glomers/cluster/errors";
 import { indent, say } from "@glomers/terminal";
 import { buildNode } from "../../project/build_node.ts";
@@ -25,6 +26,7 @@ import {
 export const attemptFlags = {
   "real-time": toggle("run real processes once instead of simulating seeds"),
   "verbose": toggle("print every finding of a failed run, with its details"),
+  ...jobsFlags,
 };
 
 export interface AttemptOptions extends CheckSettings {

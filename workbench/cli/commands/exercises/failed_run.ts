@@ -19,6 +19,8 @@ const LOGGED_NODES = 3;
 
 /** The settings that simulated and real-time checks have in common. */
 export interface CheckSettings {
+  /** The number of worker processes. @default one per core */
+  readonly jobs?: number;
   /** Whether to print every finding of a failed run. */
   readonly verbose: boolean;
   readonly signal: AbortSignal;

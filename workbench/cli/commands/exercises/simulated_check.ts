@@ -44,7 +44,7 @@ export async function checkBySimulation(
   settings: CheckSettings,
 ): Promise<boolean> {
   if (isExecutable) requireTracer(program);
-  const result = await runSeeds(stage, program, isExecutable, settings.signal);
+  const result = await runSeeds(stage, program, isExecutable, settings);
   const { first, smallest = first, figures, exceeded } = result;
   if (first !== undefined && smallest !== undefined) {
     if (smallest.run !== first.run) say(describeSize(smallest));
@@ -60,9 +60,10 @@ async function runSeeds(
   stage: Stage,
   program: string,
   isExecutable: boolean,
-  signal: AbortSignal,
+  { signal, jobs }: CheckSettings,
 ): Promise<StageResult> {
   await using pool = new SeedPool({
+    size: jobs,
     programs: isExecutable ? [] : [program],
     tracesExecutables: isExecutable,
     timeout: stage.benchmark.limits ? SEED_TIMEOUT : SMALL_RUN_TIMEOUT,
@@ -76,7 +77,7 @@ async function runSeeds(
     isExecutable: isExecutable || undefined,
     // Once a seed has failed, a limit of the simulator must not hide the
     // failure.
-    runner: { all: (jobs) => (hasFailed ? shrinkingRunner : pool).all(jobs) },
+    runner: { all: (runs) => (hasFailed ? shrinkingRunner : pool).all(runs) },
     stopAtFirstFailure: true,
     onProgress(state) {
       hasFailed = state.first !== undefined;

@@ -42,8 +42,8 @@ export const command: CommandModule = {
   syntax,
   async run(args, signal) {
     const { check, ...options } = new Arguments(args, syntax).values(flags);
-    if (!check && (options.realTime || options.verbose)) {
-      throw new UsageError("--real-time and --verbose require --check");
+    if (!check && (options.realTime || options.verbose || options.jobs)) {
+      throw new UsageError("--real-time, --verbose and --jobs require --check");
     }
     const project = Project.open();
     if (check) return await recheck(project, { ...options, signal });

@@ -60,6 +60,7 @@ async function fuzzCommand(
     openPool: (overrides) =>
       new SeedPool({
         ...program.poolOptions,
+        size: given.jobs,
         timeout: given.seedTimeout,
         signal,
         ...overrides,

@@ -4,6 +4,7 @@
  * @module
  */
 import { number, optional, toggle, UsageError } from "@glomers/flags";
+import { jobsFlags } from "@glomers/search/pool";
 import {
   type SearchSpace,
   searchSpaceFlags,
@@ -34,6 +35,8 @@ export interface FuzzOptions extends ReportOptions {
   readonly shard: Shard | undefined;
   /** The CPU time that one run may take, in seconds. */
   readonly seedTimeout: number;
+  /** The number of worker processes. @default one per core */
+  readonly jobs?: number;
   /** The settings of an exhaustive search, if one was requested. */
   readonly exhaustive:
     | { readonly bounds: Bounds; readonly warmUp: number }
@@ -67,6 +70,7 @@ const limitFlags = {
       "runs; `auto` takes I and N from Slurm, GitLab, Kubernetes or GitHub. " +
       "Requires `--seed`",
   },
+  ...jobsFlags,
   "seed-timeout": number("count", {
     value: "S",
     help: "CPU time limit of one run, in seconds",
@@ -188,7 +192,7 @@ export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
     );
   }
   const space = searchSpaceOf(given, runOfProgram(given));
-  const { duration, runs, shrinkTime, shard, seedTimeout } = given.values(
+  const { duration, runs, shrinkTime, shard, seedTimeout, jobs } = given.values(
     limitFlags,
   );
   const exhaustive = exhaustiveOptions(given, space);
@@ -201,6 +205,7 @@ export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
     shrinkTime,
     shard,
     seedTimeout,
+    jobs,
     exhaustive,
   };
 }

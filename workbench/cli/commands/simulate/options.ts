@@ -4,6 +4,7 @@
  * @module
  */
 import { number, optional, toggle, UsageError } from "@glomers/flags";
+import { jobsFlags } from "@glomers/search/pool";
 import {
   executable,
   maelstromRunFlags,
@@ -30,6 +31,8 @@ export interface SimulateOptions extends SimulatedRun, ReportOptions {
   readonly shrink: boolean;
   /** The CPU time that one seed may take, in seconds. */
   readonly seedTimeout: number;
+  /** The number of worker processes. @default one per core */
+  readonly jobs?: number;
   /** The subset of the seeds to run, or undefined to run all seeds. */
   readonly shard: Shard | undefined;
   /** The file or folder to which `--save-counts` writes the results. */
@@ -64,6 +67,7 @@ const searchFlags = {
     "reduce the failing run given by `--seed` to a minimal example",
   ),
   ...shardFlags,
+  ...jobsFlags,
   "seed-timeout": number("count", {
     value: "S",
     help: "CPU time limit of one run, in seconds",

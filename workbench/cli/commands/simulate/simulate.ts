@@ -117,7 +117,7 @@ export async function simulateCommand(
 
 /** Searches, shrinks or replays, and returns the exit code. */
 async function runSeeds(
-  options: SimulateOptions,
+  { jobs, ...options }: SimulateOptions,
   { path, poolOptions }: PreparedProgram,
   args: readonly string[],
   signal: AbortSignal,
@@ -130,7 +130,7 @@ async function runSeeds(
   await using pool = openPool({
     ...poolOptions,
     storePath: store?.path || undefined,
-    size: isReplay ? 1 : undefined,
+    size: isReplay ? 1 : jobs,
     timeout: options.seedTimeout,
     savesMemory: options.rate * options.timeLimit > LONG_RUN_OPERATIONS,
     // A replay is for debugging, so it shows what the program logs.
