@@ -5,8 +5,8 @@
  *
  * @module
  */
+import { cpuSecondsOf } from "./linux/cpu_clock.ts";
 import { busyLoop } from "./linux/libc.ts";
-import { readStat } from "../nodes/process_stat.ts";
 import { type Process } from "./thread.ts";
 
 /** The CPU time that one step may use, which suffices to start any runtime. */
@@ -22,7 +22,7 @@ export class CpuBudget {
 
   /** Starts the budget of a new step. */
   reset(): void {
-    this.#readings.clear();
+    if (this.#readings.size > 0) this.#readings.clear();
     this.#calls = 0;
     this.#seconds = 0;
   }
@@ -35,7 +35,7 @@ export class CpuBudget {
   charge(process: Process): void {
     this.#calls++;
     if (this.#calls % CALLS_PER_MEASUREMENT !== 0) return;
-    const reading = readStat(process.pid).seconds;
+    const reading = cpuSecondsOf(process.pid);
     this.#seconds += reading - (this.#readings.get(process) ?? reading);
     this.#readings.set(process, reading);
     if (this.#seconds < STEP_SECONDS) return;

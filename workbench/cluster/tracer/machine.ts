@@ -17,7 +17,7 @@ import { KernelTimers } from "./kernel_timers.ts";
 import { editAuxiliaryVector } from "./linux/auxiliary_vector.ts";
 import { busyLoop, TracerLimit } from "./linux/libc.ts";
 import { BadAddress } from "./linux/memory.ts";
-import { installFilter } from "./linux/seccomp.ts";
+import { assembleFilter, installFilter } from "./linux/seccomp.ts";
 import { hasDeliverableSignal } from "./linux/signals.ts";
 import { type Command, spawnTraced } from "./linux/spawn.ts";
 import { ERRNO } from "./linux/syscalls.ts";
@@ -49,6 +49,8 @@ const MAX_CALLS_PER_STEP = 500_000;
  * The time that clock reads may take in one step before it counts as spinning.
  */
 const MAX_STEP_DURATION = SECOND;
+
+const FILTER = assembleFilter(handlers.keys());
 
 export interface MachineOptions extends Pick<System, "output" | "folders"> {
   /** The threads that are known to poll, which the nodes of a run share. */
@@ -116,7 +118,7 @@ export class Machine implements System {
       const thread = this.tree.addProcess(tid);
       thread.loadRegisters();
       this.#execed(thread);
-      installFilter(thread, thread.memory, handlers.keys());
+      installFilter(thread, thread.memory, FILTER);
     } catch (error) {
       this.kill();
       throw error;

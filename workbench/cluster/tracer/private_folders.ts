@@ -11,7 +11,7 @@ import { statusOf } from "./linux/file_status.ts";
 import { decodePath } from "./linux/path_bytes.ts";
 
 /** The folders that programs use without consulting `TMPDIR`. */
-const SHARED_FOLDERS = ["/tmp", "/var/tmp", "/dev/shm"];
+const SHARED_FOLDERS = ["/tmp/", "/var/tmp/", "/dev/shm/"];
 
 export class PrivateFolders {
   /**
@@ -36,11 +36,11 @@ export class PrivateFolders {
    * accessible. Every other entry belongs to the run.
    */
   redirect(path: string): string | undefined {
-    const folder = SHARED_FOLDERS.find((name) => path.startsWith(`${name}/`));
+    const folder = SHARED_FOLDERS.find((name) => path.startsWith(name));
     if (folder === undefined) return undefined;
-    const [name] = path.slice(folder.length + 1).split("/", 1);
+    const [name] = path.slice(folder.length).split("/", 1);
     if (name === "") return undefined;
-    const entry = `${folder}/${name}`;
+    const entry = folder + name;
     const isReal = statusOf(entry) !== undefined &&
       statusOf(this.#root + entry) === undefined;
     return isReal ? undefined : this.#root + path;

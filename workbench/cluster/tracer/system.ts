@@ -33,7 +33,7 @@ export interface System {
   randomBytes(size: number): Uint8Array<ArrayBuffer>;
   /** Returns the duration of a disk sync, in ns. */
   syncDuration(): number;
-  /** Accepts bytes that the node wrote to stdout or stderr. */
+  /** Accepts output of the node. The bytes are valid only during the call. */
   output(stream: "stdout" | "stderr", bytes: Uint8Array): void;
 }
 

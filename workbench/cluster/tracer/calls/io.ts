@@ -275,7 +275,7 @@ const write: Handler = (thread, system) => {
         thread,
         buffersOf(thread),
         (address, size) =>
-          system.output(kind, thread.memory.read(address, size)),
+          system.output(kind, thread.memory.borrow(address, size)),
       );
     case "pipe":
       return writeInParts(thread, system, writeToPipe);

@@ -13,6 +13,8 @@ import { type Handler, type Handlers, type System } from "../system.ts";
 import { type Thread } from "../thread.ts";
 
 const AT_FDCWD = -100;
+/** Matches an absolute path in which no name is empty or starts with a dot. */
+const NORMALIZED = /^(?:\/[^/.][^/]*)+$/;
 const AF_UNIX = 1;
 /** The offset of the path in `struct sockaddr_un`, and the structure's size. */
 const UNIX_ADDRESS = { PATH: 2, SIZE: 110 } as const;
@@ -36,7 +38,7 @@ function translate(
     folder === AT_FDCWD ? `/proc/${tid}/cwd` : `/proc/${tid}/fd/${folder}`,
   );
   if (!base?.startsWith("/")) return undefined;
-  const absolute = posix.join(base, path);
+  const absolute = NORMALIZED.test(path) ? path : posix.join(base, path);
   if (!absolute.startsWith("/proc/")) return folders.redirect(absolute);
   const real = absolute.replace(
     /(?<=^\/proc\/|\/task\/)\d+(?=\/|$)/g,
@@ -64,10 +66,11 @@ function replacementOf(
 
 /** Returns a handler for a call that has paths in the given arguments. */
 const withPaths = (...paths: PathArgument[]): Handler => (thread, system) => {
-  const replaced = paths.flatMap((argument) => {
+  const replaced: { index: number; bytes: Uint8Array }[] = [];
+  for (const argument of paths) {
     const bytes = replacementOf(thread, system, argument);
-    return bytes === undefined ? [] : [{ index: argument[0], bytes }];
-  });
+    if (bytes !== undefined) replaced.push({ index: argument[0], bytes });
+  }
   if (replaced.length === 0) return thread.pass();
   const strings = Uint8Array.from(replaced.flatMap(({ bytes }) => [...bytes]));
   thread.finish(thread.withBytes(strings, (address) => {

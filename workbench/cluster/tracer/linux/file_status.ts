@@ -6,7 +6,7 @@
  */
 import { readFileSync } from "node:fs";
 import { Block, OPEN, syscall } from "./libc.ts";
-import { decodePath, encodePath, PATH_MAX } from "./path_bytes.ts";
+import { decodePath, encodePathInto, PATH_MAX } from "./path_bytes.ts";
 import { SYS } from "./syscalls.ts";
 
 /** The types of file, as they appear in `st_mode`. */
@@ -30,23 +30,22 @@ const pathBuffer = new Block(PATH_MAX);
 const linkBuffer = new Block(PATH_MAX);
 const stat = new Block(144);
 
-/** Makes a call whose first argument is a path. It fails for a long path. */
-function callWithPath(call: number, path: string, ...args: number[]): number {
-  const bytes = encodePath(path);
-  if (bytes.length > PATH_MAX) return -1;
-  pathBuffer.bytes.set(bytes);
-  return syscall(call, pathBuffer.address, ...args);
+/** Makes a call that takes a path and a buffer. It fails for a long path. */
+function callWithPath(call: number, path: string, result: Block): number {
+  if (path.length >= PATH_MAX) return -1;
+  encodePathInto(path, pathBuffer.bytes);
+  return syscall(call, pathBuffer.address, result.address, result.bytes.length);
 }
 
 /** Returns the target of a symbolic link, or undefined if there is none. */
 export function linkTarget(path: string): string | undefined {
-  const size = callWithPath(SYS.readlink, path, linkBuffer.address, PATH_MAX);
+  const size = callWithPath(SYS.readlink, path, linkBuffer);
   return size < 0 ? undefined : decodePath(linkBuffer.bytes.subarray(0, size));
 }
 
 /** Returns the status of a file, or undefined if there is none. */
 export function statusOf(path: string): FileStatus | undefined {
-  if (callWithPath(SYS.stat, path, stat.address) < 0) return undefined;
+  if (callWithPath(SYS.stat, path, stat) < 0) return undefined;
   return {
     inode: stat.word(1),
     type: stat.ints[6] & TYPE_MASK,

@@ -114,10 +114,8 @@ export function retryInterrupted(
 }
 
 /** Makes a system call that older versions of glibc do not wrap. */
-export function syscall(number: number, ...args: readonly number[]): number {
-  const [a = 0n, b = 0n, c = 0n, d = 0n] = args.map(BigInt);
-  return libc.syscall(BigInt(number), a, b, c, d);
-}
+export const syscall = (number: number, a = 0, b = 0, c = 0, d = 0): number =>
+  libc.syscall(BigInt(number), BigInt(a), BigInt(b), BigInt(c), BigInt(d));
 
 export const OPEN = { RDWR: 2, NONBLOCK: 0o4000, CLOEXEC: 0o2000000 } as const;
 

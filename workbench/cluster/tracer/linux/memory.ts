@@ -15,6 +15,8 @@ export class BadAddress extends Error {
 /** The buffer for small structures, which every access reuses. */
 const buffer = new Block(128);
 const stringBuffer = new Block(PATH_MAX);
+/** The buffer for output, which saves an allocation for each message. */
+const sharedBytes = new Uint8Array(1 << 16);
 /** The size of a first read, which suffices for most strings. */
 const SHORT_STRING = 256;
 
@@ -44,6 +46,13 @@ export class Memory {
     return bytes;
   }
 
+  /** Reads bytes that stay valid only until the next such read. */
+  borrow(address: number, size: number): Uint8Array<ArrayBuffer> {
+    if (size > sharedBytes.length) return this.read(address, size);
+    this.#transfer(libc.pread, sharedBytes, size, address);
+    return sharedBytes.subarray(0, size);
+  }
+
   /**
    * Reads a C string of at most `PATH_MAX` bytes, without its terminator. The
    * result is valid until the next such read.
@@ -54,8 +63,8 @@ export class Memory {
       // The read ends early at an unmapped page.
       const size = libc.pread(this.#fd, bytes, BigInt(limit), BigInt(address));
       if (size <= 0) throw new BadAddress(`cannot read a string at ${address}`);
-      const end = bytes.subarray(0, size).indexOf(0);
-      if (end >= 0) return bytes.subarray(0, end);
+      const end = bytes.indexOf(0);
+      if (end >= 0 && end < size) return bytes.subarray(0, end);
     }
     return bytes;
   }

@@ -4,17 +4,22 @@
  *
  * @module
  */
-import { Buffer } from "node:buffer";
 
 /** The size of the longest path, including its terminating zero byte. */
 export const PATH_MAX = 4096;
 
 export const decodePath = (bytes: Uint8Array): string =>
-  Buffer.from(bytes).toString("latin1");
+  Reflect.apply(String.fromCharCode, undefined, bytes);
+
+/** Writes a path and a terminating zero byte to the start of a buffer. */
+export function encodePathInto(path: string, bytes: Uint8Array): void {
+  for (let i = 0; i < path.length; i++) bytes[i] = path.charCodeAt(i);
+  bytes[path.length] = 0;
+}
 
 /** Returns the bytes of a path, with a terminating zero byte. */
 export function encodePath(path: string): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(path.length + 1);
-  for (let i = 0; i < path.length; i++) bytes[i] = path.charCodeAt(i);
+  encodePathInto(path, bytes);
   return bytes;
 }

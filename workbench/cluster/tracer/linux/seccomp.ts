@@ -11,7 +11,7 @@ import { type Tracee } from "./tracee.ts";
 
 const PRCTL = { SET_SECCOMP: 22, SET_NO_NEW_PRIVS: 38 } as const;
 const MODE_FILTER = 2;
-const BPF = { LOAD_WORD: 0x20, JUMP_IF_EQUAL: 0x15, RETURN: 0x06 } as const;
+const BPF = { LOAD_WORD: 0x20, JUMP_IF_AT_LEAST: 0x35, RETURN: 0x06 } as const;
 const ACTION = {
   ALLOW: 0x7fff0000,
   TRACE: 0x7ff00000,
@@ -34,32 +34,53 @@ const REJECTED: readonly (readonly [call: number, errno: number])[] = [
   [SYS.vmsplice, ERRNO.INVAL],
 ];
 
-/** Returns the filter's instructions, each as two 32-bit words. */
-function assemble(trapped: Iterable<number>): Int32Array<ArrayBuffer> {
-  const skipNextIfFalse = 1 << 24;
-  const rule = (value: number, action: number) => [
-    BPF.JUMP_IF_EQUAL | skipNextIfFalse,
-    value,
-    BPF.RETURN,
-    action,
-  ];
-  return new Int32Array([
-    BPF.LOAD_WORD,
-    DATA.NUMBER,
-    ...[...trapped].flatMap((call) => rule(call, ACTION.TRACE)),
-    ...REJECTED.flatMap(([call, errno]) => rule(call, ACTION.ERRNO | errno)),
-    BPF.RETURN,
-    ACTION.ALLOW,
-  ]);
+/** The action for all calls from `first` up to the start of the next range. */
+interface Range {
+  readonly first: number;
+  readonly action: number;
 }
 
-/** Installs the filter in a thread that has just completed an exec. */
+/** Returns instructions that find a call's range by binary search. */
+function search(ranges: readonly Range[]): number[] {
+  if (ranges.length === 1) return [BPF.RETURN, ranges[0].action];
+  const middle = ranges.length >> 1;
+  const lower = search(ranges.slice(0, middle));
+  const skipIfTrue = lower.length / 2 << 16;
+  return [
+    BPF.JUMP_IF_AT_LEAST | skipIfTrue,
+    ranges[middle].first,
+    ...lower,
+    ...search(ranges.slice(middle)),
+  ];
+}
+
+/**
+ * Returns the instructions of a filter, each as two 32-bit words. To install a
+ * filter, the kernel interprets it for every call number, so a linear list of
+ * comparisons would delay each start.
+ */
+export function assembleFilter(
+  trapped: Iterable<number>,
+): Int32Array<ArrayBuffer> {
+  const actions = new Map<number, number>();
+  for (const [call, errno] of REJECTED) actions.set(call, ACTION.ERRNO | errno);
+  for (const call of trapped) actions.set(call, ACTION.TRACE);
+  const ranges: Range[] = [];
+  const end = Math.max(...actions.keys()) + 1;
+  for (let first = 0; first <= end; first++) {
+    const action = actions.get(first) ?? ACTION.ALLOW;
+    if (action !== ranges.at(-1)?.action) ranges.push({ first, action });
+  }
+  return Int32Array.of(BPF.LOAD_WORD, DATA.NUMBER, ...search(ranges));
+}
+
+/** Installs a filter in a thread that has just completed an exec. */
 export function installFilter(
   tracee: Tracee,
   memory: Memory,
-  trapped: Iterable<number>,
+  filter: Int32Array<ArrayBuffer>,
 ): void {
-  const code = new Uint8Array(assemble(trapped).buffer);
+  const code = new Uint8Array(filter.buffer);
   // Borrow the unused part of the stack, and restore it afterward.
   const size = SIZEOF_SOCK_FPROG + code.length;
   const address = tracee.stackPointer - size;
