@@ -79,10 +79,27 @@ export class UnusableProgram extends RunError {
 const MAX_HEAP = 2048;
 
 /**
- * The percentage by which the heap of a worker that saves memory may grow
- * between two full collections. V8's default is up to 300.
+ * The flags of a worker that saves memory. Its heap may grow by 15% between two
+ * full collections, whereas V8's default is up to 300%.
  */
-const FRUGAL_HEAP_GROWTH = 15;
+const FRUGAL_HEAP = ["--heap-growing-percent=15"];
+
+/**
+ * The flags of other workers, with sizes in MB. A run's history lives until the
+ * run ends, so the collections of a small heap would only copy it. The other
+ * cores have workers of their own, so they cannot help with a collection.
+ */
+const ROOMY_HEAP = [
+  "--min-semi-space-size=32",
+  "--initial-old-space-size=256",
+  "--single-threaded-gc",
+];
+
+const v8Flags = ({ savesMemory }: SeedPoolOptions): string[] => [
+  `--max-old-space-size=${MAX_HEAP}`,
+  `--wasm-max-mem-pages=${MAX_PAGES_PER_MODULE}`,
+  ...savesMemory ? FRUGAL_HEAP : ROOMY_HEAP,
+];
 
 /** The number of times to retry the removal of the temporary folder. */
 const REMOVAL_RETRIES = 3;
@@ -366,11 +383,7 @@ class SeedProcess {
         "--no-prompt",
         "--cached-only", // never download during a run
         ...flags,
-        `--v8-flags=--max-old-space-size=${MAX_HEAP},` +
-        (options.savesMemory
-          ? `--heap-growing-percent=${FRUGAL_HEAP_GROWTH},`
-          : "") +
-        `--wasm-max-mem-pages=${MAX_PAGES_PER_MODULE}`,
+        `--v8-flags=${v8Flags(options).join()}`,
         module,
       ],
       // Results must not depend on the machine's time zone or locale.
