@@ -12,7 +12,7 @@ import { type BundleKey, type Manifest, stampOf } from "./manifest.ts";
 
 /** The instructions for building a bundle. */
 export interface Recipe extends BundleKey {
-  /** Further entry points that share code with the main one. */
+  /** Further entry points, whose files belong to the same bundle. */
   readonly otherEntries?: readonly string[];
   /** The project's folder, with a trailing slash. */
   readonly root: string;

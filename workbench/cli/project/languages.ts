@@ -111,7 +111,7 @@ export const languages: readonly Language[] = [
   },
 ];
 
-/** The IDs of all languages, as a list for messages. */
-export const LANGUAGE_CHOICES: string = new Intl.ListFormat("en", {
-  type: "disjunction",
-}).format(languages.map(({ id }) => id));
+/** Lists the IDs of all languages for a message. */
+export const formatLanguages = (): string =>
+  new Intl.ListFormat("en", { type: "disjunction" })
+    .format(languages.map(({ id }) => id));

@@ -11,7 +11,7 @@ import { isObject, messageOf } from "@glomers/maelstrom/basics";
 import { RunError } from "@glomers/cluster/errors";
 import { calledAs } from "@glomers/flags/command";
 import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";
-import { type Language, LANGUAGE_CHOICES, languages } from "./languages.ts";
+import { formatLanguages, type Language, languages } from "./languages.ts";
 
 /** The learner's progress in one stage. */
 export interface StageProgress {
@@ -47,7 +47,7 @@ export class Project {
     const file = this.#read();
     const language = languages.find(({ id }) => id === file.language);
     if (language === undefined) {
-      throw this.#invalid(`"language" must be ${LANGUAGE_CHOICES}`);
+      throw this.#invalid(`"language" must be ${formatLanguages()}`);
     }
     this.language = language;
   }
@@ -62,7 +62,7 @@ export class Project {
     if (root !== undefined) return new Project(root);
     throw new UsageError(
       "this folder is not part of an exercise project. Change to your " +
-        `project's folder, or create a project in ${LANGUAGE_CHOICES}:\n` +
+        `project's folder, or create a project in ${formatLanguages()}:\n` +
         `  ${calledAs("new")} python my-glomers`,
     );
   }

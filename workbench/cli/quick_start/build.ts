@@ -78,15 +78,18 @@ function recipeOf(
     timeout,
     configure: (folder) => configure(folder, replacements),
     write(folder, resolution) {
-      runDeno([
-        "bundle",
-        ...resolution,
-        ...flags,
-        "--code-splitting",
-        `--outdir=${folder}`,
-        key.entry,
-        ...otherEntries,
-      ], { root: INSTALLATION, timeout });
+      // The entry points must share no file. V8 caches a file's code for one
+      // set of its flags, so the worker and the command would evict each other.
+      for (const entry of [key.entry, ...otherEntries]) {
+        runDeno([
+          "bundle",
+          ...resolution,
+          ...flags,
+          "--code-splitting",
+          `--outdir=${folder}`,
+          entry,
+        ], { root: INSTALLATION, timeout });
+      }
       return `${folder}/${basename(key.entry, ".ts")}.js`;
     },
   };

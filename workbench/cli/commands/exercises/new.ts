@@ -17,8 +17,8 @@ import {
 import { createProject } from "../../project/create_project.ts";
 import { calledFrom } from "../../project/invocation.ts";
 import {
+  formatLanguages,
   type Language,
-  LANGUAGE_CHOICES,
   languages,
 } from "../../project/languages.ts";
 import { archiveInstallation } from "../../project/workflow.ts";
@@ -29,7 +29,7 @@ const syntax: Command = {
   synopsis: "LANGUAGE DIR",
   description: "Creates a project in which you solve the challenges " +
     "yourself. It has a node library, an unsolved starter for each challenge " +
-    `and a CI workflow. LANGUAGE is ${LANGUAGE_CHOICES}. DIR must be a new ` +
+    `and a CI workflow. LANGUAGE is ${formatLanguages()}. DIR must be a new ` +
     "or empty folder.",
   flags: {},
   takesPositionals: true,
@@ -41,7 +41,7 @@ function run(args: readonly string[]): number {
   const { words } = new Arguments(args, syntax);
   if (words.length !== 2 || words.includes("")) {
     throw new UsageError(
-      `expected a language (${LANGUAGE_CHOICES}) and a folder`,
+      `expected a language (${formatLanguages()}) and a folder`,
     );
   }
   const language = languageNamed(words[0]);
@@ -71,7 +71,7 @@ function languageNamed(name: string): Language {
   if (language !== undefined) return language;
   const suggestion = didYouMean(name, languages.map(({ id }) => id));
   throw new UsageError(
-    `unknown language ${name}${suggestion}; choose ${LANGUAGE_CHOICES}`,
+    `unknown language ${name}${suggestion}; choose ${formatLanguages()}`,
   );
 }
 
