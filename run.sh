@@ -174,6 +174,8 @@ test)
   ;;
 deno | deno\ *)
   shift
+  # Tests compare printed commands, which must not depend on the caller.
+  [ "${1-}" != test ] || unset RUN_SH
   exec deno "$@"
   ;;
 workbench | workbench\ * | lab | lab\ *)

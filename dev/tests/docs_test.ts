@@ -556,7 +556,7 @@ function checkCommand(page: string, line: readonly string[]): void {
   if (command === "bench") {
     return args.forEach((area) => read(`dev/bench/${area}.ts`));
   }
-  if (command === "coverage") return args.forEach(read);
+  if (["coverage", "snapshots"].includes(command)) return args.forEach(read);
   if (command === "compile" || Object.hasOwn(tasks, command)) {
     return assert.deepEqual(args, []);
   }

@@ -249,7 +249,7 @@ const distribution = oneOf<string>(latencies.names, {
 const kinds = someOf(faults, {
   value: "FAULTS",
   help: "faults to inject, separated by commas: any of " +
-    "`partition,kill,pause,one-way,membership`, or files with custom " +
+    `\`${faults.join()}\`, or files with custom ` +
     "faults, as in `kill,mine/nemesis.ts`",
   see: "[faults](extending.md#a-fault)",
   default: [],

@@ -5,6 +5,7 @@
  * @module
  */
 import { camel, type Flag, type Flags, UsageError } from "@glomers/flags";
+import { faults } from "@glomers/cluster/faults";
 import {
   maelstromRunFlags,
   nodeFlags,
@@ -40,7 +41,7 @@ const claimFlags = {
   "nemesis": described(
     maelstromRunFlags.nemesis,
     "faults that the node tolerates, separated by commas: any of " +
-      "`partition,kill,pause,one-way,membership`, or files with custom faults",
+      `\`${faults.join()}\`, or files with custom faults`,
   ),
   "p-loss": described(
     workbenchRunFlags["p-loss"],

@@ -249,6 +249,10 @@ export function describeConditions(
     ...FAULT_NAMES.entries()
       .filter(([kind]) => injected.some((fault) => fault.kind === kind))
       .map(([, name]) => name),
+    ...new Set(
+      injected.filter(({ kind, byHand }) => kind === "other" && !byHand)
+        .map(({ f }) => f),
+    ),
     ...describeConstantFaults({
       pLoss: Number(setting.get("p-loss")),
       pDuplicate: Number(setting.get("p-duplicate")),

@@ -77,6 +77,12 @@ Deno.test("summary: a node that exits by itself is not listed as a fault", () =>
   );
 });
 
+Deno.test("summary: any other fault is listed once, by the name of its event", () => {
+  const slow = faultOf({ kind: "other", f: "slow-node" });
+  const conditions = describeConditions(runOf({ faults: [slow, slow] }));
+  assert.equal(conditions.match(/slow-node/g)?.length, 1);
+});
+
 Deno.test("summary: figures are compared with targets and published results", (t) => {
   const run = runOf({
     figures: [
