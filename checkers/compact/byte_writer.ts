@@ -9,7 +9,6 @@ const encoder = new TextEncoder();
 /** The number of bytes that are copied at once. */
 const WORD_SIZE = 4;
 
-const MAX_INT32 = 2 ** 31 - 1;
 const ZERO = "0".charCodeAt(0);
 
 /**
@@ -17,6 +16,16 @@ const ZERO = "0".charCodeAt(0);
  */
 const LOW_DIGITS = 9;
 const LOW_LIMIT = 10 ** LOW_DIGITS;
+
+/** Numbers are written in groups of three digits, each with one store. */
+const GROUP_DIGITS = 3;
+const GROUP_LIMIT = 10 ** GROUP_DIGITS;
+
+/** The characters of each group, with the first one in the lowest byte. */
+const GROUPS = new Int32Array(GROUP_LIMIT).map((_, group) =>
+  ZERO + (group / 100 | 0) | ZERO + (group / 10 | 0) % 10 << 8 |
+  ZERO + group % 10 << 16
+);
 
 /** A text that has been encoded once in order to be written many times. */
 export class Encoded {
@@ -72,30 +81,28 @@ export class ByteWriter {
   /** Writes a finite number as JSON does. */
   number(value: number): void {
     if (!Number.isSafeInteger(value) || value < 0) return this.text(`${value}`);
-    if (value <= MAX_INT32) return this.natural(value | 0);
-    let high = Math.floor(value / LOW_LIMIT);
+    let high = Math.floor(value / LOW_LIMIT) | 0;
     if (high * LOW_LIMIT > value) high--; // The division was rounded up.
-    this.natural(high | 0);
-    this.#digits(value - high * LOW_LIMIT | 0, LOW_DIGITS);
+    const low = value - high * LOW_LIMIT | 0;
+    if (high > 0) this.natural(high);
+    this.natural(low, high > 0 ? LOW_DIGITS : 1);
   }
 
-  /** Writes a nonnegative 32-bit integer. */
-  natural(value: number): void {
-    let count = 1;
-    for (let rest = value; rest >= 10; rest = rest / 10 | 0) count++;
-    this.#digits(value, count);
-  }
-
-  #digits(value: number, count: number): void {
-    this.#reserve(count);
-    const bytes = this.#bytes;
-    const first = this.#length;
-    for (let at = first + count - 1; at >= first; at--) {
-      const rest = value / 10 | 0;
-      bytes[at] = ZERO + value - 10 * rest;
-      value = rest;
-    }
-    this.#length = first + count;
+  /**
+   * Writes a nonnegative 32-bit integer.
+   *
+   * @param width the least number of digits, which is reached with leading zeros
+   */
+  natural(value: number, width = 1): void {
+    const high = value / GROUP_LIMIT | 0;
+    const group = value - high * GROUP_LIMIT;
+    let count = GROUP_DIGITS;
+    if (high > 0 || width > count) this.natural(high, width - count);
+    else count = Math.max(width, group < 10 ? 1 : group < 100 ? 2 : count);
+    this.#reserve(WORD_SIZE);
+    const characters = GROUPS[group] >> 8 * (GROUP_DIGITS - count);
+    this.#view.setInt32(this.#length, characters, true);
+    this.#length += count;
   }
 
   #reserve(count: number): void {

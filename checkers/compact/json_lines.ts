@@ -23,11 +23,29 @@ const CACHED_VALUES = 4096;
 
 const OPEN_LIST = new Encoded("[");
 const COMMA = new Encoded(",");
-const CLOSE_LIST = new Encoded("]");
+/** The text that closes a number of lists. */
+const CLOSINGS = ["", "]", "]]"].map((text) => new Encoded(text));
+const NEMESIS_NAME = new Encoded(stringifyJson(NEMESIS));
 const END_OF_LINE = new Encoded("}\n");
 
+/** The fields that normalization may have changed. */
+const enum Role {
+  Other,
+  Index,
+  Time,
+  Process,
+  Value,
+}
+
+const ROLES: ReadonlyMap<string, Role> = new Map([
+  ["index", Role.Index],
+  ["time", Role.Time],
+  ["process", Role.Process],
+  ["value", Role.Value],
+]);
+
 interface Field {
-  readonly name: string;
+  readonly role: Role;
   /** The text before the value, if this is the first field of the line. */
   readonly opening: Encoded;
   /** The text before the value otherwise. */
@@ -36,24 +54,24 @@ interface Field {
   readonly column: Column | undefined;
 }
 
-const COMPUTED: readonly string[] = ["index", "time", "process", "value"];
-
 /**
  * Yields chunks of bytes, each of which is valid until the next is requested.
  */
 export function* jsonLinesOf(history: CompactHistory): Generator<Uint8Array> {
   const writer = new LineWriter(history);
-  while (!writer.isDone) yield writer.nextChunk();
+  for (let position = 0; position < history.length;) {
+    position = writer.fillChunk(position);
+    yield writer.out.take();
+  }
 }
 
 class LineWriter {
-  readonly #out = new ByteWriter();
+  readonly out = new ByteWriter();
   /** The fields of each layout, by the layout's ID. */
   readonly #fields: readonly (readonly Field[])[];
   /** The same for the events of the nemesis. */
   readonly #faultFields: readonly (readonly Field[])[];
   readonly #encodings: readonly Encoded[];
-  #position = 0;
 
   constructor(private readonly history: CompactHistory) {
     const { layouts, pool } = history.records;
@@ -66,80 +84,63 @@ class LineWriter {
   #fieldsOf(layout: Layout, isFault: boolean): Field[] {
     const { records, annotations } = this.history;
     return annotations.fieldsOf(layout, isFault).map((name) => ({
-      name,
+      role: ROLES.get(name) ?? Role.Other,
       opening: new Encoded(`{${stringifyJson(name)}:`),
       continuation: new Encoded(`,${stringifyJson(name)}:`),
-      column: COMPUTED.includes(name) ? undefined : records.columnOf(name),
+      column: ROLES.has(name) ? undefined : records.columnOf(name),
     }));
   }
 
-  get isDone(): boolean {
-    return this.#position === this.history.length;
-  }
-
-  nextChunk(): Uint8Array {
-    while (!this.isDone && this.#out.length < CHUNK_SIZE) {
-      this.#writeEvent(this.#position++);
+  /** Writes a chunk of events, and returns the position of the next event. */
+  fillChunk(position: number): number {
+    const { history: { length }, out } = this;
+    while (position < length && out.length < CHUNK_SIZE) {
+      this.#writeEvent(position++);
     }
-    return this.#out.take();
+    return position;
   }
 
   #writeEvent(position: number): void {
-    const { history } = this;
+    const { history, out } = this;
     const { records } = history;
-    const out = this.#out;
-    const isFault = history.processAt(position) === NEMESIS;
+    const process = history.processAt(position);
     const { id } = records.layoutAt(position);
-    const fields = (isFault ? this.#faultFields : this.#fields)[id];
+    const fields = (process === NEMESIS ? this.#faultFields : this.#fields)[id];
     const source = history.annotations.valueSources.get(position);
     const start = out.length;
     for (let i = 0; i < fields.length; i++) {
-      const { name, opening, continuation, column } = fields[i];
-      const code = column?.get(position);
-      const isMissing = name === "value"
-        ? records.firsts.get(source) === MISSING
-        : code === MISSING;
-      if (isMissing) continue;
+      const { role, opening, continuation, column } = fields[i];
+      const code = role === Role.Value
+        ? records.firsts.get(source)
+        : column?.get(position);
+      if (code === MISSING) continue;
       out.encoded(out.length === start ? opening : continuation);
-      if (code !== undefined) this.#writeCode(code);
-      else if (name === "value") this.#writeValue(source);
-      else if (name === "time") out.number(history.timeAt(position));
-      else if (name === "index") out.number(history.indexAt(position));
-      else this.#writeProcess(position);
+      if (role === Role.Value) this.#writeValue(source);
+      else if (code !== undefined) this.#writeCode(code);
+      else if (role === Role.Time) out.number(history.timeAt(position));
+      else if (role === Role.Index) out.number(history.indexAt(position));
+      else if (process === NEMESIS) out.encoded(NEMESIS_NAME);
+      else out.number(process);
     }
     out.encoded(END_OF_LINE);
   }
 
-  #writeProcess(position: number): void {
-    const process = this.history.processAt(position);
-    if (typeof process === "number") this.#out.number(process);
-    else this.#writeCode(this.history.records.processes.get(position));
-  }
-
   #writeValue(source: number): void {
     const { shapes, firsts, seconds, thirds } = this.history.records;
-    const out = this.#out;
+    const { out } = this;
     const shape: Shape = shapes.get(source);
-    if (shape === Shape.Single) return this.#writeCode(firsts.get(source));
-    this.#openPair(firsts.get(source));
-    if (shape === Shape.Pair) this.#writeCode(seconds.get(source));
-    else {
-      this.#openPair(seconds.get(source));
-      this.#writeCode(thirds.get(source));
-      out.encoded(CLOSE_LIST);
+    const depth = shape === Shape.Single ? 0 : shape === Shape.Pair ? 1 : 2;
+    for (let level = 0; level <= depth; level++) {
+      const column = level === 0 ? firsts : level === 1 ? seconds : thirds;
+      if (level < depth) out.encoded(OPEN_LIST);
+      this.#writeCode(column.get(source));
+      out.encoded(level < depth ? COMMA : CLOSINGS[depth]);
     }
-    out.encoded(CLOSE_LIST);
-  }
-
-  #openPair(first: Code): void {
-    this.#out.encoded(OPEN_LIST);
-    this.#writeCode(first);
-    this.#out.encoded(COMMA);
   }
 
   #writeCode(code: Code): void {
-    if (code >= 0) this.#out.natural(code);
-    else if (~code < CACHED_VALUES) this.#out.encoded(this.#encodings[~code]);
-    else this.#out.text(stringifyJson(this.history.records.pool.valueAt(code)));
+    if (code >= 0) this.out.natural(code);
+    else if (~code < CACHED_VALUES) this.out.encoded(this.#encodings[~code]);
+    else this.out.text(stringifyJson(this.history.records.pool.valueAt(code)));
   }
 }

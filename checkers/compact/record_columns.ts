@@ -65,9 +65,11 @@ export class RecordColumns {
   readonly indices = new Column();
   /**
    * The recorded times, with NaN for a record that has none. Times are too
-   * diverse for the pool, and the engine stores a list of numbers unboxed.
+   * diverse for the pool, and the engine stores a list of numbers unboxed. The
+   * list starts as one of floats, so that the first large time does not convert
+   * it.
    */
-  readonly #times: unknown[] = [];
+  readonly #times: unknown[] = [NaN].slice(1);
   readonly #columnsByName = new Map<string, Column>([
     ["type", this.types],
     ["process", this.processes],

@@ -39,6 +39,9 @@ export function setStandardField(
       object.value = value;
       return Field.Value;
     case "time":
+      // A field that has held only small integers changes the layout of all
+      // records at the first large time, which discards the compiled code.
+      object.time = null;
       object.time = value;
       return Field.Time;
     case "index":

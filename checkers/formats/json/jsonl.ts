@@ -10,7 +10,7 @@
  */
 import { isObject } from "@glomers/maelstrom/basics";
 import { parseShallow } from "../../util/json.ts";
-import { LineReader, type Shortcut } from "../line_reader.ts";
+import { LineReader } from "../line_reader.ts";
 import { refuseDuplicateKeys } from "./duplicate_keys.ts";
 import {
   type Emit,
@@ -38,7 +38,15 @@ export const jsonl: TextFormat = {
 };
 
 class JsonLines implements Reader {
-  readonly #lines = new LineReader((text, line) => this.#parseLine(text, line));
+  readonly #lines = new LineReader(
+    (text, line) => this.#parseLine(text, line),
+    {
+      load: (text) => {
+        if (this.#isPlain) this.#scanner.load(text);
+      },
+      read: (begin, end, line) => this.#scanLine(begin, end, line),
+    },
+  );
   readonly #scanner = new LineScanner();
   readonly #objects: JsonObjects;
   /**
@@ -60,15 +68,14 @@ class JsonLines implements Reader {
   }
 
   add(text: string): void {
-    if (this.#isPlain) this.#scanner.load(text);
-    this.#lines.add(text, this.#scanLine);
+    this.#lines.add(text);
   }
 
-  readonly #scanLine: Shortcut = (begin, end, line) => {
+  #scanLine(begin: number, end: number, line: number): boolean {
     const event = this.#isPlain ? this.#scanner.record(begin, end) : undefined;
     if (event !== undefined) this.emit(event, line);
     return event !== undefined;
-  };
+  }
 
   end(): void {
     this.#lines.end();

@@ -41,16 +41,19 @@ const enum Char {
 /** The deepest nesting that the scanner accepts. */
 const MAX_DEPTH = 32;
 
-/** The number of digits up to which an integer always fits in 32 bits. */
-const SMALL_DIGITS = 9;
-
 /** The number of digits up to which an integer is always a safe integer. */
 const SAFE_DIGITS = 15;
 
-/** The number of recent strings that are kept for reuse; a power of two. */
-const CACHED_STRINGS = 4096;
+const SLOT_BITS = 12;
 
-const HASH_FACTOR = 31;
+/** The number of recent strings that are kept for reuse. */
+const CACHED_STRINGS = 1 << SLOT_BITS;
+
+/** The number of characters that fit in the two 32-bit words of a tail. */
+const TAIL_LENGTH = 8;
+
+/** The factor of Knuth's multiplicative hash. */
+const HASH_FACTOR = 2654435761 | 0;
 
 const FLOAT = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?$/;
 
@@ -68,6 +71,11 @@ export class LineScanner {
   #itemCount = 0;
   /** Recent strings by hash, so that records share their names and words. */
   readonly #strings: string[] = new Array(CACHED_STRINGS).fill("");
+  /**
+   * The last characters of each cached string, as two words. They identify a
+   * short string, which is therefore found without a second pass.
+   */
+  readonly #tails = new Int32Array(2 * CACHED_STRINGS);
 
   /** Sets the text whose lines are read next. */
   load(text: string): void {
@@ -253,24 +261,31 @@ export class LineScanner {
     const codes = this.#codes;
     const begin = this.#at + 1;
     let end = begin;
-    let hash = 0;
+    let high = 0;
+    let low = 0;
     for (let code = codes[end]; code !== Char.Quote; code = codes[++end]) {
       if (code < Char.Space || code === Char.Backslash || code === Char.Wide) {
         this.#at = this.#afterString(begin);
         return this.#parse(begin - 1, this.#at);
       }
-      hash = Math.imul(hash, HASH_FACTOR) + code | 0;
+      high = high << 8 | low >>> 24;
+      low = low << 8 | code;
     }
     this.#at = end + 1;
-    const slot = hash & (CACHED_STRINGS - 1);
+    const hash = Math.imul(Math.imul(high, HASH_FACTOR) ^ low, HASH_FACTOR);
+    const slot = hash >>> 32 - SLOT_BITS;
+    const tails = this.#tails;
     const cached = this.#strings[slot];
-    if (cached.length === end - begin && this.#isAt(begin, cached)) {
-      return cached;
-    }
+    const isCached = cached.length === end - begin &&
+      tails[2 * slot] === high && tails[2 * slot + 1] === low &&
+      (cached.length <= TAIL_LENGTH || this.#isAt(begin, cached));
+    if (isCached) return cached;
+    tails[2 * slot] = high;
+    tails[2 * slot + 1] = low;
     // Unlike a slice, the parsed string does not keep the whole text alive.
-    const parsed: string = JSON.parse(this.#text.slice(begin - 1, end + 1));
-    this.#strings[slot] = parsed;
-    return parsed;
+    return this.#strings[slot] = JSON.parse(
+      this.#text.slice(begin - 1, end + 1),
+    );
   }
 
   #number(): number | bigint | undefined {
@@ -278,7 +293,9 @@ export class LineScanner {
     const begin = this.#at;
     const first = codes[begin] === Char.Minus ? begin + 1 : begin;
     let end = first;
-    let magnitude = 0;
+    // Starting from a float makes the engine compile this method for large
+    // integers at once, instead of again when the times outgrow 32 bits.
+    let magnitude = -0;
     let code = codes[end];
     for (; isDigit(code); code = codes[++end]) {
       magnitude = 10 * magnitude + (code - Char.Zero);
@@ -289,12 +306,10 @@ export class LineScanner {
       return undefined;
     }
     this.#at = end;
-    if (digits <= SMALL_DIGITS && first === begin) return magnitude | 0;
-    if (digits <= SAFE_DIGITS) return first === begin ? magnitude : -magnitude;
-    const text = this.#text.slice(begin, end);
-    const isSafe = magnitude <= 2 * Number.MAX_SAFE_INTEGER &&
-      Number.isSafeInteger(Number(text));
-    return isSafe ? Number(text) : BigInt(text);
+    if (digits > SAFE_DIGITS) return largeInteger(this.#text.slice(begin, end));
+    if (first !== begin) return -magnitude;
+    const small = magnitude | 0;
+    return small === magnitude ? small : magnitude;
   }
 
   /** Reads a float, but declines one such as 2.0, which needs a wrapper. */
@@ -308,6 +323,11 @@ export class LineScanner {
       ? float
       : undefined;
   }
+}
+
+function largeInteger(text: string): number | bigint {
+  const number = Number(text);
+  return Number.isSafeInteger(number) ? number : BigInt(text);
 }
 
 function isDigit(code: number): boolean {

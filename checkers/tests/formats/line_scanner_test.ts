@@ -57,3 +57,13 @@ Deno.test("line scanner: a changed line is declined or read as the general parse
   }
   assert.equal(outcomes.size, 2);
 });
+
+Deno.test("line scanner: strings with the same ending are distinguished", () => {
+  const scanner = new LineScanner();
+  for (const start of ["", "a", "b", "ab", "bb", "a"]) {
+    for (const ending of ["", "1234567", "12345678"]) {
+      const value = start + ending;
+      assert.deepEqual(scan(scanner, JSON.stringify({ value })), { value });
+    }
+  }
+});
