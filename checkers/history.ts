@@ -5,6 +5,7 @@
  * @module
  */
 import { NONE, tableOf } from "./util/operation_table.ts";
+import { EVENTS_PER_OPERATION } from "./util/reserved_list.ts";
 
 /**
  * The type of an event. An operation begins with `invoke` and ends with `ok`
@@ -91,37 +92,52 @@ export interface Pair {
 
 /** Pairs each client invocation with its completion, in order of invocation. */
 export function pairs(history: History): Pair[] {
-  const table = tableOf(history);
-  if (table === undefined) return pairEvents(history);
-  return Array.from(table.invocations, (position, row) => {
-    const invoke = history[position];
-    const completion = table.completions[row];
-    return completion === NONE
-      ? { invoke }
-      : { invoke, complete: history[completion] };
-  });
+  const result: Pair[] = [];
+  forEachPair(history, (pair) => result.push(pair));
+  return result;
+}
+
+/** Visits the {@linkcode pairs} of a history without keeping them in memory. */
+export function forEachPair(
+  history: History,
+  visit: (pair: Pair) => void,
+): void {
+  const { invocations, completions } = tableOf(history) ?? pairEvents(history);
+  for (let row = 0; row < invocations.length; row++) {
+    const invoke = history[invocations[row]];
+    const end = completions[row];
+    visit(end === NONE ? { invoke } : { invoke, complete: history[end] });
+  }
 }
 
 /** Pairs the events of a history that has not been normalized. */
-function pairEvents(history: History): Pair[] {
-  const result: { invoke: Op; complete?: Op }[] = [];
-  const open = new Map<Op["process"], { invoke: Op; complete?: Op }>();
-  for (const op of history) {
-    if (op.process === NEMESIS) continue;
-    if (op.type === "invoke") {
-      const pair = { invoke: op };
-      open.set(op.process, pair);
-      result.push(pair);
-    } else {
-      const pair = open.get(op.process);
-      if (pair === undefined) {
-        throw new TypeError(`completion without invocation: op ${op.index}`);
-      }
-      pair.complete = op;
-      open.delete(op.process);
+function pairEvents(
+  history: History,
+): { invocations: number[]; completions: number[] } {
+  const expected = history.length / EVENTS_PER_OPERATION;
+  const invocations = new Array<number>(Math.ceil(expected));
+  const completions = new Array<number>(invocations.length);
+  /** The row of each client's operation in progress, or `NONE`. */
+  const open = new Map<Op["process"], number>();
+  let count = 0;
+  for (let position = 0; position < history.length; position++) {
+    const { process, type, index } = history[position];
+    if (process === NEMESIS) continue;
+    if (type === "invoke") {
+      invocations[count] = position;
+      completions[count] = NONE;
+      open.set(process, count++);
+      continue;
     }
+    const row = open.get(process) ?? NONE;
+    if (row === NONE) {
+      throw new TypeError(`completion without invocation: op ${index}`);
+    }
+    completions[row] = position;
+    open.set(process, NONE);
   }
-  return result;
+  invocations.length = count;
+  return { invocations, completions };
 }
 
 /** Checks whether a network address belongs to a client, such as `c1`. */

@@ -1,6 +1,6 @@
 import { ErrorCode, errorName } from "@glomers/maelstrom/basics";
 import { seconds } from "../findings/words.ts";
-import { type History, NEMESIS, type Op, pairs } from "../history.ts";
+import { forEachPair, type History, NEMESIS, type Op } from "../history.ts";
 import { stringifyJson } from "../util/json.ts";
 import { truncate } from "../util/truncate.ts";
 
@@ -76,17 +76,17 @@ export function summarizeFailures(
   const groups = new Map<string, { count: number; invoke: Op; end: Op }>();
   let failed = 0;
   let total = 0;
-  for (const { invoke, complete } of pairs(history)) {
-    if (neverOk.includes(invoke.f)) continue;
+  forEachPair(history, ({ invoke, complete }) => {
+    if (neverOk.includes(invoke.f)) return;
     total++;
-    if (complete === undefined || complete.type === "ok") continue;
+    if (complete === undefined || complete.type === "ok") return;
     failed++;
     const key = `${complete.f}: ${kindOf(complete)}`;
     const group = groups.get(key);
     if (group === undefined) {
       groups.set(key, { count: 1, invoke, end: complete });
     } else group.count++;
-  }
+  });
   if (failed === 0) return [];
   const sorted = [...groups].toSorted(([, a], [, b]) => b.count - a.count);
   const lines = sorted.slice(0, MAX_KINDS).map(([key, { count, ...example }]) =>

@@ -9,11 +9,11 @@ import { ErrorCode } from "@glomers/maelstrom/basics";
 import { codeOf } from "./failures.ts";
 import { exitReasonOf, faultPeriods } from "./faults.ts";
 import {
+  forEachPair,
   type History,
   NEMESIS,
   type Op,
   type Pair,
-  pairs,
   who,
 } from "../history.ts";
 import { type CheckResult, withStricterFindings } from "../result.ts";
@@ -64,22 +64,36 @@ interface Recovery {
   readonly last?: Op;
 }
 
-function recoveryOf(requests: readonly Pair[]): Recovery {
-  const [{ invoke: asked }] = requests;
-  let served: Op | undefined;
-  let last: Op | undefined;
-  for (const { complete } of requests) {
-    if (complete === undefined) continue;
-    if (last === undefined || complete.index > last.index) last = complete;
-    const isEarlier = served === undefined || complete.index < served.index;
-    if (isEarlier && isServed(complete)) served = complete;
+/** The requests of one type that one node received after the last fault. */
+interface Requests {
+  /** The requests that began before `served`, in order of invocation. */
+  readonly early: Pair[];
+  served?: Op;
+  last?: Op;
+}
+
+function addRequest(requests: Requests, request: Pair): void {
+  const { served, last } = requests;
+  const { invoke, complete } = request;
+  if (served === undefined || invoke.index <= served.index) {
+    requests.early.push(request);
   }
+  if (complete === undefined) return;
+  if (last === undefined || complete.index > last.index) {
+    requests.last = complete;
+  }
+  const isEarlier = served === undefined || complete.index < served.index;
+  if (isEarlier && isServed(complete)) requests.served = complete;
+}
+
+function recoveryOf({ early, served, last }: Requests): Recovery {
+  const [{ invoke: asked }] = early;
   return {
     node: asked.node ?? "the cluster",
     f: asked.f,
     asked,
     served,
-    unservedUntil: served && endOfWait(requests, served),
+    unservedUntil: served && endOfWait(early, served),
     last,
   };
 }
@@ -121,18 +135,17 @@ export function aftermathOf(
 ): Aftermath | undefined {
   const since = faultFreeSince(history);
   if (since === undefined) return undefined;
-  const requests = pairs(history).filter(({ invoke: { f, index } }) =>
-    index >= since.index && !neverOk.includes(f)
-  );
-  return { since, recoveries: groupByNodeAndType(requests).map(recoveryOf) };
-}
-
-/** Groups requests, and orders the groups by their first request. */
-function groupByNodeAndType(requests: readonly Pair[]): Pair[][] {
-  return Map.groupBy(requests, ({ invoke }) => invoke.node).values()
-    .flatMap((ofNode) => Map.groupBy(ofNode, ({ invoke }) => invoke.f).values())
-    .toArray()
-    .sort(([a], [b]) => a.invoke.index - b.invoke.index);
+  const byNodeAndType = new Map<string | undefined, Map<string, Requests>>();
+  /** The groups in the order of their first requests. */
+  const groups: Requests[] = [];
+  const newGroup = () => groups[groups.push({ early: [] }) - 1];
+  forEachPair(history, (request) => {
+    const { node, f, index } = request.invoke;
+    if (index < since.index || neverOk.includes(f)) return;
+    const byType = byNodeAndType.getOrInsertComputed(node, () => new Map());
+    addRequest(byType.getOrInsertComputed(f, newGroup), request);
+  });
+  return { since, recoveries: groups.map(recoveryOf) };
 }
 
 function faultFreeSince(history: History): Op | undefined {
@@ -179,12 +192,11 @@ export function checkRecovery(
     served === undefined && isLong(since, last)
   );
   if (within === undefined) {
-    const possible = new Set(
-      history.filter(({ type }) => type === "ok").map(({ f }) => f),
-    );
     // Skip operation types that never succeeded in the whole run, because
     // `checkStats` already reports them.
-    const notable = stuck.filter(({ f }) => possible.has(f));
+    const notable = stuck.filter(({ f }) =>
+      history.some((op) => op.type === "ok" && op.f === f)
+    );
     if (notable.length === 0) return validResult;
     return {
       ...validResult,
