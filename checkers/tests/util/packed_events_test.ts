@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type Op } from "../../history.ts";
 import { checkKafka } from "../../kafka/check.ts";
 import { parseJson, stringifyJson } from "../../util/json.ts";
-import { EventPacker } from "../../util/packed_events.ts";
+import { EventPacker, withFields } from "../../util/packed_events.ts";
 import { Random } from "@glomers/cluster";
 import { StoredValues } from "@glomers/cluster/simulation";
 
@@ -32,6 +32,29 @@ Deno.test("packed events: a packed event is copied and serialized like the origi
   assert.deepEqual({ ...packed }, event);
   assert.deepEqual(structuredClone(packed), event);
   assert.equal(stringifyJson(packed), stringifyJson(event));
+});
+
+Deno.test("packed events: every field survives on full and on open pages", () => {
+  const unusual = [-0, -1, 0.5, 2 ** 40, 2n ** 70n, "x", null, undefined, [1]];
+  const events = Array.from({ length: 3000 }, (_, index) => ({
+    ...eventWith([index, "é😀".repeat(index % 3)]),
+    index,
+    time: index % 7 === 0 ? unusual[index % unusual.length] : index * 1e7,
+    process: index % 5 === 0 ? unusual[index % unusual.length] : index >> 3,
+    node: `n${index % 200}`,
+  }));
+  const packer = new EventPacker(0);
+  const packed = events.map((event) => packer.pack(event));
+  assert.deepEqual(packed.map((event) => ({ ...event })), events);
+});
+
+Deno.test("packed events: a copy with other fields leaves the original unchanged", () => {
+  const event = eventWith([["poll"]]);
+  const packed = new EventPacker(0).pack(event);
+  const fields = { index: 7, time: 8, node: "n1" };
+  const copy = withFields(packed, fields);
+  assert.equal(stringifyJson(copy), stringifyJson({ ...event, ...fields }));
+  assert.deepEqual({ ...packed }, event);
 });
 
 Deno.test("packed events: the first events of a history are not packed", () => {
