@@ -37,8 +37,11 @@ interface Source {
 /** Compares each node's logs with their last record after every event. */
 export class LogRecorder {
   readonly #sources = new Map<string, Source>();
-  /** The nodes that have handled an event since the last check. */
-  readonly #active = new Set<string>();
+  /**
+   * The nodes that have handled an event since the last check. There is rarely
+   * more than one, so a list is cheaper than a set.
+   */
+  #active: string[] = [];
   #size = 0;
   #isStopped = false;
 
@@ -57,17 +60,18 @@ export class LogRecorder {
       },
       acted: () => {
         next.acted();
-        this.#active.add(node);
+        this.#activate(node);
       },
       killed: () => {
         next.killed();
-        this.#active.delete(node);
+        this.#active = this.#active.filter((other) => other !== node);
       },
     };
   }
 
   /** Records the changes of the last event. Call it after the microtasks. */
   check(): void {
+    if (this.#active.length === 0) return;
     for (const node of this.#active) {
       const source = this.#sources.get(node);
       if (source === undefined) continue;
@@ -75,7 +79,12 @@ export class LogRecorder {
         for (const view of source.read()) this.#compare(node, source, view);
       });
     }
-    this.#active.clear();
+    this.#active = [];
+  }
+
+  #activate(node: string): void {
+    if (this.#isStopped || this.#active.includes(node)) return;
+    this.#active.push(node);
   }
 
   #register(node: string, kind: string, state: object): void {
@@ -94,8 +103,9 @@ export class LogRecorder {
         entries: [],
       });
     }
+    if (this.#isStopped) return;
     this.#sources.set(node, { read, copies: new Map() });
-    this.#active.add(node);
+    this.#activate(node);
   }
 
   /**
@@ -153,6 +163,7 @@ export class LogRecorder {
 
   #stop(reason: string): void {
     this.#isStopped = true;
+    this.#sources.clear();
     this.onRecord({ time: this.now(), stopped: reason });
   }
 }

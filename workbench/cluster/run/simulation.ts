@@ -12,7 +12,6 @@ import { type History } from "@glomers/checkers/history";
 import { type Journal, type JournalSink } from "../network/journal.ts";
 import { Random } from "../clock/random.ts";
 import { VirtualScheduler } from "../clock/scheduler.ts";
-import { NodeScope } from "../globals/node_scope.ts";
 import { type LoadedProgram } from "../loader/loaded_program.ts";
 import { ModuleNode } from "../wasi/module_node.ts";
 import { SimulatedNode } from "../nodes/simulated_node.ts";
@@ -24,6 +23,7 @@ import {
 } from "./schedule/explorer.ts";
 import { ScheduleDriver } from "./schedule/schedule_driver.ts";
 import { evaluateRun } from "./verdict.ts";
+import { WorkbenchScope } from "./workbench_scope.ts";
 import {
   boundOf,
   nodeArguments,
@@ -202,12 +202,7 @@ async function runCluster(
       // Other runs may not pass through the state that violated an invariant.
       if (invariants.broken.length === 0) abandonment?.abort();
     });
-  // Custom workloads and faults also get virtual time and seeded randomness.
-  const workbenchScope = new NodeScope({
-    now: () => scheduler.now(),
-    setTimer: (callback, ms) => scheduler.after(ms, callback),
-    log: (text) => print("stderr", text),
-  }, random);
+  const workbenchScope = new WorkbenchScope(scheduler, random);
   workbenchScope.enter();
   scheduler.afterEach = () => {
     workbenchScope.enter();
@@ -273,6 +268,7 @@ async function runCluster(
         }, events);
     },
   }, abandonment?.signal));
+  workbenchScope.stopClock();
   onEnd?.();
   invariants.end(outcome.history);
   return {

@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { type Node } from "@glomers/maelstrom";
+import { kafka } from "@glomers/maelstrom/programs";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { simulate } from "../../run/run.ts";
+
+async function collectGarbage(): Promise<void> {
+  // A weak reference keeps its target until the current task ends.
+  await new Promise((resolve) => setTimeout(resolve));
+  // The flag defines `gc` only in contexts that are created later.
+  setFlagsFromString("--expose-gc");
+  runInNewContext("gc()");
+}
+
+Deno.test("the nodes' memory is free once the history is being checked", async () => {
+  const nodes: WeakRef<Node>[] = [];
+  const program = (node: Node) => {
+    nodes.push(new WeakRef(node));
+    kafka(node);
+  };
+  const flags = "--bin - -w kafka --node-count 2 --time-limit 1 --seed x";
+  let isKept: boolean[] = [];
+  await simulate(parseTestOptions(flags.split(" ")), program, {
+    async uncaught() {
+      await collectGarbage();
+      isKept = nodes.map((node) => node.deref() !== undefined);
+      return [];
+    },
+  });
+  assert.deepEqual(isKept, [false, false]);
+});
