@@ -79,10 +79,17 @@ export class UnusableProgram extends RunError {
 const MAX_HEAP = 2048;
 
 /**
- * The flags of a worker that saves memory. Its heap may grow by 15% between two
- * full collections, whereas V8's default is up to 300%.
+ * The flags of a worker that saves memory, with sizes in MB. Its heap may grow
+ * by 10% between two full collections, whereas V8's default is up to 300%. It
+ * is also compacted, because the history is allocated among messages and timers
+ * that die a little later and leave gaps.
  */
-const FRUGAL_HEAP = ["--heap-growing-percent=15"];
+const FRUGAL_HEAP = [
+  "--heap-growing-percent=10",
+  "--max-semi-space-size=8",
+  "--memory-saver-mode",
+  "--compaction-max-evacuated-bytes-mb-for-optimize-memory=32",
+];
 
 /**
  * The flags of other workers, with sizes in MB. A run's history lives until the

@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { parseRun } from "@glomers/cluster/options";
+import { SeedPool } from "../seed_pool.ts";
+
+Deno.test("a worker that saves memory performs the same run as any other", async () => {
+  const program = fileURLToPath(new URL("../../../echo.ts", import.meta.url));
+  const flags = "-w echo --time-limit 1 --seed x --program".split(" ");
+  const run = parseRun([...flags, program]);
+  const hashes = [];
+  for (const savesMemory of [false, true]) {
+    const options = { programs: [program], size: 1, timeout: 60, savesMemory };
+    await using pool = new SeedPool(options);
+    const { valid, hash } = await pool.run({ run, want: "hash" });
+    assert.equal(valid, true);
+    hashes.push(hash);
+  }
+  assert.equal(hashes[0], hashes[1]);
+});
