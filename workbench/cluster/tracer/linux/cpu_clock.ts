@@ -8,14 +8,14 @@ import { Block, check, syscall } from "./libc.ts";
 import { SYS } from "./syscalls.ts";
 
 /** The kind of CPU clock that counts both user time and system time. */
-const CPUCLOCK_SCHED = 2;
+const SCHEDULER_CLOCK = 2;
 
 const time = new Block(16);
 
 /** Returns the CPU time that all threads of a process have used. */
 export function cpuSecondsOf(pid: number): number {
-  // This is the ID that `clock_getcpuclockid` returns.
-  const clock = ~pid << 3 | CPUCLOCK_SCHED;
+  // Linux encodes the process and the kind of clock in a negative ID.
+  const clock = ~pid << 3 | SCHEDULER_CLOCK;
   check(syscall(SYS.clock_gettime, clock, time.address), "clock_gettime");
   return time.word(0) + time.word(1) / 1e9;
 }
