@@ -8,5 +8,5 @@ export { CompactHistory } from "../compact/compact_history.ts";
 export { jsonLinesOf } from "../compact/json_lines.ts";
 export { parseEdn } from "../formats/edn.ts";
 export { EdnEvents } from "../formats/edn_history.ts";
-export { type Fields, HistoryError, show } from "../formats/format.ts";
+export { type Fields, HistoryError } from "../formats/format.ts";
 export { parseColumns, parseLogLine } from "../formats/jepsen_log.ts";
