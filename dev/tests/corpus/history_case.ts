@@ -59,7 +59,7 @@ async function checkContent(
     const checked = await check([path], parseCheckOptions([path, ...flags]));
     // The temporary path differs each time.
     const source = { ...checked.source, name: "history" };
-    const stored = { folder: "store", page: "report.html" };
+    const stored = { folder: "store", report: "report.html" };
     return {
       history: checked.history instanceof CompactHistory
         ? checked.history.events()
