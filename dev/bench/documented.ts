@@ -233,6 +233,12 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
     ["speed", /5b without/, "`simulate --no-report` of 5b: CPU time"],
     ["speed", /5b by default/, "`simulate` of 5b: CPU time"],
     ["speed", /one echo request/, "`simulate` of one echo request: CPU time"],
+    ["speed", /start to init_ok/, "a traced Python node's start: CPU time"],
+    [
+      "speed",
+      /^3d in traced/,
+      "3d in traced Python, without the starts: CPU time",
+    ],
     [
       "speed",
       /on 1,000 keys/,

@@ -14,6 +14,7 @@ import { inWorkspace } from "../workspace.ts";
 import { reportRow } from "./check.ts";
 import { manyKeysRows } from "./porcupine.ts";
 import { longRunRows } from "./simulate.ts";
+import { tracedRows } from "./traced.ts";
 
 const area = "speed";
 const RELEASE = "10443e1e";
@@ -98,6 +99,7 @@ export const rows = (): Iterable<Row> =>
         `Skipping the comparisons with ${RELEASE}, which Git lacks.`,
       );
     } else yield* releaseRows(release);
+    yield* tracedRows(area, release);
     yield* manyKeysRows(area, workspace);
     yield reportRow(area, workspace);
     yield* longRunRows(area);
