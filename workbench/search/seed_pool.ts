@@ -10,11 +10,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { linesOf, parseJson } from "@glomers/checkers/util";
-import {
-  LOG_LIMIT,
-  logLimitAt,
-  MAX_PAGES_PER_MODULE,
-} from "@glomers/cluster/simulation";
+import { LOG_LIMIT, logLimitAt } from "@glomers/cluster/simulation";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { RunError, UnsupportedError } from "@glomers/cluster/errors";
 import { signalGroup, Watchdog } from "@glomers/cluster/system";
@@ -28,6 +24,7 @@ import {
 import { inOrder, type SeedRunner } from "./seeds.ts";
 import { reportSharedModules } from "./shared_modules.ts";
 import { type SeedJob, type Unusable, type Verdict } from "./verdict.ts";
+import { v8Flags } from "./worker_flags.ts";
 import { WorkerLog } from "./worker_log.ts";
 
 export interface SeedPoolOptions {
@@ -74,39 +71,6 @@ export interface SeedPoolOptions {
 export class UnusableProgram extends RunError {
   override readonly name: string = "UnusableProgram";
 }
-
-/** The heap limit of a worker, in MB. */
-const MAX_HEAP = 2048;
-
-/**
- * The flags of a worker that saves memory, with sizes in MB. Its heap may grow
- * by 10% between two full collections, whereas V8's default is up to 300%. It
- * is also compacted, because the history is allocated among messages and timers
- * that die a little later and leave gaps.
- */
-const FRUGAL_HEAP = [
-  "--heap-growing-percent=10",
-  "--max-semi-space-size=8",
-  "--memory-saver-mode",
-  "--compaction-max-evacuated-bytes-mb-for-optimize-memory=32",
-];
-
-/**
- * The flags of other workers, with sizes in MB. A run's history lives until the
- * run ends, so the collections of a small heap would only copy it. The other
- * cores have workers of their own, so they cannot help with a collection.
- */
-const ROOMY_HEAP = [
-  "--min-semi-space-size=32",
-  "--initial-old-space-size=256",
-  "--single-threaded-gc",
-];
-
-const v8Flags = ({ savesMemory }: SeedPoolOptions): string[] => [
-  `--max-old-space-size=${MAX_HEAP}`,
-  `--wasm-max-mem-pages=${MAX_PAGES_PER_MODULE}`,
-  ...savesMemory ? FRUGAL_HEAP : ROOMY_HEAP,
-];
 
 /** The number of times to retry the removal of the temporary folder. */
 const REMOVAL_RETRIES = 3;
@@ -390,7 +354,7 @@ class SeedProcess {
         "--no-prompt",
         "--cached-only", // never download during a run
         ...flags,
-        `--v8-flags=${v8Flags(options).join()}`,
+        `--v8-flags=${v8Flags(options.savesMemory ?? false).join()}`,
         module,
       ],
       // Results must not depend on the machine's time zone or locale.

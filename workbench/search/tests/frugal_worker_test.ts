@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "../seed_pool.ts";
+import { knownFlags, v8Flags } from "../worker_flags.ts";
 
 Deno.test("a worker that saves memory performs the same run as any other", async () => {
   const program = fileURLToPath(new URL("../../../echo.ts", import.meta.url));
@@ -16,4 +17,10 @@ Deno.test("a worker that saves memory performs the same run as any other", async
     hashes.push(hash);
   }
   assert.equal(hashes[0], hashes[1]);
+});
+
+Deno.test("a flag that V8 lacks is omitted", () => {
+  const known = "--max-semi-space-size=8";
+  assert.deepEqual(knownFlags(["--no-such-flag=1", known]), [known]);
+  assert.ok(v8Flags(true).includes("--memory-saver-mode"));
 });
