@@ -17,6 +17,10 @@ export const findLowContrastText = (page: Page): Promise<string[]> =>
  * text.
  */
 const LOOK = `(() => {
+  // A background that is still fading does not have its final color.
+  for (const animation of document.getAnimations()) {
+    if (animation instanceof CSSTransition) animation.finish();
+  }
   const canvas = new OffscreenCanvas(1, 1);
   const pen = canvas.getContext("2d", { willReadFrequently: true });
   const paint = (colors) => {

@@ -34,7 +34,7 @@ Deno.test(
           "--seed",
           "1",
           "--rate",
-          "4000",
+          "950", // A longer valid run would get no report.
           "--time-limit",
           "10",
         ],

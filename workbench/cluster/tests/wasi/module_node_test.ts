@@ -140,7 +140,7 @@ Deno.test({
     simulate(
       "-w broadcast --node-count 5 --rate 10 --time-limit 10 --seed c " +
         `--seeds 5 --p-loss 0.1 --nemesis-interval 2 --nemesis ${faults}`,
-      nodeOf("../../dev/bench/nodes/eager_broadcast.c"),
+      nodeOf("../../bench/nodes/eager_broadcast.c"),
     );
   assert.equal((await run("partition,pause")).code, 0);
   assert.equal((await run("kill")).code, 1);

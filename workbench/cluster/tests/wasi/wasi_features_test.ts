@@ -20,7 +20,8 @@ const modules = new Map<Language, WebAssembly.Module>();
 function moduleOf(language: Language): WebAssembly.Module {
   const cached = modules.get(language);
   if (cached !== undefined) return cached;
-  const source = `../../../nodes/wasi_features/node.${language}`;
+  const source =
+    `../../../../dev/test_support/nodes/wasi_features/node.${language}`;
   using built = buildProgram(fileURLToPath(new URL(source, import.meta.url)));
   const module = new WebAssembly.Module(Deno.readFileSync(built.path));
   modules.set(language, module);
