@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "@glomers/checkers/util";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 
 const ECHO = fileURLToPath(new URL("../../echo.ts", import.meta.url));
 
 Deno.test({
   name: "lib: a stopped process drops its backlog, then serves new requests",
-  ignore: Deno.build.os === "windows",
+  ignore: Deno.build.os === "windows" || !TRIES_ALL,
   async fn() {
     const child = new Deno.Command(Deno.execPath(), {
       args: ["run", "--no-config", "--cached-only", ECHO],

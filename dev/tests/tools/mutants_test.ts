@@ -43,7 +43,9 @@ Deno.test("mutants: a replacement that matches twice is an error", () => {
   );
 });
 
-Deno.test("mutants: a bug is caught by a run that passes without it", async () => {
+Deno.test("mutants: a bug is caught by a run that passes without it", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const { seeds, verdict, falseAlarms } = await huntInCopy(
     named("ids-without-node"),
     20,

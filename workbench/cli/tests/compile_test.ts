@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
 import { checkInit } from "../commands/compile.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const ROOT = resolve(import.meta.dirname ?? "", "../../..");
 
@@ -37,7 +38,9 @@ async function compileInto(folder: string, denort: string) {
   return { code, errors: new TextDecoder().decode(stderr), files };
 }
 
-Deno.test("compile: a wrong DENORT_BIN is reported and leaves no executable", () =>
+Deno.test("compile: a wrong DENORT_BIN is reported and leaves no executable", {
+  ignore: !TRIES_ALL,
+}, () =>
   withFolder(async (folder) => {
     for (const denort of [Deno.execPath(), join(folder, "missing")]) {
       const { code, errors, files } = await compileInto(folder, denort);

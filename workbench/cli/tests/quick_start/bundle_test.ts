@@ -8,6 +8,7 @@ import { checkRecipe, simulationRecipe } from "../../quick_start/build.ts";
 import * as quickFs from "../../quick_start/builtins/fs.ts";
 import * as quickPath from "../../quick_start/builtins/path.ts";
 import { CheckFolder } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -71,7 +72,9 @@ Deno.test("the bundle of check behaves like the sources", async (test) => {
   });
 });
 
-Deno.test("the bundle of simulate behaves like the sources", async () => {
+Deno.test("the bundle of simulate behaves like the sources", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using folder = new CheckFolder();
   const manifest = cachedBundle(simulationRecipe(BUILD_TIMEOUT), [folder.path]);
   assert.ok(manifest?.script, manifest?.failure);

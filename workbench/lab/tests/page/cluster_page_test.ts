@@ -190,4 +190,5 @@ testRun(
     await page.locator("details.log pre").getByText(/n0: .*Please echo \d+/)
       .waitFor();
   },
+  { isForCi: true },
 );

@@ -55,33 +55,39 @@ const textNow = async (page: Page): Promise<string> =>
   (await editor(page).locator(".cm-line").allInnerTexts())
     .map((content) => content.replace(/\n$/, "")).join("\n");
 
-test("fast typing loses no input, and a syntax error is marked at its line", async (page) => {
-  const line = await goTo(page, "export default function");
-  await page.setViewportSize({ width: 1024, height: 720 });
-  const top = async () => (await page.locator(".editor").boundingBox())?.y;
-  const before = await top();
-  await page.keyboard.type("\nconst = 3;");
-  await inlineError(page).getByText(
-    new RegExp(`\\b${line + 1}\\b.*Unexpected token`),
-  )
-    .waitFor();
-  assert.equal(await page.locator(".cm-lint-marker-error").count(), 1);
-  const lines = original.split("\n");
-  assert.equal(
-    await textNow(page),
-    [...lines.slice(0, line), "  const = 3;", ...lines.slice(line)].join("\n"),
-  );
-  assert.equal(await top(), before, "the text stays where it is");
-  const changed = page.locator(".cm-lineNumbers .changed");
-  assert.deepEqual(await changed.allInnerTexts(), [`${line + 1}`]);
-  await page.getByRole("button", { name: "Undo my changes" }).click();
-  await changed.waitFor({ state: "detached" });
-  await inlineError(page).waitFor({ state: "detached" });
-  assert.equal(await textNow(page), original);
-  await editor(page).focus();
-  await page.keyboard.press("ControlOrMeta+z");
-  await inlineError(page).waitFor();
-});
+test(
+  "fast typing loses no input, and a syntax error is marked at its line",
+  async (page) => {
+    const line = await goTo(page, "export default function");
+    await page.setViewportSize({ width: 1024, height: 720 });
+    const top = async () => (await page.locator(".editor").boundingBox())?.y;
+    const before = await top();
+    await page.keyboard.type("\nconst = 3;");
+    await inlineError(page).getByText(
+      new RegExp(`\\b${line + 1}\\b.*Unexpected token`),
+    )
+      .waitFor();
+    assert.equal(await page.locator(".cm-lint-marker-error").count(), 1);
+    const lines = original.split("\n");
+    assert.equal(
+      await textNow(page),
+      [...lines.slice(0, line), "  const = 3;", ...lines.slice(line)].join(
+        "\n",
+      ),
+    );
+    assert.equal(await top(), before, "the text stays where it is");
+    const changed = page.locator(".cm-lineNumbers .changed");
+    assert.deepEqual(await changed.allInnerTexts(), [`${line + 1}`]);
+    await page.getByRole("button", { name: "Undo my changes" }).click();
+    await changed.waitFor({ state: "detached" });
+    await inlineError(page).waitFor({ state: "detached" });
+    assert.equal(await textNow(page), original);
+    await editor(page).focus();
+    await page.keyboard.press("ControlOrMeta+z");
+    await inlineError(page).waitFor();
+  },
+  { isForCi: true },
+);
 
 test("an error that the program throws is shown at its line", async (page) => {
   const line = await goTo(page, "export default function");
@@ -103,27 +109,35 @@ test("an error that the program throws is shown at its line", async (page) => {
   await page.locator(".api-reference").getByText("node.every(").waitFor();
 });
 
-test("a forbidden call at startup is reported at its line and below the editor", async (page) => {
-  const line = await goTo(page, "export default function");
-  await page.keyboard.type("\nfetch('x');");
-  const message = /fetch\(\).*node\.send\(\)/;
-  await inlineError(page).getByText(message).waitFor();
-  const marked = page.locator(".cm-line:has(+ .sentence)");
-  assert.match(await marked.innerText(), /fetch/);
-  await page.getByRole("alert").filter({ hasText: message })
-    .filter({ hasText: new RegExp(`\\b${line + 1}\\b`) }).waitFor();
-});
+test(
+  "a forbidden call at startup is reported at its line and below the editor",
+  async (page) => {
+    const line = await goTo(page, "export default function");
+    await page.keyboard.type("\nfetch('x');");
+    const message = /fetch\(\).*node\.send\(\)/;
+    await inlineError(page).getByText(message).waitFor();
+    const marked = page.locator(".cm-line:has(+ .sentence)");
+    assert.match(await marked.innerText(), /fetch/);
+    await page.getByRole("alert").filter({ hasText: message })
+      .filter({ hasText: new RegExp(`\\b${line + 1}\\b`) }).waitFor();
+  },
+  { isForCi: true },
+);
 
-test("search and autocompletion work under the Content Security Policy", async (page) => {
-  await goTo(page, "import");
-  await page.keyboard.type("\nserv");
-  await page.keyboard.press("Control+ ");
-  await page.getByRole("option", { name: "serve" }).waitFor();
-  await page.keyboard.press("Escape");
-  await page.keyboard.press("ControlOrMeta+f");
-  await page.keyboard.type("echo");
-  await page.locator(".cm-searchMatch").first().waitFor();
-});
+test(
+  "search and autocompletion work under the Content Security Policy",
+  async (page) => {
+    await goTo(page, "import");
+    await page.keyboard.type("\nserv");
+    await page.keyboard.press("Control+ ");
+    await page.getByRole("option", { name: "serve" }).waitFor();
+    await page.keyboard.press("Escape");
+    await page.keyboard.press("ControlOrMeta+f");
+    await page.keyboard.type("echo");
+    await page.locator(".cm-searchMatch").first().waitFor();
+  },
+  { isForCi: true },
+);
 
 test(
   "Tab indents, and Escape followed by Tab leaves the editor",
@@ -161,27 +175,31 @@ test("Control-Enter runs the program again", async (page) => {
     };`,
 });
 
-test("editing the program that a URL opens keeps the saved draft", async (page) => {
-  const button = (name: string) => page.getByRole("button", { name });
-  const shows = (text: string) => editor(page).getByText(text).waitFor();
-  await page.evaluate("localStorage.clear()"); // Other tests leave drafts.
-  const unedited = page.url();
-  await write(page, "// first");
-  await page.keyboard.type(" draft");
-  await page.waitForURL((url) => url.href !== unedited);
-  assert.equal(await button("Other draft").count(), 0);
+test(
+  "editing the program that a URL opens keeps the saved draft",
+  async (page) => {
+    const button = (name: string) => page.getByRole("button", { name });
+    const shows = (text: string) => editor(page).getByText(text).waitFor();
+    await page.evaluate("localStorage.clear()"); // Other tests leave drafts.
+    const unedited = page.url();
+    await write(page, "// first");
+    await page.keyboard.type(" draft");
+    await page.waitForURL((url) => url.href !== unedited);
+    assert.equal(await button("Other draft").count(), 0);
 
-  await page.goto(unedited);
-  await button("Restore my changes").waitFor();
-  await shows("export default function");
-  await write(page, "// second draft");
-  await button("Other draft").click();
-  await shows("// first draft");
-  await button("Other draft").click();
-  await shows("// second draft");
+    await page.goto(unedited);
+    await button("Restore my changes").waitFor();
+    await shows("export default function");
+    await write(page, "// second draft");
+    await button("Other draft").click();
+    await shows("// first draft");
+    await button("Other draft").click();
+    await shows("// second draft");
 
-  await button("Undo my changes").click();
-  await button("Restore my changes").click();
-  await shows("// first draft");
-  assert.equal(await button("Other draft").count(), 0);
-});
+    await button("Undo my changes").click();
+    await button("Restore my changes").click();
+    await shows("// first draft");
+    assert.equal(await button("Other draft").count(), 0);
+  },
+  { isForCi: true },
+);

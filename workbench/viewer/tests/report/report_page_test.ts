@@ -209,22 +209,26 @@ test("on a phone, the cluster precedes the timeline and nothing overflows the pa
   assert.deepEqual(problems, []);
 });
 
-test("an operation can be selected in a run of ten thousand operations", async () => {
-  using run = await simulateAndStore(
-    echo,
-    "-w echo --node-count 3 --rate 1000 --time-limit 11",
-  );
-  assert.ok(run.result.operations > 10_000, `${run.result.operations}`);
-  await using shown = await show(await run.report());
-  const { page, problems } = shown;
-  assert.equal(await seeReport(page, "echo"), true);
-  for (let i = 0; i < 20; i++) await page.keyboard.press("w");
-  await page.getByRole("tab", { name: "Operations" }).click();
-  await page.getByRole("tabpanel").getByRole("button", { name: "echo" })
-    .first().click();
-  await selectionPanel(page).locator("[data-f=echo]").waitFor();
-  assert.deepEqual(problems, []);
-});
+testPage(
+  "report: an operation can be selected in a run of ten thousand operations",
+  async () => {
+    using run = await simulateAndStore(
+      echo,
+      "-w echo --node-count 3 --rate 1000 --time-limit 11",
+    );
+    assert.ok(run.result.operations > 10_000, `${run.result.operations}`);
+    await using shown = await show(await run.report());
+    const { page, problems } = shown;
+    assert.equal(await seeReport(page, "echo"), true);
+    for (let i = 0; i < 20; i++) await page.keyboard.press("w");
+    await page.getByRole("tab", { name: "Operations" }).click();
+    await page.getByRole("tabpanel").getByRole("button", { name: "echo" })
+      .first().click();
+    await selectionPanel(page).locator("[data-f=echo]").waitFor();
+    assert.deepEqual(problems, []);
+  },
+  { isForCi: true },
+);
 
 // --------------------------------------------------------- all workloads
 

@@ -34,4 +34,5 @@ testPage(
     assert.doesNotMatch(text, /NaN|\?|nodes/);
     assert.deepEqual(problems, []);
   },
+  { isForCi: true },
 );

@@ -154,6 +154,7 @@ testPage(
     });
     assert.deepEqual(problems, []);
   },
+  { isForCi: true },
 );
 
 testPage("exercise: work is not lost or revealed by accident", async (t) => {
