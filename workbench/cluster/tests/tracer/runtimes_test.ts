@@ -89,7 +89,8 @@ for (const runtime of RUNTIMES) {
 
   // The nodes keep values in memory, so only their IDs tolerate kills.
   testUnless(
-    unavailable,
+    // Compiling a node with an empty cache takes many seconds.
+    ["Go", "Rust", "Java"].includes(name) ? tooSlow : unavailable,
     `${name}: broadcast tolerates partitions and pauses`,
     () =>
       assertValid(

@@ -6,7 +6,6 @@ import {
   editor,
   type PageSettings,
   testRun,
-  type TestSettings,
   write,
 } from "@glomers/test-support/browser";
 
@@ -18,7 +17,7 @@ const original = readFileSync(new URL("echo.ts", root), "utf8");
 const test = (
   name: string,
   act: (page: Page) => Promise<void>,
-  settings?: PageSettings & TestSettings,
+  settings?: PageSettings,
 ) =>
   testRun(
     `editor: ${name}`,
@@ -27,7 +26,8 @@ const test = (
       await editor(page).waitFor();
       await act(page);
     },
-    settings,
+    // Bundling the editor takes longer than most test files.
+    { ...settings, isForCi: true },
   );
 
 const inlineError = (page: Page) => page.locator(".sentence");

@@ -356,7 +356,11 @@ const workloads: Readonly<Record<string, Pair>> = {
   },
 };
 
-for (const [workload, { flags, right, broken }] of Object.entries(workloads)) {
+for (
+  const [workload, { flags, right, broken }] of triedOf(
+    Object.entries(workloads),
+  )
+) {
   for (
     const [program, word] of triedOf(
       [[broken, "fails"], [right, "passes"]] as const,
