@@ -86,7 +86,6 @@ test(
     await page.keyboard.press("ControlOrMeta+z");
     await inlineError(page).waitFor();
   },
-  { isForCi: true },
 );
 
 test("an error that the program throws is shown at its line", async (page) => {
@@ -121,7 +120,6 @@ test(
     await page.getByRole("alert").filter({ hasText: message })
       .filter({ hasText: new RegExp(`\\b${line + 1}\\b`) }).waitFor();
   },
-  { isForCi: true },
 );
 
 test(
@@ -136,7 +134,6 @@ test(
     await page.keyboard.type("echo");
     await page.locator(".cm-searchMatch").first().waitFor();
   },
-  { isForCi: true },
 );
 
 test(
@@ -151,7 +148,6 @@ test(
     const isIn = 'document.activeElement.matches(".text-editor")';
     assert.equal(await page.evaluate(isIn), false);
   },
-  { isForCi: true },
 );
 
 test("Control-Enter runs the program again", async (page) => {
@@ -201,5 +197,4 @@ test(
     await shows("// first draft");
     assert.equal(await button("Other draft").count(), 0);
   },
-  { isForCi: true },
 );
