@@ -6,17 +6,15 @@
  */
 import { VIEWER_STYLE_SHEETS } from "@glomers/viewer/text";
 import { readdirSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { lessons } from "@glomers/maelstrom/lessons";
 import { exercises } from "@glomers/maelstrom/exercises";
 import { type Catalog } from "../run/catalog.ts";
 import { calledAs } from "@glomers/flags/command";
 import { bundle, escapeInlineScript } from "@glomers/bundles";
+import { INSTALLATION as root } from "@glomers/bundles/installation";
 import { glossaryIn, withGlossary } from "./glossary.ts";
 import { lessonHtml } from "./lesson_html.ts";
 import { programsIn, ReadFiles } from "./program_files.ts";
-
-const root = fileURLToPath(new URL("../../../", import.meta.url));
 
 /**
  * Returns the Content Security Policy of the page and its workers. The only URL
