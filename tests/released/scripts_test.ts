@@ -40,6 +40,7 @@ const released = {
   "9ad586c": withBeyond,
   "d4a792c": withBeyond,
   "10443e1e": withBeyond,
+  "ba08fa6a": withBeyond,
 };
 
 const FAULTS =

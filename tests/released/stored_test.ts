@@ -86,6 +86,7 @@ const disks = [
   { commit: "9ad586c", lastWrite: 3 },
   { commit: "d4a792c", lastWrite: 1 },
   { commit: "10443e1e", lastWrite: 2 },
+  { commit: "ba08fa6a", lastWrite: 1 },
 ];
 
 for (const { commit, lastWrite } of disks) {
@@ -118,6 +119,8 @@ const runs = [
   { of: "d4a792c", name: "broadcast", operations: 19, messages: 98 },
   { of: "10443e1e", name: "lin-kv", operations: 52, messages: 324 },
   { of: "10443e1e", name: "broadcast", operations: 21, messages: 103 },
+  { of: "ba08fa6a", name: "lin-kv", operations: 49, messages: 308 },
+  { of: "ba08fa6a", name: "broadcast", operations: 18, messages: 89 },
 ];
 
 for (const { of, name, operations, messages } of runs) {

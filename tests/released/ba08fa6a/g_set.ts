@@ -1,0 +1,69 @@
+#!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
+/**
+ * A grow-only set, the simplest state-based CRDT (Shapiro, Preguiça, Baquero
+ * and Zawirski, "Conflict-free Replicated Data Types", 2011).
+ *
+ * Each node periodically sends its whole set to a random peer, which merges it
+ * into its own. Set union is commutative, associative and idempotent, so the
+ * protocol needs no sequence numbers, acknowledgments or retries. Later gossip
+ * makes up for any lost message.
+ *
+ * Even under partitions, message loss, duplication, reordering and pauses,
+ * every request is answered immediately, and every accepted element eventually
+ * reaches all nodes. Killing a node loses only the elements that no other node
+ * has received.
+ */
+import {
+  array,
+  canonicalJson,
+  json,
+  message,
+  type Node,
+  run,
+} from "../../../lib/maelstrom.ts";
+
+/**
+ * A gossip message that contains the sender's whole set. Sending only the
+ * elements that the peer has not acknowledged would keep messages small, but
+ * each node would have to track which elements its peers have (Almeida, Shoker
+ * and Baquero, "Delta State Replicated Data Types", 2018).
+ */
+const state = message("state", { elements: array(json) });
+
+export default function gSet(node: Node): void {
+  /** The time between a node's gossip messages, in ms. */
+  const interval = node.option("gossip-interval", { default: 500, min: 1 });
+
+  /**
+   * The elements, keyed by canonical JSON so that equal values are stored only
+   * once.
+   */
+  const set = new Map<string, unknown>();
+  node.reveal("sets", { elements: set, isLasting: false });
+
+  /** Adds the given elements to this node's set. */
+  function merge(elements: readonly unknown[]): void {
+    for (const element of elements) set.set(canonicalJson(element), element);
+  }
+
+  const elements = () => [...set.values()];
+
+  node.on(state, ({ elements }) => merge(elements));
+
+  node.onInit(() => {
+    if (node.peers.length === 0) return;
+    node.every(interval, () => {
+      node.send(node.pick(node.peers), state({ elements: elements() }));
+    });
+  });
+
+  node.serve("g-set", {
+    add({ element }) {
+      merge([element]);
+      return { type: "add_ok" };
+    },
+    read: () => ({ type: "read_ok", value: elements() }),
+  });
+}
+
+if (import.meta.main) await run(gSet);

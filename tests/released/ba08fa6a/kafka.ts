@@ -1,0 +1,116 @@
+#!/usr/bin/env -S deno run --no-config --cached-only --no-prompt
+/**
+ * Replicated log: https://fly.io/dist-sys/5a/
+ *
+ * Sends and offset commits are commands to a replicated state machine. The
+ * commands are written to a shared log of write-once slots in lin-kv, and every
+ * node applies them in order. All nodes therefore agree on the offsets and can
+ * serve polls from memory. One node, the owner, normally writes for the whole
+ * cluster. If a node gets no reply from the owner, it writes to the log
+ * directly.
+ *
+ * Even under partitions, message loss, duplication, reordering, pauses and
+ * kills, an acknowledged send or commit is durable and is applied exactly once.
+ * Offsets have no gaps and identify the same message on every node. Committed
+ * offsets never decrease. A poll may omit messages that the node has not
+ * received yet.
+ */
+import {
+  either,
+  ErrorCode,
+  json,
+  natural,
+  type Node,
+  record,
+  RpcError,
+  run,
+  StateMachine,
+  string,
+  tuple,
+} from "../../../lib/maelstrom.ts";
+
+/**
+ * A command, which is either a message to append under a key or a map of
+ * offsets to commit.
+ */
+type Command = [key: string, message: unknown] | Record<string, number>;
+
+const offsetsByKey = record(natural);
+const send = tuple<[string, unknown]>(string, json);
+const command = either<Command, Command>(send, offsetsByKey);
+
+/** The maximum number of messages per key in the reply to a poll. */
+const POLL_SIZE = 512;
+
+/** Throws an `RpcError` unless every offset is a non-negative integer. */
+function validateOffsets(offsets: Record<string, number>): void {
+  if (offsetsByKey.test(offsets)) return;
+  const text = `expected ${offsetsByKey.expected}`;
+  throw new RpcError(ErrorCode.malformedRequest, text);
+}
+
+export default function kafka(node: Node): void {
+  /** The minimum time between writes to the log, in ms. */
+  const interval = node.option("commit-interval", { default: 2, max: 1000 });
+
+  const logs = new Map<string, unknown[]>();
+  const committed = new Map<string, number>();
+
+  /** Applies a command. Returns the offset of a send, or 0 for a commit. */
+  function apply(command: Command): number {
+    if (Array.isArray(command)) {
+      const [key, message] = command;
+      const log = logs.get(key) ?? [];
+      logs.set(key, log);
+      return log.push(message) - 1;
+    }
+    for (const [key, offset] of Object.entries(command)) {
+      committed.set(key, Math.max(offset, committed.get(key) ?? 0));
+    }
+    return 0;
+  }
+
+  /**
+   * The state machine, which applies the same commands in the same order on
+   * every node.
+   */
+  const machine = new StateMachine(node, "kafka", { command, apply, interval });
+  node.reveal("kafka", { logs, committed, machine });
+
+  node.serve("kafka", {
+    send: async ({ key, msg }) => {
+      const offset = await machine.submit([key, msg]);
+      return { type: "send_ok", offset };
+    },
+    poll: ({ offsets }) => {
+      validateOffsets(offsets);
+      // Omit keys without messages, because they crash Maelstrom's checker.
+      const msgs = Object.entries(offsets).flatMap(([key, from]) => {
+        const page = logs.get(key)?.slice(from, from + POLL_SIZE);
+        return page ? [[key, page.map((msg, i) => [from + i, msg])]] : [];
+      });
+      return { type: "poll_ok", msgs: Object.fromEntries(msgs) };
+    },
+    commit_offsets: async ({ offsets }) => {
+      validateOffsets(offsets);
+      // Skip offsets that do not exceed the key's committed offset, because the
+      // committed offset is already durable and never decreases.
+      const advanced = Object.entries(offsets)
+        .filter(([key, offset]) => offset > (committed.get(key) ?? -1));
+      if (advanced.length > 0) {
+        await machine.submit(Object.fromEntries(advanced));
+      }
+      return { type: "commit_offsets_ok" };
+    },
+    list_committed_offsets: ({ keys }) => {
+      const offsets = keys.filter((key) => committed.has(key))
+        .map((key) => [key, committed.get(key) ?? 0]);
+      return {
+        type: "list_committed_offsets_ok",
+        offsets: Object.fromEntries(offsets),
+      };
+    },
+  });
+}
+
+if (import.meta.main) await run(kafka);
