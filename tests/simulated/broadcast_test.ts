@@ -1,0 +1,646 @@
+import assert from "node:assert/strict";
+import fc from "@glomers/test-support/fast-check";
+import broadcast from "../../broadcast.ts";
+import { canonicalJson, type Node } from "../../lib/maelstrom.ts";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { type Answer, TestCluster } from "@glomers/cluster/testing";
+import { trials, triedOf } from "@glomers/test-support";
+
+/** Runs the workload on 25 nodes under virtual time. */
+function workload(seed: string, ...flags: string[]) {
+  const options = parseRun([
+    "-w",
+    "broadcast",
+    "--program",
+    "-",
+    "--node-count",
+    "25",
+    "--time-limit",
+    "10",
+    "--rate",
+    "100",
+    "--latency",
+    "100",
+    "--seed",
+    seed,
+    ...flags,
+  ]);
+  return simulate(options, broadcast, { keepJournal: true });
+}
+
+class Cluster extends TestCluster {
+  broadcast(id: string, message: unknown): Answer {
+    return this.request(id, { type: "broadcast", message });
+  }
+
+  /** Returns the values that each node reports in a read. */
+  async reads(): Promise<unknown[]> {
+    const answers = this.ids.map((id) => this.request(id, { type: "read" }));
+    await this.pass(1);
+    return answers.map(({ replies: [reply] }) => reply?.messages);
+  }
+
+  async assertAllRead(...messages: unknown[]) {
+    const sorted = (await this.reads()).map((cluster) =>
+      Array.isArray(cluster) ? cluster.toSorted() : cluster
+    );
+    assert.deepEqual(sorted, this.ids.map(() => messages));
+  }
+}
+
+const cluster = (nodes: number, args: readonly string[]) =>
+  new Cluster(broadcast, { nodes, args, latency: 100 });
+
+function script(
+  name: string,
+  size: number,
+  steps: (cluster: Cluster) => Promise<void>,
+  args: readonly string[] = [],
+) {
+  Deno.test(`broadcast: ${name}`, () => steps(cluster(size, args)));
+}
+
+script("a value reaches every node in two hops", 25, async (cluster) => {
+  await cluster.pass(10);
+  cluster.broadcast("n7", "a");
+  await cluster.pass(201);
+  await cluster.assertAllRead("a");
+});
+
+script("values reach every node of a deep tree", 700, async (cluster) => {
+  cluster.broadcast("n699", 1);
+  await cluster.pass(601);
+  await cluster.assertAllRead(1);
+});
+
+script(
+  "values of any JSON type, and one twice, are read once",
+  3,
+  async (cluster) => {
+    for (const value of [1, "1", null, { a: [1] }]) {
+      cluster.broadcast("n1", value);
+    }
+    cluster.broadcast("n2", 1);
+    await cluster.pass(1000);
+    for (const read of await cluster.reads()) {
+      assert(Array.isArray(read));
+      assert.deepEqual(
+        new Set(read.map((value) => JSON.stringify(value))),
+        new Set(["1", '"1"', "null", '{"a":[1]}']),
+      );
+      assert.equal(read.length, 4);
+    }
+  },
+);
+
+// ------------------------------------------------------------ unusual requests
+
+const nested = (depth: number) => "[".repeat(depth) + "]".repeat(depth);
+
+/** JSON values that commonly break parsers or data structures. */
+const oddText = fc.oneof(
+  fc.json({ maxDepth: 2 }),
+  fc.bigInt().map(String),
+  fc.constantFrom(
+    "null",
+    "-0",
+    "1.0",
+    "1e20",
+    "1e400",
+    "-1e999",
+    "9007199254740993",
+    '"\\ud800"',
+    '{"__proto__":{"a":1}}',
+    '{"toString":1,"length":-1}',
+    '{"a":1,"b":2}',
+    '{"b":2,"a":1}',
+    "[[],{}]",
+    nested(400),
+    nested(600),
+  ),
+);
+const oddInteger = fc.constantFrom("0", "1", "-1", "24", "9007199254740991");
+const oddRuns = fc.array(
+  fc.tuple(
+    fc.constantFrom("o", "p", "n1.x", "__proto__", "constructor"),
+    fc.oneof(oddInteger, oddText),
+    fc.array(oddText, { maxLength: 3 }),
+  ).map(([origin, start, values]) => `["${origin}",${start},[${values}]]`),
+  { maxLength: 3 },
+).map((runs) => `[${runs}]`);
+const oddRanges = fc.array(oddInteger, { maxLength: 5 }).map((cluster) =>
+  `[${cluster}]`
+);
+
+/** Unusual values for each field. Many differ only slightly from valid ones. */
+const oddFields = {
+  message: oddText,
+  tree: oddInteger,
+  number: oddInteger,
+  incarnation: fc.constantFrom('"o"', '"n1.x"'),
+  runs: oddRuns,
+  have: fc.dictionary(fc.constantFrom("o", "__proto__", "n1.x"), oddRanges)
+    .map((have) =>
+      `{${Object.entries(have).map(([key, cluster]) => `"${key}":${cluster}`)}}`
+    ),
+};
+const oddBody = fc.tuple(
+  fc.constantFrom(
+    "broadcast",
+    "broadcast",
+    "topology",
+    "read",
+    "init",
+    "submit",
+    "batch",
+    "probe",
+    "digest",
+    "offer",
+    "repair",
+    "transfer",
+    "transfer_data",
+  ),
+  fc.record(oddFields, {
+    requiredKeys: ["message", "tree", "number", "incarnation", "runs"],
+  }),
+  fc.option(fc.tuple(fc.constantFrom(...Object.keys(oddFields)), oddText)),
+).map(([type, fields, other]) => ({
+  type,
+  text: Object.entries({ ...fields, ...other && { [other[0]]: other[1] } })
+    .map(([name, text]) => `,"${name}":${text}`).join(""),
+}));
+
+/**
+ * Returns canonical texts, because each node keeps the first form that it saw.
+ */
+const texts = (values: unknown) => {
+  assert(Array.isArray(values));
+  return new Set(values.map(canonicalJson));
+};
+
+/** Sends the same value to two nodes with different key orders. */
+const twoForms = ['{"a":1,"b":2}', '{"b":2,"a":1}'].map((message, node) => {
+  const body = { type: "broadcast", text: `,"message":${message}` };
+  return [node, body] satisfies [number, typeof body];
+});
+
+for (const args of [[], ["--durable"], ["--max-wait", "0"]]) {
+  Deno.test(`broadcast ${args}: unusual requests do not break a node`, async () => {
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(fc.tuple(fc.nat(2), oddBody), { maxLength: 20 }),
+        async (requests) => {
+          const testCluster = cluster(3, args);
+          await testCluster.pass(10);
+          const answers: Answer[] = [];
+          for (const [node, { type, text }] of requests) {
+            const body = `{"type":"${type}"${text}}`;
+            answers.push(testCluster.request(testCluster.ids[node], body));
+            await testCluster.pass(50);
+          }
+          for (const id of testCluster.ids) {
+            testCluster.broadcast(id, `${id} is well`);
+          }
+          await testCluster.pass(9_000);
+          const reads = (await testCluster.reads()).map(texts);
+          for (const id of testCluster.ids) {
+            assert(reads[0].has(`"${id} is well"`));
+          }
+          assert.deepEqual(reads[1], reads[0]);
+          assert.deepEqual(reads[2], reads[0]);
+          for (const [i, [, { type, text }]] of requests.entries()) {
+            const [reply] = answers[i].replies;
+            if (type !== "broadcast" || reply?.type === "error") {
+              if (type === "broadcast") assert.equal(reply?.code, 12);
+              continue;
+            }
+            assert.equal(reply?.type, "broadcast_ok");
+            const { message } = JSON.parse(`{"x":0${text}}`);
+            if (typeof message === "object" && message) continue;
+            if (Number.isInteger(message)) continue; // it may be a bigint
+            assert(reads[0].has(canonicalJson(message)), text);
+          }
+        },
+      ),
+      { ...trials(60), examples: [[twoForms]] },
+    );
+  });
+}
+
+script(
+  "equal values are deduplicated regardless of their JSON form",
+  3,
+  async (cluster) => {
+    const values = ['{"a":1,"b":[2]}', '{"b":[2.0],"a":1}', "1", "1.0", "1e0"];
+    for (const text of ["-0", "0", ...values]) {
+      cluster.request("n1", `{"type":"broadcast","message":${text}}`);
+    }
+    await cluster.pass(1_000);
+    for (const read of await cluster.reads()) {
+      assert.deepEqual(texts(read), new Set(["0", '{"a":1,"b":[2]}', "1"]));
+    }
+  },
+);
+
+for (const text of ["1e400", nested(502)]) {
+  script(
+    `${text.slice(0, 5)} is refused, nothing changes`,
+    3,
+    async (cluster) => {
+      await cluster.pass(10);
+      const body = `{"type":"broadcast","message":${text}}`;
+      const { replies } = cluster.request("n1", body);
+      cluster.broadcast("n1", "next");
+      await cluster.pass(1_000);
+      assert.equal(replies[0]?.code, 12);
+      await cluster.assertAllRead("next");
+    },
+  );
+}
+
+// ------------------------------------------------------------- injected faults
+
+script("every value spreads after a partition heals", 9, async (cluster) => {
+  cluster.partition(cluster.ids.slice(0, 4), cluster.ids.slice(4));
+  cluster.broadcast("n0", "hub's side");
+  cluster.broadcast("n8", "other side");
+  await cluster.pass(15_000);
+  const reads = await cluster.reads();
+  assert.deepEqual(reads[3], ["hub's side"]);
+  assert.deepEqual(reads[5], ["other side"]);
+  cluster.heal();
+  await cluster.pass(9_000);
+  await cluster.assertAllRead("hub's side", "other side");
+});
+
+script(
+  "values accepted by an isolated root eventually spread",
+  25,
+  async (cluster) => {
+    cluster.partition(["n0"], cluster.ids.slice(1));
+    cluster.broadcast("n0", "a");
+    await cluster.pass(15_000);
+    cluster.heal();
+    await cluster.pass(9_000);
+    await cluster.assertAllRead("a");
+  },
+);
+
+script(
+  "a silent root is replaced after a second or two",
+  25,
+  async (cluster) => {
+    cluster.broadcast("n5", "a");
+    await cluster.pass(1_000);
+    cluster.pause("n0");
+    cluster.broadcast("n5", "b");
+    await cluster.pass(2_000);
+    const others = (await cluster.reads()).slice(1);
+    for (const read of others) {
+      assert(Array.isArray(read) && read.includes("b"));
+    }
+    cluster.resume("n0");
+    await cluster.pass(9_000);
+    await cluster.assertAllRead("a", "b");
+  },
+);
+
+script("all nodes return to one tree after a failover", 25, async (cluster) => {
+  cluster.pause("n0");
+  for (const id of cluster.ids) cluster.broadcast(id, id);
+  await cluster.pass(10_000);
+  cluster.resume("n0");
+  cluster.broadcast("n0", "back");
+  await cluster.pass(5_000);
+  cluster.broadcast("n0", "on");
+  await cluster.pass(1_000);
+  const before = cluster.journal.events.length;
+  for (const id of cluster.ids) cluster.broadcast(id, `${id} again`);
+  await cluster.pass(500);
+  const roots = cluster.journal.events.slice(before)
+    .filter(({ packet }) => packet.body.type === "batch")
+    .map(({ packet }) => packet.body.tree);
+  assert.equal(new Set(roots).size, 1);
+});
+
+script(
+  "a value spreads if a node sent it to one peer before dying",
+  5,
+  async (cluster) => {
+    const others = cluster.ids.filter((id) => id !== "n3");
+    cluster.partition(["n3"], others);
+    cluster.broadcast("n3", "only n3 knows");
+    await cluster.pass(150);
+    // Messages from n0 are dropped, but n0 still receives from n3.
+    cluster.network.partition(
+      new Map(
+        cluster.ids.map((id) => [id, new Set(id === "n0" ? [] : ["n0"])]),
+      ),
+    );
+    cluster.broadcast("n3", "n0 knows too");
+    await cluster.pass(150);
+    cluster.kill("n3");
+    await cluster.pass(1_000);
+    cluster.heal();
+    cluster.start("n3");
+    await cluster.pass(9_000);
+    await cluster.assertAllRead("n0 knows too");
+  },
+);
+
+script(
+  "a repair request is retried if its reply is lost",
+  9,
+  async (cluster) => {
+    const others = cluster.ids.filter((id) => id !== "n4");
+    await cluster.pass(5_000);
+    cluster.partition(["n4"], others);
+    cluster.broadcast("n1", "a");
+    await cluster.pass(250);
+    cluster.heal();
+    cluster.broadcast("n1", "b");
+    await cluster.pass(350); // n4 has noticed that "a" is missing and requested it.
+    cluster.partition(["n4"], others);
+    await cluster.pass(100);
+    cluster.heal();
+    await cluster.pass(1_500);
+    await cluster.assertAllRead("a", "b");
+  },
+);
+
+script("repairs are faster after the first loss", 9, async (cluster) => {
+  const others = cluster.ids.filter((id) => id !== "n4");
+  for (let i = 0; i < 10; i++) {
+    cluster.partition(["n4"], others);
+    cluster.broadcast("n1", i);
+    await cluster.pass(300);
+    cluster.heal();
+    // The first loss takes longer, because no node is checking for gaps yet.
+    await cluster.pass(i === 0 ? 8_000 : 2_500);
+    await cluster.assertAllRead(...Array.from({ length: i + 1 }, (_, n) => n));
+  }
+});
+
+Deno.test("broadcast: a node whose timers fire late still sends its values", async () => {
+  let areLate = false;
+  const cluster = new Cluster((node: Node) => {
+    const every = node.every.bind(node);
+    node.every = (ms, task) =>
+      every(ms, () => areLate && node.id === "n0" ? undefined : task());
+    broadcast(node);
+  }, { nodes: 5, latency: 100 });
+  await cluster.pass(3_000);
+  cluster.partition(["n0"], cluster.ids.slice(1));
+  cluster.broadcast("n0", "a");
+  areLate = true; // This happens when the clock is set back.
+  await cluster.pass(300);
+  cluster.heal();
+  await cluster.pass(9000);
+  await cluster.assertAllRead("a");
+});
+
+const patient = ["--max-wait", "3000"];
+
+script(
+  "a long --max-wait does not delay the repair of the last batch",
+  9,
+  async (cluster) => {
+    await cluster.pass(10);
+    cluster.partition(["n4"], cluster.ids.filter((id) => id !== "n4"));
+    cluster.broadcast("n1", "a");
+    await cluster.pass(1_000);
+    cluster.heal();
+    await cluster.pass(5_000);
+    await cluster.assertAllRead("a");
+  },
+  patient,
+);
+
+script(
+  "a value is not starved by peers that keep sending earlier",
+  9,
+  async (cluster) => {
+    await cluster.pass(10);
+    for (let i = 0; i < 3; i++) {
+      cluster.kill("n5");
+      cluster.start("n5");
+      await cluster.pass(10);
+      cluster.broadcast("n5", `n5 sends at once, ${i}`); // n5 has seen no batch yet.
+      await cluster.pass(500);
+      if (i === 0) cluster.broadcast("n1", "a");
+      await cluster.pass(1_500);
+    }
+    for (const read of await cluster.reads()) {
+      assert(Array.isArray(read) && read.includes("a"));
+    }
+  },
+  patient,
+);
+
+Deno.test("broadcast: one fault-free run meets the limits of both 3d and 3e", async () => {
+  const { valid, net, journal } = await workload("economy");
+  assert.equal(valid, true);
+  assert(Number(net.servers.msgsPerOp) < 2.9, `${net.servers.msgsPerOp}`);
+  const digests = journal.events.filter(({ type, packet }) =>
+    type === "send" && packet.body.type === "digest"
+  );
+  assert.equal(digests.length, 0, "nothing is lost");
+});
+
+Deno.test("broadcast: a deep tree has one active root and few duplicate values", async () => {
+  // A fan-out of 3 makes this tree as deep as one with 1,600 nodes.
+  const { journal } = await workload("deep", "--", "--fan-out", "3");
+  const sent = journal.events.filter(({ type }) => type === "send")
+    .map(({ packet }) => packet.body);
+  const roots = sent.filter(({ type }) => type === "batch")
+    .map(({ tree }) => tree);
+  assert.deepEqual([...new Set(roots)], [0]);
+  const ups = sent.filter(({ type }) => type === "submit" || type === "repair");
+  const values = sent.filter(({ type }) => type === "broadcast");
+  assert(
+    ups.length <= 1.3 * values.length,
+    `${ups.length} of ${values.length}`,
+  );
+});
+
+Deno.test("broadcast: the lowest latency is one hop", async () => {
+  const { valid, workload: check } = await workload(
+    "direct",
+    "--delivery",
+    "independent",
+    "--",
+    "--max-wait",
+    "0",
+  );
+  assert.equal(valid, true);
+  const latencies = check.stableLatencies;
+  assert(typeof latencies === "object" && latencies !== null);
+  assert(Math.max(...Object.values(latencies)) <= 101);
+});
+
+Deno.test("broadcast: a longer --max-wait sends fewer messages", async () => {
+  const messages = async (maxWait: number) => {
+    const { net } = await workload(
+      "dial",
+      "--time-limit",
+      "3",
+      "--",
+      "--max-wait",
+      `${maxWait}`,
+    );
+    return net.servers.msgCount;
+  };
+  const [none, step, hold] = [0, 115, 700].map(messages);
+  for (const below of [1, 60, 114]) {
+    assert.equal(await messages(below), await none);
+  }
+  assert(Number(await messages(230)) < Number(await step));
+  assert(Number(await none) > 3 * Number(await step));
+  assert(Number(await hold) < Number(await step) / 2);
+});
+
+const faults = {
+  "partitions": ["--nemesis", "partition", "--nemesis-interval", "3"],
+  "loss, duplication and reordering": [
+    "--p-loss",
+    "0.1",
+    "--p-duplicate",
+    "0.1",
+    "--latency-dist",
+    "exponential",
+  ],
+  "pauses": ["--nemesis", "pause", "--nemesis-interval", "3"],
+  "all of these": [
+    "--nemesis",
+    "partition,pause",
+    "--nemesis-interval",
+    "3",
+    "--p-loss",
+    "0.1",
+    "--p-duplicate",
+    "0.1",
+    "--latency-dist",
+    "exponential",
+  ],
+};
+
+Deno.test("broadcast: --durable loses no value when nodes are killed", async () => {
+  for (const seed of triedOf(["a", "b", "c"])) {
+    const { valid, explanation } = await workload(
+      seed,
+      "--node-count",
+      "5",
+      "--time-limit",
+      "20",
+      "--rate",
+      "50",
+      "--nemesis",
+      "kill,partition,pause",
+      "--nemesis-interval",
+      "3",
+      "--p-loss",
+      "0.05",
+      "--p-duplicate",
+      "0.05",
+      "--latency",
+      "50",
+      "--latency-dist",
+      "exponential",
+      "--",
+      "--durable",
+    );
+    assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+  }
+});
+
+Deno.test("broadcast: with --durable, restarted nodes catch up within 10 s", async () => {
+  for (const seed of triedOf(["a", "b", "c"])) {
+    const { valid, explanation } = await workload(
+      seed,
+      "--node-count",
+      "3",
+      "--time-limit",
+      "40",
+      "--rate",
+      "50",
+      "--nemesis",
+      "kill",
+      "--nemesis-interval",
+      "5",
+      "--p-loss",
+      "0.1",
+      "--latency",
+      "20",
+      "--",
+      "--durable",
+    );
+    assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+  }
+});
+
+Deno.test("broadcast: with --durable, a lost reply delays recovery by only a second", async () => {
+  for (const seed of triedOf(["d/1", "d/2", "d/3"])) {
+    const { valid, explanation } = await workload(
+      seed,
+      "--node-count",
+      "5",
+      "--time-limit",
+      "20",
+      "--rate",
+      "30",
+      "--nemesis",
+      "kill",
+      "--nemesis-interval",
+      "4",
+      "--p-loss",
+      "0.05",
+      "--latency",
+      "500",
+      "--latency-dist",
+      "exponential",
+      "--",
+      "--durable",
+    );
+    assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+  }
+});
+
+Deno.test("broadcast: nodes with a long --max-wait also converge within 10 s", async () => {
+  for (const seed of triedOf(["a", "b", "c", "d", "e", "f"])) {
+    const { valid, explanation } = await workload(
+      seed,
+      "--node-count",
+      "9",
+      "--time-limit",
+      "20",
+      "--rate",
+      "30",
+      "--nemesis",
+      "partition,pause,kill",
+      "--nemesis-interval",
+      "4",
+      "--p-loss",
+      "0.05",
+      "--p-duplicate",
+      "0.05",
+      "--latency",
+      "20",
+      "--latency-dist",
+      "exponential",
+      "--forgive-victims",
+      "--",
+      ...patient,
+    );
+    assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+  }
+});
+
+for (const [name, flags] of Object.entries(faults)) {
+  Deno.test(`broadcast: nothing is lost under ${name}`, async () => {
+    for (const seed of triedOf(["a", "b", "c"])) {
+      const { valid, explanation } = await workload(seed, ...flags);
+      assert.equal(valid, true, `seed ${seed}: ${explanation.join("\n")}`);
+    }
+  });
+}

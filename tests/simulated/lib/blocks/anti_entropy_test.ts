@@ -1,0 +1,86 @@
+import assert from "node:assert/strict";
+import { AntiEntropy, integer, Sequences } from "../../../../lib/maelstrom.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+
+/**
+ * Creates three replicas. n0 and n1 start with `count` values, n2 with none.
+ */
+async function replicas(count: number, latency: number) {
+  const values = Array.from({ length: count }, (_, i) => i);
+  const byId = new Map<string, AntiEntropy<number>>();
+  /** The size and kind of every delivery to n2. */
+  const received: { count: number; isBulk: boolean }[] = [];
+  const cluster = new TestCluster((node) => {
+    const known = new Sequences<number>();
+    const antiEntropy = new AntiEntropy(node, known, {
+      value: integer,
+      onValues(runs, { isBulk }) {
+        known.add(runs);
+        received.push({ count: runs.flatMap((run) => run[2]).length, isBulk });
+      },
+    });
+    node.onInit(() => {
+      byId.set(node.id, antiEntropy);
+      if (node.id !== "n2") known.add([["origin", 0, values]]);
+    });
+  }, { nodes: 3, latency });
+  await cluster.ready();
+  const at = (id: string) => byId.get(id) ?? assert.fail(id);
+  return { cluster, at, received, all: { origin: [0, count] } };
+}
+
+for (const [count, isBulk] of [[100, false], [101, true]] as const) {
+  Deno.test(`anti-entropy: pull and push each fill a gap of ${count} values`, async () => {
+    for (const direction of ["pull", "push"]) {
+      const { cluster, at, received, all } = await replicas(count, 10);
+      if (direction === "pull") at("n2").pull("n0", all);
+      else at("n0").push("n2", {});
+      await cluster.pass(1000);
+      assert.deepEqual(received, [{ count, isBulk }], direction);
+    }
+  });
+}
+
+Deno.test("anti-entropy: push considers only the given values", async () => {
+  const { cluster, at, received } = await replicas(500, 10);
+  at("n0").push("n2", { origin: [0, 2] }, { origin: [0, 5] });
+  await cluster.pass(1000);
+  assert.deepEqual(received, [{ count: 3, isBulk: false }]);
+});
+
+Deno.test("anti-entropy: a bulk transfer is sent once, however often it is requested", async () => {
+  for (const latency of [1, 500, 3000]) {
+    const { cluster, at, received, all } = await replicas(500, latency);
+    for (let i = 0; i < 100; i++) {
+      at("n2").pull("n0", all);
+      await cluster.pass(100);
+    }
+    assert.deepEqual(received, [{ count: 500, isBulk: true }], `${latency}`);
+  }
+});
+
+Deno.test("anti-entropy: a lost bulk transfer is repeated within a second", async () => {
+  const { cluster, at, received, all } = await replicas(500, 10);
+  at("n2").pull("n0", all);
+  await cluster.pass(15);
+  cluster.partition(["n0"], ["n2"]);
+  await cluster.pass(10);
+  cluster.heal();
+  assert.equal(received.length, 0);
+  for (let i = 0; i < 10; i++) {
+    await cluster.pass(100);
+    at("n2").pull("n0", all);
+  }
+  assert.deepEqual(received, [{ count: 500, isBulk: true }]);
+});
+
+Deno.test("anti-entropy: a transfer from a dead peer is retried with another peer", async () => {
+  const { cluster, at, received, all } = await replicas(500, 10);
+  cluster.kill("n0");
+  at("n2").pull("n0", all);
+  for (let i = 0; i < 40; i++) {
+    at("n2").pull("n1", all);
+    await cluster.pass(100);
+  }
+  assert.deepEqual(received, [{ count: 500, isBulk: true }]);
+});

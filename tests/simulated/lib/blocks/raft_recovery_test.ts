@@ -1,0 +1,219 @@
+/**
+ * Restarts of Raft servers after process crashes, snapshots and disk damage.
+ */
+import assert from "node:assert/strict";
+import linKv from "../../../../beyond/lin_kv.ts";
+import {
+  type Body,
+  type Disk,
+  integer,
+  type Node,
+  Raft,
+} from "../../../../lib/maelstrom.ts";
+import { TestCluster, type TestClusterOptions } from "@glomers/cluster/testing";
+
+type Server = Pick<Raft<unknown, unknown>, "isLeader" | "log">;
+
+/** The deepest nesting that a client's value may have. */
+const MAX_DEPTH = 500;
+/** The distance from the end of a log to a byte inside its last record. */
+const INSIDE_LAST_RECORD = 5;
+
+/** A cluster of `lin_kv.ts` whose logs can be damaged at a restart. */
+class Servers {
+  readonly cluster: TestCluster;
+  readonly #rafts = new Map<string, Server>();
+  readonly #damaged = new Set<string>();
+
+  constructor(options: TestClusterOptions, args: readonly string[] = []) {
+    const program = (node: Node) => {
+      const disk = node.disk();
+      assert.ok(disk);
+      node.disk = () => this.#withDamage(disk, node);
+      linKv(node, (raft) => {
+        node.onInit(() => void this.#rafts.set(node.id, raft));
+      });
+    };
+    this.cluster = new TestCluster(program, {
+      nodes: 3,
+      latency: 1,
+      args: ["--data-dir", "data", ...args],
+      ...options,
+    });
+  }
+
+  #withDamage(disk: Disk, node: Node): Disk {
+    const read = async (file: string) => {
+      const bytes = await disk.read(file);
+      if (bytes && file === "log" && this.#damaged.has(node.id)) {
+        bytes[bytes.length - INSIDE_LAST_RECORD] ^= 1;
+      }
+      return bytes;
+    };
+    return { ...disk, read };
+  }
+
+  raft(id: string): Server {
+    const raft = this.#rafts.get(id);
+    assert.ok(raft);
+    return raft;
+  }
+
+  /** Waits for a leader and returns all node IDs, with the leader first. */
+  async elect(): Promise<string[]> {
+    const { cluster } = this;
+    const deadline = cluster.now() + 60_000;
+    while (cluster.now() < deadline) {
+      await cluster.pass(100);
+      const leader = cluster.ids.find((id) => this.#rafts.get(id)?.isLeader);
+      if (leader) return [leader, ...cluster.ids.filter((id) => id !== leader)];
+    }
+    assert.fail("no leader was elected");
+  }
+
+  kill(...ids: readonly string[]): void {
+    this.cluster.kill(...ids);
+    for (const id of ids) this.#rafts.delete(id);
+  }
+
+  /** Starts a node with a flipped bit in the last record of its log. */
+  async startDamaged(id: string): Promise<void> {
+    this.#damaged.add(id);
+    await this.cluster.start(id).first();
+    this.#damaged.delete(id);
+  }
+
+  ask(id: string, body: Body): Promise<Body | undefined> {
+    return this.cluster.request(id, JSON.stringify(body)).first();
+  }
+
+  async write(id: string, value: unknown, key: unknown = "x"): Promise<void> {
+    const reply = await this.ask(id, { type: "write", key, value });
+    assert.equal(reply?.type, "write_ok");
+  }
+
+  async read(id: string, key: unknown = "x"): Promise<unknown> {
+    return (await this.ask(id, { type: "read", key }))?.value;
+  }
+}
+
+Deno.test("raft recovery: an entry read back after a process crash is synced before it is acknowledged", async () => {
+  for (let seed = 0; seed < 3; seed++) {
+    const disk = { diskLatency: 10 };
+    const servers = new Servers({ seed: `cache/${seed}`, disk });
+    const { cluster } = servers;
+    const [leader, follower, absent] = await servers.elect();
+    await servers.write(leader, "old");
+    await cluster.pass(1000);
+    servers.kill(absent);
+    const [lastIndex] = servers.raft(follower).log.last;
+    const write = { type: "write", key: "x", value: "new" };
+    const answer = cluster.request(leader, JSON.stringify(write));
+    while (servers.raft(follower).log.last[0] === lastIndex) {
+      await cluster.pass(0.5);
+    }
+    cluster.crash(follower);
+    cluster.start(follower);
+    assert.equal((await answer.first())?.type, "write_ok");
+
+    servers.kill(leader, follower);
+    cluster.start(follower);
+    cluster.start(absent);
+    await servers.elect();
+    assert.equal(await servers.read(follower), "new");
+  }
+});
+
+for (
+  const [name, wrap] of [
+    ["arrays", (inner: unknown) => [inner]],
+    ["objects", (inner: unknown) => ({ inner })],
+  ] as const
+) {
+  Deno.test(`raft recovery: keys and values of 500 nested ${name} survive forwarding, installs and restarts`, async () => {
+    let deep: unknown = 1;
+    for (let level = 0; level < MAX_DEPTH; level++) deep = wrap(deep);
+    const servers = new Servers({}, ["--snapshot-every", "5"]);
+    const { cluster } = servers;
+    const [leader, follower, lagging] = await servers.elect();
+    const assertStored = async (id: string) =>
+      assert.equal(
+        JSON.stringify(await servers.read(id, deep)),
+        JSON.stringify(deep),
+      );
+    servers.kill(lagging);
+    await servers.write(follower, deep, deep);
+    for (let i = 0; i < 20; i++) await servers.write(leader, i);
+    // The session's result of a failed cas quotes the value.
+    const cas = { type: "cas", key: deep, from: deep, to: deep };
+    assert.equal((await servers.ask(follower, cas))?.type, "cas_ok");
+    assert.equal((await servers.ask(follower, { ...cas, from: 0 }))?.code, 22);
+    for (let i = 0; i < 5; i++) await servers.write(leader, i);
+    await assertStored(follower);
+
+    cluster.start(lagging);
+    await cluster.pass(2000);
+    assert.deepEqual(
+      servers.raft(lagging).log.last,
+      servers.raft(leader).log.last,
+    );
+
+    servers.kill(...cluster.ids);
+    for (const id of cluster.ids) cluster.start(id);
+    await servers.elect();
+    for (const id of cluster.ids) await assertStored(id);
+  });
+}
+
+Deno.test("raft recovery: a snapshot whose state is undefined is restored", async () => {
+  const restored: unknown[] = [];
+  const cluster = new TestCluster((node) => {
+    new Raft(node, {
+      command: integer,
+      apply: () => {},
+      snapshot: () => undefined,
+      restore: (state) => void restored.push(state),
+    }, { disk: node.disk(), snapshotEvery: 1 });
+  }, { args: ["--data-dir", "data"] });
+  await cluster.pass(3000);
+  cluster.kill("n0");
+  await cluster.start("n0").first();
+  assert.deepEqual(restored, [undefined]);
+});
+
+Deno.test("raft recovery: a server whose log ends before its snapshot catches up", async () => {
+  const snapshotEvery = 10;
+  const servers = new Servers({}, ["--snapshot-every", `${snapshotEvery}`]);
+  const { cluster } = servers;
+  const [damaged] = await servers.elect();
+  const { log } = servers.raft(damaged);
+  while (log.last[0] < snapshotEvery) await servers.write(damaged, "old");
+  await cluster.pass(1000);
+  assert.ok(log.after[0] < snapshotEvery, "the leader kept no entries");
+  servers.kill(damaged);
+  await servers.startDamaged(damaged);
+  const [leader, ...followers] = await servers.elect();
+  await cluster.pass(1000);
+  servers.kill(...followers.filter((id) => id !== damaged));
+  await servers.write(leader, "new");
+  assert.equal(await servers.read(damaged), "new");
+});
+
+Deno.test("raft recovery: a damaged server's refusals do not delay the next election", async () => {
+  for (let seed = 0; seed < 5; seed++) {
+    const servers = new Servers({ seed: `backoff/${seed}` });
+    const { cluster } = servers;
+    const [leader, damaged, absent] = await servers.elect();
+    servers.kill(absent);
+    await servers.write(leader, 1);
+    servers.kill(damaged);
+    await cluster.pass(3000);
+    await servers.startDamaged(damaged);
+    await cluster.pass(40_000);
+    cluster.start(absent);
+    const start = cluster.now();
+    await servers.elect();
+    const wait = cluster.now() - start;
+    assert.ok(wait < 3000, `seed ${seed}: ${wait} ms`);
+  }
+});

@@ -1,0 +1,152 @@
+import assert from "node:assert/strict";
+import {
+  json,
+  message,
+  type Node,
+  SlotLog,
+  string,
+} from "../../../../lib/maelstrom.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+import { assertMentions } from "@glomers/test-support";
+
+const LATENCY = 10;
+const askMessage = message("ask", {}, { value: json });
+
+/**
+ * Creates a cluster. `ask` runs a function on a node, and `put` writes a slot
+ * directly to lin-kv.
+ */
+function createCluster(nodes = 1) {
+  let next: (log: SlotLog<string, null>, node: Node) => unknown;
+  const program = (node: Node) => {
+    const log = new SlotLog(node.linKv, "log", string, null);
+    node.on(askMessage, async () => {
+      const value = await Promise.resolve(next(log, node)).catch(String);
+      return { type: "ask_ok", value: value ?? "nothing" };
+    });
+  };
+  const cluster = new TestCluster(program, { nodes, latency: LATENCY });
+  const ask = async (
+    node: string,
+    action: (log: SlotLog<string, null>, node: Node) => unknown,
+  ) => {
+    next = action;
+    return (await cluster.request(node, { type: "ask" }).first())?.value;
+  };
+  const put = (index: number, value: unknown) =>
+    cluster.request("lin-kv", { type: "write", key: `log/${index}`, value });
+  return { cluster, ask, put };
+}
+
+Deno.test("slots: the first claim wins a slot, and every node sees the winner", async () => {
+  const { cluster, ask } = createCluster(3);
+  await cluster.ready();
+  const claims = await Promise.all(
+    cluster.ids.map((id) => ask(id, (log, node) => log.claim(0, node.id))),
+  );
+  assert.equal(new Set(claims).size, 1, `${claims}`);
+  assert.equal(await ask("n2", (log) => log.read(0)), claims[0]);
+  assert.equal(await ask("n2", (log) => log.read(1)), "nothing");
+});
+
+Deno.test("slots: a node recognizes its own claim after the reply is lost", async () => {
+  const { cluster, ask } = createCluster();
+  let left = 1;
+  cluster.isLost = (src) => src === "lin-kv" && left-- > 0;
+  await cluster.ready();
+  assert.equal(await ask("n0", (log) => log.claim(0, "mine")), "mine");
+});
+
+for (const count of [0, 1, 2, 3, 4, 5, 100, 127, 128, 129, 1000]) {
+  for (const expected of [128, undefined]) {
+    Deno.test(`slots: reading ${count} slots takes three round trips per ${expected ?? "million"} slots`, async () => {
+      const { cluster, ask, put } = createCluster();
+      await cluster.ready();
+      for (let i = 0; i < count; i++) await put(i, `${i}`);
+      await put(count + 1, "behind a gap");
+      const before = cluster.now();
+      const slots = await ask("n0", (log) => log.readFrom(0, expected));
+      const values = Array.from({ length: count }, (_, i) => `${i}`);
+      assert.deepEqual(slots, values);
+      const rounds = 1 + Math.floor(count / (expected ?? Infinity));
+      const took = cluster.now() - before;
+      assert.ok(took <= rounds * 3 * 2 * LATENCY, `${took} ms`);
+      const last = await ask("n0", (log) => log.readFrom(count - 1));
+      if (count > 0) assert.deepEqual(last, [`${count - 1}`]);
+    });
+  }
+}
+
+Deno.test("slots: reading takes at most two requests per slot plus a small constant", async () => {
+  const { cluster, ask, put } = createCluster();
+  await cluster.ready();
+  for (let i = 0; i < 100; i++) await put(i, `${i}`);
+  const before = cluster.journal.stats(0).servers.sendCount;
+  await ask("n0", (log) => log.readFrom(0));
+  const requests = (cluster.journal.stats(0).servers.sendCount - before) / 2;
+  assert.ok(requests <= 2 * 100 + 21, `${requests}`);
+});
+
+Deno.test("slots: a read that is concurrent with writes has no gaps", async () => {
+  const { cluster, ask, put } = createCluster();
+  await cluster.ready();
+  const reads: Promise<unknown>[] = [];
+  for (let i = 0; i < 200; i++) {
+    await put(i, `${i}`);
+    await cluster.pass(1);
+    if (i % 10 === 0) reads.push(ask("n0", (log) => log.readFrom(0, 16)));
+  }
+  for (const slots of await Promise.all(reads) as string[][]) {
+    assert.deepEqual(slots, slots.map((_, i) => `${i}`));
+  }
+});
+
+Deno.test("slots: all slots are read despite message loss", async () => {
+  const { cluster, ask, put } = createCluster();
+  await cluster.ready();
+  for (let i = 0; i < 300; i++) await put(i, `${i}`);
+  cluster.pLoss = 0.2;
+  const slots = await ask("n0", (log) => log.readFrom(0));
+  assert.equal((slots as string[]).length, 300);
+});
+
+Deno.test("slots: a value of the wrong shape yields the fallback, or an error if there is no fallback", async () => {
+  const { cluster, ask, put } = createCluster();
+  await cluster.ready();
+  await put(0, "mine");
+  await put(1, { not: "mine" });
+  assert.deepEqual(await ask("n0", (log) => log.readFrom(0)), ["mine", null]);
+  const claim = await ask(
+    "n0",
+    (log) => log.claim(1, "mine").then((taken) => taken === null),
+  );
+  assert.equal(claim, true);
+  const strict = await ask(
+    "n0",
+    (_, { linKv }) => new SlotLog(linKv, "log", string).read(1),
+  );
+  assertMentions(`${strict}`, "log/1", "lin-kv", '{"not":"mine"}');
+});
+
+Deno.test("slots: a claim never overwrites a value, even the one that an earlier claim expected", async () => {
+  const { cluster, ask, put } = createCluster();
+  const expected: unknown[] = [];
+  cluster.isLost = (_src, _dest, body) => {
+    if (body.type === "cas") expected.push(body.from);
+    return false;
+  };
+  await cluster.ready();
+  await ask("n0", (log) => log.claim(0, "first"));
+  assert.equal(expected.length, 1);
+  const foreign = [...expected, null, false, 0, "", [], {}];
+  for (const [i, value] of foreign.entries()) {
+    const slot = i + 1;
+    await put(slot, value).first();
+    assert.notEqual(await ask("n0", (log) => log.claim(slot, "mine")), "mine");
+    const read = { type: "read", key: `log/${slot}` };
+    assert.deepEqual(
+      (await cluster.request("lin-kv", read).first())?.value,
+      value,
+    );
+  }
+});

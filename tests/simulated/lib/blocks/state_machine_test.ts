@@ -1,0 +1,93 @@
+import assert from "node:assert/strict";
+import {
+  json,
+  message,
+  type Node,
+  StateMachine,
+  string,
+} from "../../../../lib/maelstrom.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+
+const say = message("say", { word: string }, { place: json });
+const hear = message("hear", {}, { words: json });
+
+/**
+ * Orders words with a state machine and replies to `say` with the word's index.
+ */
+function program(node: Node): void {
+  const words: string[] = [];
+  const machine = new StateMachine(node, "words", {
+    command: string,
+    apply: (word) => words.push(word) - 1,
+  });
+  node.on(say, async ({ word }) => {
+    return { type: "say_ok", place: await machine.submit(word) };
+  });
+  node.on(hear, () => ({ type: "hear_ok", words }));
+}
+
+Deno.test("state machine: every node applies each command once, despite kills and partitions", async () => {
+  const cluster = new TestCluster(program, {
+    nodes: 3,
+    latency: 10,
+    latencyDist: "exponential",
+    pLoss: 0.05,
+    pDuplicate: 0.05,
+    seed: "words",
+  });
+  await cluster.ready();
+  const requests: [string, ReturnType<typeof cluster.request>][] = [];
+  for (let i = 0; i < 300; i++) {
+    const id = cluster.random.pick(cluster.ids);
+    requests.push([`${i}`, cluster.request(id, say({ word: `${i}` }).body)]);
+    if (i === 50) cluster.partition(["n0"], ["n1", "n2"]);
+    if (i === 150) cluster.heal();
+    if (i === 200) cluster.kill("n0"); // the owner
+    if (i === 250) cluster.start("n0");
+    await cluster.pass(20);
+  }
+  await cluster.pass(10_000);
+  const states = await Promise.all(
+    cluster.ids.map(async (id) => (await cluster.call(id, hear())).words),
+  );
+  const [words] = states;
+  assert(Array.isArray(words));
+  for (const other of states) assert.deepEqual(other, words);
+  assert.equal(new Set(words).size, words.length);
+  const answered = requests.filter(([, { replies }]) =>
+    replies[0]?.type === "say_ok"
+  );
+  assert(answered.length > 200, `${answered.length}`);
+  for (const [word, { replies }] of answered) {
+    assert.equal(words[Number(replies[0].place)], word);
+  }
+});
+
+Deno.test("state machine: commands submitted at startup are applied in every incarnation", async () => {
+  const places: number[][] = [];
+  const cluster = new TestCluster((node) => {
+    const words: string[] = [];
+    const machine = new StateMachine(node, "words", {
+      command: string,
+      apply: (word) => words.push(word) - 1,
+    });
+    node.onInit(async () => {
+      places.push(
+        await Promise.all(["a", "b", "c"].map((word) => machine.submit(word))),
+      );
+    });
+    node.on(hear, () => ({ type: "hear_ok", words }));
+    node.on(say, async ({ word }) => {
+      return { type: "say_ok", place: await machine.submit(word) };
+    });
+  }, { latency: 10 });
+  for (const incarnation of [0, 1, 2]) {
+    await cluster.start("n0").first();
+    assert.equal(
+      (await cluster.call("n0", say({ word: "d" }))).place,
+      4 * incarnation + 3,
+    );
+    cluster.kill("n0");
+  }
+  assert.deepEqual(places, [[0, 1, 2], [4, 5, 6], [8, 9, 10]]);
+});

@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { integer, message, StateMachine } from "../../../../lib/maelstrom.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+
+const submit = message("submit", {}, {});
+
+/** Starts five nodes and partitions n3 and n4 from the owner. */
+async function partitionedCluster() {
+  const cluster = new TestCluster((node) => {
+    const machine = new StateMachine(node, "log", {
+      command: integer,
+      apply: (command) => command,
+    });
+    node.on(submit, async () => {
+      await machine.submit(1);
+      return { type: "submit_ok" };
+    });
+  }, { nodes: 5, latency: 1 });
+
+  /**
+   * Submits a command to each node in turn and records the requests to lin-kv.
+   */
+  async function round(...ids: string[]) {
+    const writers = new Set<string>();
+    const readers = new Set<string>();
+    const isLost = cluster.isLost;
+    cluster.isLost = (src, dest, body) => {
+      if (body.type === "cas") writers.add(src);
+      if (body.type === "read") readers.add(src);
+      return isLost?.(src, dest, body) ?? false;
+    };
+    let slowest = 0;
+    for (const id of ids) {
+      const start = cluster.now();
+      await cluster.call(id, submit());
+      slowest = Math.max(slowest, cluster.now() - start);
+      await cluster.pass(60); // until the writer has reported the slot to its peers
+    }
+    cluster.isLost = isLost;
+    return { writers: [...writers], readers: [...readers], slowest };
+  }
+
+  await cluster.ready();
+  cluster.partition(["n0", "n1", "n2"], ["n3", "n4"]);
+  await Promise.all(["n3", "n4"].map((id) => cluster.call(id, submit())));
+  await round("n3", "n4");
+  return { cluster, round };
+}
+
+Deno.test("writer choice: each side of a partition has one writer, and only the writers read lin-kv", async () => {
+  const { round } = await partitionedCluster();
+  const { writers, readers } = await round("n1", "n4", "n2", "n3", "n1", "n4");
+  assert.deepEqual(writers, ["n0", "n3"]);
+  assert.deepEqual(readers, ["n0", "n3"]);
+});
+
+Deno.test("writer choice: nodes return to the owner as soon as it reports a slot", async () => {
+  const { cluster, round } = await partitionedCluster();
+  cluster.heal();
+  const { writers } = await round("n0", "n3", "n4");
+  assert.deepEqual(writers, ["n0"]);
+});
+
+Deno.test("writer choice: a dead deputy delays a command by much less than a dead owner", async () => {
+  const { cluster, round } = await partitionedCluster();
+  cluster.kill("n3");
+  const { writers, slowest } = await round("n4");
+  assert.deepEqual(writers, ["n4"]);
+  assert.ok(slowest < 250, `${slowest} ms`);
+});
+
+Deno.test("writer choice: a deputy that sends but does not receive is not chosen again at once", async () => {
+  const { cluster, round } = await partitionedCluster();
+  cluster.isLost = (src, dest) => src === "n4" && dest === "n3";
+  await round("n4");
+  const { slowest } = await round("n3", "n4", "n3", "n4");
+  assert.ok(slowest < 50, `${slowest} ms`);
+});

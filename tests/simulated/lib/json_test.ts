@@ -1,0 +1,131 @@
+/** Checks that a JSON number either keeps its decimal value or is rejected. */
+import fc from "@glomers/test-support/fast-check";
+import assert from "node:assert/strict";
+import echo from "../../../echo.ts";
+import { mayBeInexact, parse, stringify } from "../../../lib/json.ts";
+import { ErrorCode, json, parseMessage } from "../../../lib/maelstrom.ts";
+import { TestCluster } from "@glomers/cluster/testing";
+
+const accepted = [
+  "0.1",
+  "1.0",
+  "1e3",
+  "1E+3",
+  "1.50",
+  "-0.0",
+  "0e-400",
+  "5e-324",
+  "0.30000000000000004",
+  "9007199254740992.0",
+  "9007199254740993",
+  "1.7976931348623157e308",
+  "1.000000000000000000000000",
+  "1e-0001",
+];
+const refused = [
+  "1e-400",
+  "-1E-400",
+  "3e-324",
+  "1.23456789e-320",
+  "1e400",
+  "9007199254740993.0",
+  "9007199254740993e0",
+  "90071992.54740993e8",
+  "0.12345678901234567890123",
+  "0.10000000000000001",
+  "1.0000000000000000001",
+  `0.${"0".repeat(400)}1`,
+];
+
+/** Returns the value that a node receives, at some offset within the line. */
+function receive(number: string, padding = 0): unknown {
+  const body = `{"type":"echo","echo":${" ".repeat(padding)}${number}}`;
+  return parseMessage(`{"src":"c1","dest":"n0","body":${body}}`).body.echo;
+}
+
+/**
+ * Compares two JSON numbers by integer arithmetic, as an independent oracle.
+ */
+function isEqual(a: string, b: string): boolean {
+  const SCALE = 1000;
+  const scaled = (number: string): bigint => {
+    const [mantissa, exponent = "0"] = number.toLowerCase().split("e");
+    const decimals = mantissa.split(".")[1]?.length ?? 0;
+    const power = BigInt(SCALE + Number(exponent) - decimals);
+    return BigInt(mantissa.replace(".", "")) * 10n ** power;
+  };
+  return scaled(a) === scaled(b);
+}
+
+const digits = fc.stringMatching(/^[0-9]{1,12}0{0,8}$/);
+const exponent = fc.tuple(
+  fc.constantFrom("e", "E", "e+", "e-", "E-", "e-0"),
+  fc.oneof(fc.nat(30), fc.integer({ min: 290, max: 340 })),
+).map((parts) => parts.join(""));
+const decimal = fc.tuple(
+  fc.constantFrom("", "-"),
+  digits.map((whole) => `${BigInt(whole)}`),
+  fc.oneof(fc.constant(""), digits.map((fraction) => `.${fraction}`)),
+  fc.oneof(fc.constant(""), exponent),
+).map((parts) => parts.join(""));
+const double = fc.double({ noNaN: true, noDefaultInfinity: true });
+const spelling = fc.oneof(
+  decimal,
+  double.map((value) => `${value}`),
+  fc.tuple(double, fc.integer({ min: 14, max: 18 }))
+    .map(([value, precision]) => value.toPrecision(precision)),
+);
+
+Deno.test("json: a number is refused exactly if its decimal value would change", () => {
+  fc.assert(
+    fc.property(spelling, fc.nat(16), (number, padding) => {
+      const isPreserved = /^-?\d+$/.test(number) ||
+        (Number.isFinite(Number(number)) &&
+          isEqual(number, `${Number(number)}`));
+      const value = receive(number, padding);
+      assert.equal(json.test(value), isPreserved);
+      if (isPreserved) assert.ok(isEqual(stringify(value), number));
+    }),
+    { numRuns: 5000, seed: 1 },
+  );
+});
+
+Deno.test("json: a simulated node refuses inexact numbers with error 12", async () => {
+  for (const isObserved of [false, true]) {
+    const cluster = new TestCluster(echo, {
+      nodes: 1,
+      // An observer makes the packet cache a body with rounded numbers.
+      sink: ({ packet }) => void (isObserved && packet.body),
+    });
+    await cluster.ready();
+    const send = (number: string) =>
+      cluster.request("n0", `{"type":"echo","echo":{"a":[${number}]}}`).first();
+    for (const number of accepted) {
+      const reply = await send(number);
+      assert.equal(stringify(reply?.echo), stringify({ a: [parse(number)] }));
+    }
+    for (const number of refused) {
+      const reply = await send(number);
+      assert.equal(reply?.code, ErrorCode.malformedRequest, number);
+    }
+  }
+});
+
+Deno.test("json: strings that resemble inexact numbers are unchanged", () => {
+  for (const number of refused) {
+    assert.equal(receive(`"[${number}]"`), `[${number}]`);
+  }
+});
+
+Deno.test("json: the parser for other programs' output rounds numbers", () => {
+  for (const number of refused) assert.equal(parse(number), Number(number));
+});
+
+Deno.test("json: a long number is detected at every position in a text", () => {
+  for (let padding = 0; padding < 40; padding++) {
+    const prefix = "1,".repeat(padding >> 1) + " ".repeat(padding % 2);
+    assert.ok(mayBeInexact(`${prefix}${"9".repeat(16)}`));
+    assert.ok(mayBeInexact(`[${prefix}0.${"9".repeat(14)}]`));
+    assert.ok(!mayBeInexact(`[${prefix}${"9".repeat(15)},${"9".repeat(15)}]`));
+  }
+});
