@@ -12,6 +12,7 @@ import {
 } from "./command_line.ts";
 import { type Disk, DiskError } from "./disk.ts";
 import { ErrorCode, RpcError } from "./errors.ts";
+import { HeldRequests, MAX_HELD_TIME } from "./held_requests.ts";
 import { stringify } from "./json.ts";
 import { KV } from "./kv.ts";
 import {
@@ -25,6 +26,7 @@ import {
   type RequestType,
 } from "./messages.ts";
 import { outgoing, outgoingRequest, resolveMessageType } from "./legacy.ts";
+import { PendingCalls } from "./pending_calls.ts";
 import { plainCopy } from "./plain_copy.ts";
 import { Retry } from "./retry.ts";
 import { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
@@ -51,18 +53,6 @@ interface Handler {
 /** The body of an outgoing message, as JSON text or as a private copy. */
 type Payload = string | Body;
 
-interface PendingRpc {
-  readonly resolve: (body: Body) => void;
-  readonly reject: (error: unknown) => void;
-  readonly timer: Timer;
-  readonly signal: AbortSignal | undefined;
-  readonly abort: () => void;
-}
-
-/** The shortest and the longest default timeout of a request, in ms. */
-const MIN_TIMEOUT = 1000;
-const MAX_TIMEOUT = 4000;
-const MAX_TIMED_OUT = 1000;
 /**
  * The maximum number of distinct message types for which a node logs an
  * "ignored a message" warning.
@@ -70,10 +60,6 @@ const MAX_TIMED_OUT = 1000;
 const MAX_WARNINGS = 100;
 /** The deadline for a reply to a client, in ms. Clients time out after 5 s. */
 const MAX_ANSWER_TIME = 4500;
-/** How long a request may wait for the node to be ready, in ms. */
-const MAX_HELD_TIME = 4000;
-/** The maximum number of requests that may wait for the node to be ready. */
-const MAX_HELD = 10_000;
 
 const timestampRequest = message("ts", {}, { ts: integer });
 const initRequest = object({ node_id: string, node_ids: array(string) });
@@ -183,20 +169,9 @@ export class Node implements RpcClient {
   readonly #runtime: Runtime;
   readonly #commandLine: CommandLine;
   readonly #handlers = new Map<string, Handler>();
-  readonly #pending = new Map<number, PendingRpc>();
-  /** The default timeout for each destination, in ms. */
-  readonly #timeouts = new Map<string, number>();
-  /**
-   * The most recent requests that timed out. A late reply to such a request
-   * increases the timeout for subsequent requests to that destination.
-   */
-  readonly #timedOut = new Map<number, { dest: string; start: number }>();
+  readonly #calls: PendingCalls;
+  readonly #held = new HeldRequests(() => this.now());
   readonly #initHooks: (() => Awaitable<void>)[] = [];
-  /** The number of promises that must resolve before clients are served. */
-  #holds = 0;
-  /** The client requests that are on hold, with their arrival times in ms. */
-  #held: { message: Message; since: number }[] = [];
-  #lastMsgId: number;
   /**
    * The message types for which an "ignored a message" warning has been logged.
    */
@@ -208,9 +183,7 @@ export class Node implements RpcClient {
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
     this.#commandLine = new CommandLine(runtime.args);
-    // Start at a random message ID, so that a late reply to a request from
-    // before a restart is not mistaken for the reply to a new request.
-    this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);
+    this.#calls = new PendingCalls(runtime);
   }
 
   /**
@@ -598,28 +571,11 @@ export class Node implements RpcClient {
    * ```
    */
   holdRequests(until: Promise<unknown>): void {
-    this.#holds++;
-    this.#track(until.then(() => {
-      if (--this.#holds > 0) return;
-      for (const { message, since } of this.#held.splice(0)) {
-        const age = this.now() - since;
-        if (age < MAX_HELD_TIME) this.#dispatch(message, age);
-      }
-    }, (error) => this.#report("holdRequests", error)));
-  }
-
-  #isHeld(message: Message): boolean {
-    return this.#holds > 0 && this.#isFromClient(message);
-  }
-
-  #hold(message: Message, age: number): void {
-    if (this.#held.length < MAX_HELD) {
-      this.#held.push({ message, since: this.now() - age });
-    } else {
-      const text = "not ready yet, and too many requests wait already";
-      const { temporarilyUnavailable } = ErrorCode;
-      this.#fail(message, new RpcError(temporarilyUnavailable, text));
-    }
+    this.#held.hold();
+    this.#track(until.then(
+      () => this.#held.release((message, age) => this.#dispatch(message, age)),
+      (error) => this.#report("holdRequests", error),
+    ));
   }
 
   /**
@@ -637,7 +593,7 @@ export class Node implements RpcClient {
   receive(message: Message): void {
     const { body } = message;
     const { in_reply_to } = body;
-    if (in_reply_to !== undefined) return this.#settle(in_reply_to, body);
+    if (in_reply_to !== undefined) return this.#calls.settle(in_reply_to, body);
     const age = this.#runtime.inputAge?.() ?? 0;
     if (age > MAX_ANSWER_TIME && this.#isFromClient(message)) {
       return this.log(
@@ -658,9 +614,11 @@ export class Node implements RpcClient {
    * if the node is not ready.
    */
   #dispatch(message: Message, age: number): void {
-    if (this.#isHeld(message)) return this.#hold(message, age);
     let result: Awaitable<Body | void>;
     try {
+      if (this.#held.isHolding && this.#isFromClient(message)) {
+        return this.#held.add(message, age);
+      }
       result = this.#handle(message);
     } catch (error) {
       return this.#fail(message, error);
@@ -692,12 +650,6 @@ export class Node implements RpcClient {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
         `not initialized yet: send init before ${type}`,
-      );
-    }
-    if (this.#isHeld(message)) {
-      throw new RpcError(
-        ErrorCode.temporarilyUnavailable,
-        `not ready yet, and ${MAX_HELD} requests are already waiting`,
       );
     }
     const handler = this.#handlers.get(type);
@@ -917,85 +869,18 @@ export class Node implements RpcClient {
   rpc(dest: string, body: Body, options?: RpcOptions): Promise<Body>;
   rpc(
     dest: string,
-    request: OutgoingRequest<Body> | Body,
+    message: OutgoingRequest<Body> | Body,
     options: RpcOptions = {},
   ): Promise<Body> {
-    const { body, answer } = outgoingRequest(request);
-    const { signal } = options;
-    const timeout = options.timeout ?? this.#timeouts.get(dest) ?? MIN_TIMEOUT;
-    const start = this.now();
+    const request = outgoingRequest(message);
     return new Promise((resolve, reject) => {
-      checkDestination(dest, body);
-      signal?.throwIfAborted();
-      const id = ++this.#lastMsgId;
-      const payload = this.#capture({ ...body, msg_id: id });
-      const timer = this.#runtime.setTimer(() => {
-        const problem = `no reply from ${dest} to ${body.type}`;
-        const error = `${problem} within ${timeout} ms`;
-        this.#timedOut.set(id, { dest, start });
-        const [oldest] = this.#timedOut.keys();
-        if (this.#timedOut.size > MAX_TIMED_OUT) this.#timedOut.delete(oldest);
-        this.#end(id)?.reject(new RpcError(ErrorCode.timeout, error));
-      }, timeout);
-      const abort = () => this.#end(id)?.reject(signal?.reason);
-      signal?.addEventListener("abort", abort);
-      const answered = (reply: Body) => {
-        this.#updateTimeout(dest, start);
-        if (answer.test(reply)) return resolve(reply);
-        const problem = `malformed reply from ${dest} to ${body.type}`;
-        const error = `${problem}: expected ${answer.expected}`;
-        reject(new RpcError(ErrorCode.crash, error));
-      };
-      this.#pending.set(id, {
-        resolve: answered,
-        reject,
-        timer,
-        signal,
-        abort,
-      });
+      checkDestination(dest, request.body);
+      options.signal?.throwIfAborted();
+      const id = this.#calls.nextId();
+      const payload = this.#capture({ ...request.body, msg_id: id });
+      this.#calls.add(id, { dest, request, resolve, reject }, options);
       this.#transmit(this.id, dest, payload);
     });
-  }
-
-  /**
-   * Removes and returns a pending request. Returns undefined if the request has
-   * already completed.
-   */
-  #end(id: number): PendingRpc | undefined {
-    const pending = this.#pending.get(id);
-    if (pending === undefined) return undefined;
-    this.#pending.delete(id);
-    pending.timer.cancel();
-    pending.signal?.removeEventListener("abort", pending.abort);
-    this.#runtime.onAsync?.();
-    return pending;
-  }
-
-  /**
-   * Sets the destination's timeout to three times this reply's latency, clamped
-   * between `MIN_TIMEOUT` and `MAX_TIMEOUT`.
-   */
-  #updateTimeout(dest: string, start: number): void {
-    const usual = Math.max(MIN_TIMEOUT, 3 * (this.now() - start));
-    this.#timeouts.set(dest, Math.min(usual, MAX_TIMEOUT));
-  }
-
-  #settle(id: number, reply: Body): void {
-    const pending = this.#end(id);
-    if (pending === undefined) { // The reply is late, duplicated or unsolicited.
-      const late = this.#timedOut.get(id);
-      if (late !== undefined) this.#updateTimeout(late.dest, late.start);
-      this.#timedOut.delete(id);
-      return;
-    }
-    if (reply.type !== "error") return pending.resolve(reply);
-    const { code, text } = reply;
-    pending.reject(
-      new RpcError(
-        typeof code === "number" ? code : ErrorCode.crash,
-        typeof text === "string" ? text : "",
-      ),
-    );
   }
 
   /**

@@ -1,0 +1,126 @@
+/**
+ * The requests that a node has sent and whose replies it is waiting for.
+ *
+ * @module
+ */
+import { ErrorCode, RpcError } from "./errors.ts";
+import { type Body, type OutgoingRequest } from "./messages.ts";
+import { type RpcOptions } from "./rpc.ts";
+import { type Runtime, type Timer } from "./runtime.ts";
+
+/** The shortest and the longest default timeout of a request, in ms. */
+const MIN_TIMEOUT = 1000;
+const MAX_TIMEOUT = 4000;
+/** The number of timed-out requests whose late replies are recognized. */
+const MAX_TIMED_OUT = 1000;
+
+/** A request and the callbacks that receive its result. */
+interface Call {
+  readonly dest: string;
+  readonly request: OutgoingRequest<Body>;
+  readonly resolve: (reply: Body) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+interface PendingCall {
+  readonly call: Call;
+  /** The time at which the request was sent, in ms. */
+  readonly start: number;
+  readonly timer: Timer;
+  readonly signal: AbortSignal | undefined;
+  readonly abort: () => void;
+}
+
+/** Matches replies to requests, and times out the requests without a reply. */
+export class PendingCalls {
+  readonly #runtime: Runtime;
+  readonly #pending = new Map<number, PendingCall>();
+  /** The default timeout for each destination, in ms. */
+  readonly #timeouts = new Map<string, number>();
+  /**
+   * The most recent requests that timed out. A late reply to such a request
+   * increases the timeout for subsequent requests to that destination.
+   */
+  readonly #timedOut = new Map<number, { dest: string; start: number }>();
+  #lastMsgId: number;
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+    // Start at a random message ID, so that a late reply to a request from
+    // before a restart is not mistaken for the reply to a new request.
+    this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);
+  }
+
+  /** Allocates the `msg_id` of a request. */
+  nextId(): number {
+    return ++this.#lastMsgId;
+  }
+
+  /** Starts to wait for the reply to a request that is about to be sent. */
+  add(id: number, call: Call, options: RpcOptions): void {
+    const { dest, request: { body: { type } } } = call;
+    const { signal } = options;
+    const timeout = options.timeout ?? this.#timeouts.get(dest) ?? MIN_TIMEOUT;
+    const start = this.#runtime.now();
+    const fail = (error: unknown) => this.#end(id)?.call.reject(error);
+    const timer = this.#runtime.setTimer(() => {
+      this.#timedOut.set(id, { dest, start });
+      const [oldest] = this.#timedOut.keys();
+      if (this.#timedOut.size > MAX_TIMED_OUT) this.#timedOut.delete(oldest);
+      const text = `no reply from ${dest} to ${type} within ${timeout} ms`;
+      fail(new RpcError(ErrorCode.timeout, text));
+    }, timeout);
+    const abort = () => fail(signal?.reason);
+    signal?.addEventListener("abort", abort);
+    this.#pending.set(id, { call, start, timer, signal, abort });
+  }
+
+  /** Completes a request with its reply. */
+  settle(id: number, reply: Body): void {
+    const pending = this.#end(id);
+    if (pending === undefined) { // The reply is late, duplicated or unsolicited.
+      const late = this.#timedOut.get(id);
+      if (late !== undefined) this.#updateTimeout(late.dest, late.start);
+      this.#timedOut.delete(id);
+      return;
+    }
+    const { dest, request: { body, answer }, resolve, reject } = pending.call;
+    if (reply.type === "error") return reject(errorIn(reply));
+    this.#updateTimeout(dest, pending.start);
+    if (answer.test(reply)) return resolve(reply);
+    const problem = `malformed reply from ${dest} to ${body.type}`;
+    const text = `${problem}: expected ${answer.expected}`;
+    reject(new RpcError(ErrorCode.crash, text));
+  }
+
+  /**
+   * Removes and returns a pending request. Returns undefined if the request has
+   * already completed.
+   */
+  #end(id: number): PendingCall | undefined {
+    const pending = this.#pending.get(id);
+    if (pending === undefined) return undefined;
+    this.#pending.delete(id);
+    pending.timer.cancel();
+    pending.signal?.removeEventListener("abort", pending.abort);
+    this.#runtime.onAsync?.();
+    return pending;
+  }
+
+  /**
+   * Sets the destination's timeout to three times this reply's latency, clamped
+   * between `MIN_TIMEOUT` and `MAX_TIMEOUT`.
+   */
+  #updateTimeout(dest: string, start: number): void {
+    const usual = Math.max(MIN_TIMEOUT, 3 * (this.#runtime.now() - start));
+    this.#timeouts.set(dest, Math.min(usual, MAX_TIMEOUT));
+  }
+}
+
+/** Converts an error reply, whose fields may be missing, to an exception. */
+function errorIn({ code, text }: Body): RpcError {
+  return new RpcError(
+    typeof code === "number" ? code : ErrorCode.crash,
+    typeof text === "string" ? text : "",
+  );
+}
