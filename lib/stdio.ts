@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { redirectConsole } from "./console.ts";
 import { messageOf } from "./errors.ts";
 import { openFileDisk } from "./file_disk.ts";
 import { parseExact } from "./json.ts";
@@ -169,9 +170,9 @@ const PIPE_BUF = 4096;
  * Writes to stderr. If stderr is full and nonblocking, the text is dropped, so
  * that the node never waits for its log.
  */
-function log(text: string): void {
+function log(...values: unknown[]): void {
   try {
-    console.error(text);
+    console.error(...values);
   } catch {
     // stderr is full.
   }
@@ -207,6 +208,9 @@ const SHUTDOWN_TIMEOUT = 5000;
  * Logs go to stderr, as do any input lines that are not messages. If stdout is
  * full, the node blocks until the reader consumes some output. If stderr is
  * full and nonblocking, log lines are lost.
+ *
+ * From this call on, `console.log` and the other methods of `console` write to
+ * stderr too, unless the text is an outgoing protocol message in JSON.
  *
  * If the process is suspended for more than 4.5 s, it drops the client requests
  * that it reads in the first 250 ms after resuming, because their clients may
@@ -258,6 +262,10 @@ export async function run(program: Program): Promise<void> {
       Deno.exit(1);
     },
   });
+  // `node.id` cannot be read while the program function runs.
+  let id = "";
+  node.onInit(() => void (id = node.id));
+  redirectConsole(log, () => id);
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
     node.log(`unhandled rejection: ${event.reason?.stack ?? event.reason}`);

@@ -1,0 +1,55 @@
+/**
+ * Keeps a program's `console` output off stdout, which carries the protocol.
+ *
+ * @module
+ */
+import { object, string } from "./shapes.ts";
+
+const envelope = object({ src: string, dest: string, body: object({}) });
+
+/**
+ * Sends the output of `console` to the log, except for the protocol messages of
+ * a program that prints them itself.
+ *
+ * @param nodeId returns the ID of this node, which is empty before `init`
+ */
+export function redirectConsole(
+  log: (...values: unknown[]) => void,
+  nodeId: () => string,
+): void {
+  const print = console.log.bind(console);
+  // Methods such as `table` and `count` print through these.
+  console.log = console.info = console.debug = (...values: unknown[]) => {
+    if (isProtocol(values, nodeId())) print(...values);
+    else log(...values);
+  };
+  console.dir = (value: unknown) => log(value);
+  console.dirxml = log;
+}
+
+/**
+ * Checks whether the arguments of `console.log` are messages to send. A message
+ * that another sender addressed to this node is being printed for debugging.
+ */
+function isProtocol([first, ...rest]: readonly unknown[], id: string): boolean {
+  if (typeof first !== "string" || !/^\s*[{%]/.test(first)) return false;
+  try {
+    return format(first, rest).trim().split("\n").every((line) => {
+      const value: unknown = JSON.parse(line);
+      return envelope.test(value) && (value.src === id || value.dest !== id);
+    });
+  } catch {
+    return false; // The text is not JSON.
+  }
+}
+
+/** Formats values like `console.log`, closely enough to recognize JSON. */
+function format(template: string, values: readonly unknown[]): string {
+  const unused = [...values];
+  const text = template.replace(/%[sdifj]/g, (specifier) => {
+    if (unused.length === 0) return specifier;
+    const value = unused.shift();
+    return specifier === "%j" ? JSON.stringify(value) : String(value);
+  });
+  return [text, ...unused.map(String)].join(" ");
+}

@@ -1,0 +1,59 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+
+const library = new URL("../../lib/maelstrom.ts", import.meta.url).href;
+const input = [
+  { type: "init", node_id: "n0", node_ids: ["n0", "n1"] },
+  { type: "echo", echo: "hello" },
+].map((body) => JSON.stringify({ src: "c0", dest: "n0", body })).join("\n");
+
+/** Runs statements in a handler of a node process, and returns its output. */
+function outputOf(statements: string): { stdout: string; stderr: string } {
+  const program = `
+    import { run } from "${library}";
+    await run((node) => {
+      console.log("setting up");
+      node.serve("echo", { echo(body, request) { ${statements} } });
+    });`;
+  return spawnSync(Deno.execPath(), ["eval", "--no-config", program], {
+    input,
+    encoding: "utf8",
+    env: { ...Deno.env.toObject(), NO_COLOR: "1" },
+  });
+}
+
+Deno.test("lib: every method of console writes to the log", () => {
+  const methods = ["log", "info", "debug", "dir", "dirxml", "count", "group"];
+  const { stdout, stderr } = outputOf(`
+    for (const name of ${JSON.stringify(methods)}) console[name]("by " + name);
+    console.table(["by table"]);
+    console.time("by time");
+    console.timeEnd("by time");
+    console.log();
+    console.log("got", body);
+    console.log(JSON.stringify(body));
+    console.log(JSON.stringify(request));`);
+  assert.equal(stdout, "");
+  for (const name of [...methods, "table", "time"]) {
+    assert.ok(stderr.includes(`by ${name}`), name);
+  }
+  assert.match(stderr, /^setting up\n[^]*got \{ type: "echo"[^]*"src":"c0"/);
+});
+
+Deno.test("released: a program can print protocol messages with console.log", () => {
+  const { stdout, stderr } = outputOf(`
+    const note = (n, src = "n0", dest = "n1") => ({ src, dest, body: { n } });
+    const line = (...fields) => JSON.stringify(note(...fields));
+    console.log(line(1));
+    console.info(line(2) + "\\n" + line(3));
+    console.log("%s", line(4));
+    console.log("%j", note(5));
+    console.log('{"src":"%s","dest":"n1","body":{"n":%d}}', node.id, 6);
+    console.log(line(7, "n0", "n0"));
+    console.log(line(8, "c0", "n1"));`);
+  assert.deepEqual(
+    stdout.trim().split("\n").map((line) => JSON.parse(line).body.n),
+    [1, 2, 3, 4, 5, 6, 7, 8],
+  );
+  assert.equal(stderr, "setting up\n");
+});
