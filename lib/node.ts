@@ -530,7 +530,9 @@ export class Node implements RpcClient {
 
   /**
    * Registers a hook that runs when the node receives `init`. The node replies
-   * to `init` and handles client requests only after the hook has finished.
+   * to `init` and handles client requests only after the hook has finished. If
+   * the hook throws or rejects, the node answers `init` with an error and never
+   * serves clients.
    *
    * @example
    * ```ts
@@ -571,10 +573,14 @@ export class Node implements RpcClient {
    * ```
    */
   holdRequests(until: Promise<unknown>): void {
+    this.#holdUntil(until, (error) => this.#report("holdRequests", error));
+  }
+
+  #holdUntil(until: Promise<unknown>, failed: (error: unknown) => void): void {
     this.#held.hold();
     this.#track(until.then(
       () => this.#held.release((message, age) => this.#dispatch(message, age)),
-      (error) => this.#report("holdRequests", error),
+      failed,
     ));
   }
 
@@ -691,11 +697,12 @@ export class Node implements RpcClient {
     this.#incarnation = `${this.id}.${word()}.${word()}`;
     this.#ids = body.node_ids;
     this.#peers = body.node_ids.filter((id) => id !== this.id);
-    const waits = this.#initHooks.map((hook) => hook()).filter((x) => x);
+    const waits = this.#initHooks.map(runHook).filter((wait) => wait);
     const reply = { type: "init_ok" };
     if (waits.length === 0) return reply;
     const ready = Promise.all(waits);
-    this.holdRequests(ready);
+    // The reply to `init` reports a failure, so the hold does not log it again.
+    this.#holdUntil(ready, () => {});
     return ready.then(() => reply);
   }
 
@@ -1170,6 +1177,15 @@ export class Node implements RpcClient {
       this.rpc("lin-tso", timestampRequest(), once);
     const { ts } = await this.#timestamps.ask(ask, options);
     return ts;
+  }
+}
+
+/** Runs a hook, and turns an exception into a rejected promise. */
+function runHook(hook: () => Awaitable<void>): Awaitable<void> {
+  try {
+    return hook();
+  } catch (error) {
+    return Promise.reject(error);
   }
 }
 

@@ -761,6 +761,22 @@ Deno.test("lib: requests that come before init_ok are handled after it", async (
   assert.deepEqual(replies.sort(), [["echo_ok", true], ["init_ok", undefined]]);
 });
 
+Deno.test("lib: a node whose onInit hook throws or rejects serves no client", async () => {
+  const fail = () => assert.fail("no state");
+  for (const hook of [fail, () => Promise.resolve().then(fail)]) {
+    const { node, sent, receive } = harness({ init: false });
+    node.onInit(hook);
+    node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
+    node.receive(parseMessage(INIT));
+    await node.settled();
+    receive("c1", { type: "echo", msg_id: 2, echo: 1 });
+    assert.deepEqual(
+      sent.map(({ dest, body }) => [dest, body.code]),
+      [["c0", ErrorCode.crash]],
+    );
+  }
+});
+
 Deno.test("lib: a late reply lengthens the next timeout for that peer", async () => {
   const { node, sent, fire, receive, clock, waits } = harness();
   const first = node.rpc("n1", ping());
