@@ -7,6 +7,21 @@ import { object, string } from "./shapes.ts";
 
 const envelope = object({ src: string, dest: string, body: object({}) });
 
+/** The methods that format their own output, and those that share their state. */
+const OTHER_METHODS = [
+  "count",
+  "countReset",
+  "dir",
+  "dirxml",
+  "group",
+  "groupCollapsed",
+  "groupEnd",
+  "table",
+  "time",
+  "timeEnd",
+  "timeLog",
+] as const;
+
 /**
  * Sends the output of `console` to the log, except for the protocol messages of
  * a program that prints them itself.
@@ -18,13 +33,27 @@ export function redirectConsole(
   nodeId: () => string,
 ): void {
   const print = console.log.bind(console);
-  // Methods such as `table` and `count` print through these.
   console.log = console.info = console.debug = (...values: unknown[]) => {
     if (isProtocol(values, nodeId())) print(...values);
     else log(...values);
   };
-  console.dir = (value: unknown) => log(value);
-  console.dirxml = log;
+  let onStderr: Console | undefined;
+  for (const method of OTHER_METHODS) {
+    console[method] = (...values: unknown[]) => {
+      onStderr ??= createStderrConsole();
+      Reflect.apply(onStderr?.[method] ?? log, onStderr, values);
+    };
+  }
+}
+
+/**
+ * Creates a console that writes only to stderr, or returns undefined in Deno 1.
+ * Importing `node:console` instead would slow down the start of every node.
+ */
+function createStderrConsole(): Console | undefined {
+  const process = Reflect.get(globalThis, "process");
+  const module = process?.getBuiltinModule?.("node:console");
+  return module && new module.Console(process.stderr);
 }
 
 /**
