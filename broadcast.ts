@@ -7,16 +7,16 @@
  * 1. A client broadcasts a value to n3, which stores it and replies at once.
  * 2. n3 sends the value to the root, n0, in a `submit` message.
  * 3. At most once per 115 ms, the root sends one `batch` to all other nodes.
+ * 4. Those nodes, called followers, store the values of the batch.
  *
- * Nodes do not acknowledge each other's messages. Instead, the root's batches
- * carry its version vector, a compact description of all the values that it
- * has. Every other node, called a follower, compares that vector with its own,
- * requests the values that it lacks, and resends those that the root lacks. An
- * idle root sends empty batches as heartbeats.
+ * The function `broadcast` implements these four steps in order, and `Replica`
+ * stores the values. The rest of the file is needed only for faults and flags:
  *
- * A follower that stops receiving batches takes over as root. There is no
- * election, because having two roots is safe. When two roots hear from each
- * other, the root with the higher node index steps down.
+ * - `startRepair` replaces lost messages.
+ * - `startFailover` sends heartbeats and replaces a root that is unreachable.
+ * - `startProbes` lets a new root reach nodes that its batches do not reach.
+ * - `synchronizeRounds` saves messages if `--max-wait` is long.
+ * - `openLog` lets values survive a crash, with `--durable`.
  *
  * docs/solutions.md describes the guarantees and the flags.
  */
@@ -45,92 +45,12 @@ import {
  */
 type Runs = Run<unknown>[];
 
-/**
- * How values travel between nodes. A longer `--max-wait` allows a mode that
- * sends fewer messages.
- *
- * - `direct`: each node sends its own values to all others immediately.
- * - `batched`: followers submit values immediately, and the root batches them.
- * - `synchronized`: followers also buffer their values and then all submit them
- *   at the same moment, so that a round costs one message to and from each
- *   follower.
- */
-type Mode = "direct" | "batched" | "synchronized";
-
-/** A node's view of the current root. */
-interface Root {
-  /** The root's position in `node.ids`. */
-  readonly index: number;
-  /** The root's version vector, as of its last message. */
-  readonly has: VersionVector;
-  /**
-   * A version vector of the values that this node has had for long enough that
-   * they should have reached the root before it sent its last message.
-   */
-  readonly shouldHave: VersionVector;
-  /**
-   * The number of ticks since the root's last message arrived. On the root
-   * itself, this is the number of ticks since it last sent a batch.
-   */
-  silentTicks: number;
-}
-
 /** The default `--max-wait` and the shortest time between batches, in ms. */
 const BATCH_INTERVAL = 115;
-/**
- * The `--max-wait`, in ms, above which `synchronized` mode sends fewer messages
- * than `batched` mode.
- */
-const SYNCHRONIZE_ABOVE = 600;
-/** How long the root waits for the rest of a round's submissions, in ms. */
-const ROUND_WINDOW = 50;
-/**
- * How long a follower waits for the root's batch after submitting a round's
- * values, in ms.
- */
-const ROUND_TIMEOUT = 300;
-
-/**
- * The time between two calls of `tick`, in ms. A longer tick means fewer
- * heartbeats. A follower measures the root's silence in ticks instead of clock
- * time. Ticks stop while the follower is paused, so it does not mistake its own
- * pause for a failure of the root.
- */
-const TICK: Record<Mode, number> = {
-  direct: 450,
-  batched: 225,
-  synchronized: 450,
-};
-/**
- * The number of ticks that a root waits after its last batch before it sends a
- * heartbeat.
- */
-const HEARTBEAT_TICKS = 4;
-/**
- * The number of ticks that a follower waits for a batch before it takes over as
- * root.
- */
-const TAKEOVER_TICKS = 6;
-/**
- * The number of nodes to which a replacement root (any root but n0) sends a
- * direct heartbeat per tick.
- */
-const PROBES_PER_TICK = 24;
-
-function modeFor(maxWait: number): Mode {
-  if (maxWait < BATCH_INTERVAL) return "direct";
-  return maxWait <= SYNCHRONIZE_ABOVE ? "batched" : "synchronized";
-}
 
 export default function broadcast(node: Node): void {
-  /** The longest total time that a value may spend in buffers, in ms. */
-  const maxWait = node.option("max-wait", {
-    default: BATCH_INTERVAL,
-    max: 3000,
-  });
-  const mode = modeFor(maxWait);
-  const fanOut = node.option("fan-out", { default: 24, min: 1, integer: true });
-  const isDurable = node.flag("durable");
+  const { maxWait, mode, fanOut, isDurable } = readFlags(node);
+  const replica = new Replica(node, isDurable);
   /**
    * The trees along which batches are forwarded. Each node is at the top of one
    * tree, and that node's index identifies the tree. With the default
@@ -142,192 +62,67 @@ export default function broadcast(node: Node): void {
   /** New values, from a follower to the root. */
   const submit = message("submit", { runs: runsOf(json) });
   /**
-   * New values that are being forwarded down a tree. Only batches from a root
-   * include the version vector `have`.
+   * New values that travel down a tree. A root adds `have`, its version vector,
+   * which is a compact description of all the values that it has.
    */
   const batch = message("batch", {
     tree: trees.index,
     runs: runsOf(json),
     have: optional(versionVector),
   });
-  /** A heartbeat that bypasses the tree. */
-  const probe = message("probe", { tree: trees.index, have: versionVector });
 
-  // --------------------------------------------------------------------- state
-
-  /**
-   * The values that clients read, keyed by canonical JSON to remove duplicates.
-   */
-  const values = new Map<string, unknown>();
-  /**
-   * The same values in the form in which nodes exchange them, as a numbered
-   * sequence for each origin.
-   */
-  const known = new Sequences<unknown>();
-  /** Values from this node's clients that are not yet numbered or sent. */
-  let held: unknown[] = [];
-  let nextNumber = 0;
-
-  /** This node's version vector at the last tick. */
-  let versionsAtLastTick: VersionVector = {};
-  /**
-   * This node's version vector two ticks ago. The values that it covers should
-   * no longer be in flight.
-   */
-  let settledVersions: VersionVector = {};
-
-  /**
-   * The current root. Initially this is n0, which sends its first heartbeat
-   * after two ticks.
-   */
-  let root: Root = {
-    index: 0,
-    has: {},
-    shouldHave: {},
-    silentTicks: HEARTBEAT_TICKS - 2,
-  };
-
-  /**
-   * The follower's phase in `synchronized` mode. It is `idle` in other modes.
-   *
-   * - `idle`: values are submitted immediately. A batch starts a round.
-   * - `collecting`: values are held until the round ends.
-   * - `submitted`: values are held because the next batch should arrive soon.
-   */
-  let round: "idle" | "collecting" | "submitted" = "idle";
-  let roundTimer: Timer | undefined;
-
-  // Lets the simulator check that values are never lost.
-  node.reveal("sets", { elements: values, isLasting: isDurable });
-
-  function isRoot(): boolean {
-    return root.index === trees.self;
-  }
-
-  function store(value: unknown): void {
-    const key = canonicalJson(value);
-    if (!values.has(key)) values.set(key, value);
-  }
-
-  /** Stores values from another node and returns those that were new. */
-  function learn(runs: Runs): Runs {
-    const fresh = known.add(runs);
-    for (const [, , runValues] of fresh) runValues.forEach(store);
-    return fresh;
-  }
-
-  function hold(accepted: readonly unknown[]): void {
-    for (const value of accepted) {
-      store(value);
-      held.push(value);
-    }
-  }
-
-  /**
-   * Assigns sequence numbers to the held values, so that other nodes can
-   * receive them.
-   */
-  function releaseHeld(): Runs {
-    if (held.length === 0) return [];
-    // Numbering restarts at 0 after a crash, so a restarted node must use a new
-    // origin. A durable node can keep its origin, because its log replays the
-    // same values in the same order.
-    const origin = isDurable ? node.id : node.incarnation;
-    const runs: Runs = [[origin, nextNumber, held]];
-    nextNumber += held.length;
-    held = [];
-    known.add(runs);
-    return runs;
-  }
-
-  // ------------------------------------------------------------------- clients
-
-  /**
-   * With `--durable`, a write-ahead log in the lin-kv service. Each value is
-   * written to this log before it is broadcast.
-   */
-  const log = isDurable
-    ? new WriteAheadLog(node, {
-      kv: node.linKv,
-      name: "broadcast",
-      value: json,
-      apply: accept,
-      recover,
-    })
+  // The mechanisms for faults and flags. By default, `log` and `rounds` are
+  // undefined, and `root` refers to n0 until a fault occurs.
+  const log = isDurable ? openLog(node, replica, accept) : undefined;
+  const repair = startRepair(node, replica, publishRepaired);
+  const root = startFailover(node, { mode, trees, replica, repair, publish });
+  const rounds = mode === "synchronized"
+    ? synchronizeRounds(node, { maxWait, root, submitHeld, publishWithin })
     : undefined;
 
+  // ------------------------------------------------- 1. a node accepts a value
+
   node.serve("broadcast", {
-    topology: () => ({ type: "topology_ok" }),
-    read: async () => {
-      await log?.recovered;
-      return { type: "read_ok", messages: [...values.values()] };
-    },
     broadcast: async ({ message }) => {
-      if (log) await log.append(message);
+      if (log) await log.append(message); // Calls `accept` once written.
       else accept([message]);
       return { type: "broadcast_ok" };
     },
+    read: async () => {
+      await log?.recovered;
+      return { type: "read_ok", messages: replica.values() };
+    },
+    topology: () => ({ type: "topology_ok" }),
   });
 
-  function accept(accepted: readonly unknown[]): void {
-    hold(accepted);
-    if (mode === "direct") {
-      sendDown(trees.self, releaseHeld());
-    } else if (isRoot()) {
-      // In `synchronized` mode, the followers' next round triggers the batch.
-      publishWithin(mode === "synchronized" ? maxWait : batchDelay());
-    } else if (round === "idle") {
-      submitHeld();
+  function accept(values: readonly unknown[]): void {
+    replica.hold(values);
+    switch (mode) {
+      case "batched": // The default.
+        // The root's own values skip step 2.
+        return root.isSelf() ? publishWithin(batchDelay()) : submitHeld();
+      case "direct":
+        return sendDown(trees.self, replica.releaseHeld());
+      case "synchronized":
+        return rounds?.scheduleHeld();
     }
   }
 
-  /**
-   * Restores the logged values after a restart. If the root lacks any of these
-   * values, the next repair sends them.
-   */
-  function recover(logged: readonly unknown[]): void {
-    hold(logged);
-    releaseHeld();
-    // None of these values is in flight, so a repair can send them immediately.
-    versionsAtLastTick = known.versions();
-    settledVersions = versionsAtLastTick;
-  }
-
-  // ------------------------------------------------------ follower: submitting
+  // --------------------------------------------- 2. the value goes to the root
 
   function submitHeld(): void {
-    const runs = releaseHeld();
-    if (runs.length > 0) node.send(node.ids[root.index], submit({ runs }));
+    const runs = replica.releaseHeld();
+    if (runs.length > 0) node.send(node.ids[root.index()], submit({ runs }));
   }
 
-  /** Starts a round. All followers do this when they receive the same batch. */
-  function startRound(): void {
-    round = "collecting";
-    roundTimer?.cancel();
-    // Leave room in `maxWait` for the other two delays of a value: up to
-    // ROUND_TIMEOUT before this round started, and ROUND_WINDOW at the root.
-    roundTimer = node.after(maxWait - ROUND_TIMEOUT - ROUND_WINDOW, endRound);
-  }
+  node.on(submit, ({ runs }) => enqueue(replica.learn(runs)));
 
-  function endRound(): void {
-    round = "submitted";
-    submitHeld();
-    roundTimer = node.after(ROUND_TIMEOUT, becomeIdle);
-  }
-
-  function becomeIdle(): void {
-    round = "idle";
-    submitHeld();
-  }
-
-  // ------------------------------------------------------------ root: batching
+  // --------------------------------------------- 3. the root publishes a batch
 
   /** The values for the next batch. */
   let pending: Runs = [];
   let nextBatch: { readonly at: number; readonly timer: Timer } | undefined;
   let lastBatchAt = -Infinity;
-
-  node.on(submit, ({ runs }) => enqueue(learn(runs)));
 
   function enqueue(runs: Runs): void {
     for (const submitted of runs) appendRun(pending, ...submitted);
@@ -350,14 +145,15 @@ export default function broadcast(node: Node): void {
   }
 
   function publish(): void {
-    const runs = [...pending, ...releaseHeld()];
+    const runs = [...pending, ...replica.releaseHeld()];
     pending = [];
     nextBatch?.timer.cancel();
     nextBatch = undefined;
     lastBatchAt = node.now();
-    if (isRoot()) {
-      root = { ...root, has: known.versions(), silentTicks: 0 };
-      sendDown(trees.self, runs, root.has);
+    if (root.isSelf()) {
+      const have = replica.known.versions();
+      root.onBatchSent(have);
+      sendDown(trees.self, runs, have);
     } else {
       // This node stepped down as root after it scheduled the batch.
       sendDown(trees.self, runs);
@@ -369,57 +165,308 @@ export default function broadcast(node: Node): void {
     for (const child of trees.children(tree)) node.send(child, outgoing);
   }
 
+  // ------------------------------------------ 4. the followers store the batch
+
   node.on(batch, ({ tree, runs, have }, { src }) => {
-    learn(runs);
+    replica.learn(runs);
     sendDown(tree, runs, have);
-    if (have === undefined) return;
-    hearFromRoot(tree, have, src);
-    const isFromMyRoot = tree === root.index;
-    if (mode === "synchronized" && isFromMyRoot && round !== "collecting") {
-      startRound();
-    }
+    if (have === undefined) return; // The batch is not from a root.
+    root.onHeartbeat(tree, have, src);
+    if (tree === root.index()) rounds?.onBatch();
   });
 
-  // -------------------------------------------------------------------- repair
+  // ------------------------------------------------------ after a lost message
 
-  const antiEntropy = new AntiEntropy(node, known, {
-    value: json,
-    onValues(runs, { isBulk }) {
-      const fresh = learn(runs);
-      if (!isRoot()) return;
-      // After a large transfer, send only the new version vector. Each follower
-      // then requests the values that it lacks.
-      if (isBulk) publishWithin(batchDelay());
-      else enqueue(fresh);
-    },
-  });
+  /** Passes on values that reached the root in a repair. */
+  function publishRepaired(fresh: Runs, isBulk: boolean): void {
+    if (!root.isSelf()) return;
+    // After a large transfer, send only the new version vector. Each follower
+    // then requests the values that it lacks.
+    if (isBulk) publishWithin(batchDelay());
+    else enqueue(fresh);
+  }
+}
+
+// --------------------------------------------------------------------- storage
+
+/** One node's copy of the broadcast values. */
+class Replica {
+  /**
+   * The values that clients read, keyed by canonical JSON to remove duplicates.
+   */
+  readonly #values = new Map<string, unknown>();
+  /**
+   * The same values in the form in which nodes exchange them, as a numbered
+   * sequence for each origin.
+   */
+  readonly known = new Sequences<unknown>();
+  /** Values from this node's clients that are not yet numbered or sent. */
+  #held: unknown[] = [];
+  #nextNumber = 0;
 
   /**
-   * Requests the values that this node lacks from a peer, and sends the values
-   * that the peer lacks. If `pushOnly` is given, only the values that it covers
-   * are sent.
+   * The version vector of two ticks ago (see `TICK`). The values that it covers
+   * should no longer be in flight, so a repair may resend them.
    */
-  function repair(
-    peer: string,
-    has: VersionVector,
-    pushOnly?: VersionVector,
-  ): void {
+  settledVersions: VersionVector = {};
+  #versionsAtLastTick: VersionVector = {};
+
+  constructor(
+    private readonly node: Node,
+    private readonly isDurable: boolean,
+  ) {
+    // Lets the simulator check that values are never lost.
+    node.reveal("sets", { elements: this.#values, isLasting: isDurable });
+  }
+
+  values(): unknown[] {
+    return [...this.#values.values()];
+  }
+
+  /** Stores values from clients and holds them until they can be sent. */
+  hold(values: readonly unknown[]): void {
+    for (const value of values) {
+      this.#store(value);
+      this.#held.push(value);
+    }
+  }
+
+  /** Numbers the held values and returns them for the caller to send. */
+  releaseHeld(): Runs {
+    if (this.#held.length === 0) return [];
+    // Numbering restarts at 0 after a crash, so a restarted node must use a new
+    // origin. A durable node can keep its origin, because its log replays the
+    // same values in the same order.
+    const origin = this.isDurable ? this.node.id : this.node.incarnation;
+    const runs: Runs = [[origin, this.#nextNumber, this.#held]];
+    this.#nextNumber += this.#held.length;
+    this.#held = [];
+    this.known.add(runs);
+    return runs;
+  }
+
+  /** Stores values from another node and returns those that were new. */
+  learn(runs: Runs): Runs {
+    const fresh = this.known.add(runs);
+    for (const [, , values] of fresh) {
+      for (const value of values) this.#store(value);
+    }
+    return fresh;
+  }
+
+  #store(value: unknown): void {
+    const key = canonicalJson(value);
+    if (!this.#values.has(key)) this.#values.set(key, value);
+  }
+
+  /** Advances `settledVersions` by one tick. */
+  tick(): void {
+    this.settledVersions = this.#versionsAtLastTick;
+    this.#versionsAtLastTick = this.known.versions();
+  }
+
+  /**
+   * Restores the logged values after a restart. If the root lacks any of these
+   * values, the next repair sends them.
+   */
+  recover(logged: readonly unknown[]): void {
+    this.hold(logged);
+    this.releaseHeld();
+    // None of these values is in flight, so a repair can send them immediately.
+    this.#versionsAtLastTick = this.known.versions();
+    this.settledVersions = this.#versionsAtLastTick;
+  }
+}
+
+// ----------------------------------------------------------------------- flags
+
+/**
+ * How values travel between nodes. A longer `--max-wait` allows a mode that
+ * sends fewer messages.
+ *
+ * - `direct`: each node sends its own values to all others immediately.
+ * - `batched`: followers submit values immediately, and the root batches them.
+ * - `synchronized`: followers also buffer their values and then all submit them
+ *   at the same moment, so that a round costs one message to and from each
+ *   follower.
+ */
+type Mode = "direct" | "batched" | "synchronized";
+
+/**
+ * The `--max-wait`, in ms, above which `synchronized` mode sends fewer messages
+ * than `batched` mode.
+ */
+const SYNCHRONIZE_ABOVE = 600;
+
+interface Flags {
+  /** The longest total time that a value may spend in buffers, in ms. */
+  readonly maxWait: number;
+  readonly mode: Mode;
+  /** The maximum number of children that a node has in a tree. */
+  readonly fanOut: number;
+  readonly isDurable: boolean;
+}
+
+function readFlags(node: Node): Flags {
+  const maxWait = node.option("max-wait", {
+    default: BATCH_INTERVAL,
+    max: 3000,
+  });
+  return {
+    maxWait,
+    mode: modeFor(maxWait),
+    fanOut: node.option("fan-out", { default: 24, min: 1, integer: true }),
+    isDurable: node.flag("durable"),
+  };
+}
+
+function modeFor(maxWait: number): Mode {
+  if (maxWait < BATCH_INTERVAL) return "direct";
+  return maxWait <= SYNCHRONIZE_ABOVE ? "batched" : "synchronized";
+}
+
+// ------------------------------------------------------- faults: lost messages
+
+/**
+ * A function that compares a peer's version vector, `has`, with this node's. It
+ * requests the values that this node lacks and sends those that the peer lacks.
+ * If `pushOnly` is given, only the values that it covers are sent.
+ */
+type Repair = (
+  peer: string,
+  has: VersionVector,
+  pushOnly?: VersionVector,
+) => void;
+
+/**
+ * Handles repair messages and returns the function that begins a repair.
+ *
+ * Nodes do not acknowledge each other's messages. Instead, a follower begins a
+ * repair whenever it receives the root's version vector. If no value is
+ * missing, the repair sends nothing.
+ */
+function startRepair(
+  node: Node,
+  replica: Replica,
+  onRepaired: (fresh: Runs, isBulk: boolean) => void,
+): Repair {
+  const antiEntropy = new AntiEntropy(node, replica.known, {
+    value: json,
+    onValues: (runs, { isBulk }) => onRepaired(replica.learn(runs), isBulk),
+  });
+  return (peer, has, pushOnly) => {
     antiEntropy.pull(peer, has);
     antiEntropy.push(peer, has, pushOnly);
+  };
+}
+
+// ------------------------------------------------- faults: an unreachable root
+
+/**
+ * The time between two calls of `tick`, in ms. A longer tick means fewer
+ * heartbeats. A follower measures the root's silence in ticks instead of clock
+ * time. Ticks stop while the follower is paused, so it does not mistake its own
+ * pause for a failure of the root.
+ */
+const TICK: Record<Mode, number> = {
+  direct: 450,
+  batched: 225,
+  synchronized: 450,
+};
+/**
+ * The number of ticks that a root waits after its last batch before it sends a
+ * heartbeat.
+ */
+const HEARTBEAT_TICKS = 4;
+/**
+ * The number of ticks that a follower waits for a batch before it takes over as
+ * root.
+ */
+const TAKEOVER_TICKS = 6;
+
+/**
+ * A handler for a heartbeat from the root at position `index` in `node.ids`.
+ * `has` is its version vector, and `src` is the node that delivered it.
+ */
+type HeartbeatHandler = (
+  index: number,
+  has: VersionVector,
+  src: string,
+) => void;
+
+/** The node that this node currently treats as the root. */
+interface Root {
+  /** Returns the root's position in `node.ids`. */
+  index(): number;
+  isSelf(): boolean;
+  /** Postpones the next heartbeat after this node has sent a batch as root. */
+  onBatchSent(has: VersionVector): void;
+  /** Decides whether to follow a root, and repairs any differences from it. */
+  onHeartbeat: HeartbeatHandler;
+}
+
+/** A node's latest information about its root. */
+interface RootState {
+  /** The root's position in `node.ids`. */
+  readonly index: number;
+  /** The root's version vector, as of its last message. */
+  readonly has: VersionVector;
+  /**
+   * A version vector of the values that this node has had for long enough that
+   * they should have reached the root before it sent its last message.
+   */
+  readonly shouldHave: VersionVector;
+  /**
+   * The number of ticks since the root's last message arrived. On the root
+   * itself, this is the number of ticks since it last sent a batch.
+   */
+  silentTicks: number;
+}
+
+interface FailoverOptions {
+  readonly mode: Mode;
+  readonly trees: HeapTrees;
+  readonly replica: Replica;
+  readonly repair: Repair;
+  /** Sends a batch now, even if it is empty. */
+  readonly publish: () => void;
+}
+
+/**
+ * Keeps track of the root. Every batch from a root counts as a heartbeat, and
+ * an idle root sends empty batches.
+ *
+ * A follower that stops receiving batches takes over as root. There is no
+ * election, because having two roots is safe. When two roots hear from each
+ * other, the root with the higher node index steps down.
+ */
+function startFailover(
+  node: Node,
+  { mode, trees, replica, repair, publish }: FailoverOptions,
+): Root {
+  /**
+   * The current root. Initially this is n0, which sends its first heartbeat
+   * after two ticks.
+   */
+  let myRoot: RootState = {
+    index: 0,
+    has: {},
+    shouldHave: {},
+    silentTicks: HEARTBEAT_TICKS - 2,
+  };
+  const probes = startProbes(node, trees, onHeartbeat);
+
+  function isSelf(): boolean {
+    return myRoot.index === trees.self;
   }
 
-  function repairWithRoot(): void {
-    repair(node.ids[root.index], root.has, root.shouldHave);
+  function onBatchSent(has: VersionVector): void {
+    myRoot = { ...myRoot, has, silentTicks: 0 };
   }
 
-  // --------------------------------------------------------- choosing the root
-
-  /** The position in `node.ids` of the next node to probe. */
-  let nextProbe = 0;
-
-  function hearFromRoot(index: number, has: VersionVector, src: string): void {
-    const isMyRootOverdue = root.silentTicks > HEARTBEAT_TICKS;
-    if (index <= root.index || isMyRootOverdue) {
+  function onHeartbeat(index: number, has: VersionVector, src: string): void {
+    const isMyRootOverdue = myRoot.silentTicks > HEARTBEAT_TICKS;
+    if (index <= myRoot.index || isMyRootOverdue) {
       follow(index, has);
     } else if (src === node.ids[index]) {
       // The sender is a second root that has not stepped down, so it may be cut
@@ -430,48 +477,180 @@ export default function broadcast(node: Node): void {
   }
 
   function follow(index: number, has: VersionVector): void {
-    root = { index, has, shouldHave: settledVersions, silentTicks: 0 };
+    myRoot = {
+      index,
+      has,
+      shouldHave: replica.settledVersions,
+      silentTicks: 0,
+    };
     repairWithRoot();
   }
 
-  function takeOver(): void {
-    root = { ...root, index: trees.self };
-    nextProbe = 0;
-    publish();
+  function repairWithRoot(): void {
+    repair(node.ids[myRoot.index], myRoot.has, myRoot.shouldHave);
   }
-
-  /**
-   * Sends a heartbeat directly to the next few nodes that are not this root's
-   * children. Heartbeats sent down the tree may not reach those nodes, because
-   * the fault that caused the takeover may also have broken the tree.
-   */
-  function probeNextNodes(): void {
-    const children = new Set(trees.children(trees.self));
-    const others = node.peers.filter((peer) => !children.has(peer));
-    if (nextProbe >= others.length) nextProbe = 0;
-    for (const peer of others.slice(nextProbe, nextProbe + PROBES_PER_TICK)) {
-      node.send(peer, probe({ tree: trees.self, have: root.has }));
-    }
-    nextProbe += PROBES_PER_TICK;
-  }
-
-  node.on(probe, ({ tree, have }, { src }) => hearFromRoot(tree, have, src));
 
   function tick(): void {
-    settledVersions = versionsAtLastTick;
-    versionsAtLastTick = known.versions();
-    root.silentTicks++;
-    if (isRoot()) {
-      if (root.silentTicks >= HEARTBEAT_TICKS) publish();
-      if (root.index > 0) probeNextNodes();
-    } else if (root.silentTicks >= TAKEOVER_TICKS) {
+    replica.tick();
+    myRoot.silentTicks++;
+    if (isSelf()) {
+      if (myRoot.silentTicks >= HEARTBEAT_TICKS) publish();
+      if (myRoot.index > 0) probes.sendNext(myRoot.has);
+    } else if (myRoot.silentTicks >= TAKEOVER_TICKS) {
       takeOver();
-    } else if (root.silentTicks > 1) {
+    } else if (myRoot.silentTicks > 1) {
       repairWithRoot(); // The previous repair messages may have been lost.
     }
   }
 
+  function takeOver(): void {
+    myRoot = { ...myRoot, index: trees.self };
+    probes.rewind();
+    publish();
+  }
+
   node.onInit(() => void node.every(TICK[mode], tick));
+  return { index: () => myRoot.index, isSelf, onBatchSent, onHeartbeat };
+}
+
+// ------------------------------------------------------- faults: a broken tree
+
+/**
+ * The number of nodes to which a replacement root (any root but n0) sends a
+ * direct heartbeat per tick.
+ */
+const PROBES_PER_TICK = 24;
+
+interface Probes {
+  /** Probes the next few nodes that are not this root's children. */
+  sendNext(have: VersionVector): void;
+  /** Makes `sendNext` start again from the first node. */
+  rewind(): void;
+}
+
+/**
+ * Sends and receives probes, which are heartbeats that bypass the tree. A
+ * replacement root needs them, because the fault that caused the takeover may
+ * also have broken its tree.
+ */
+function startProbes(
+  node: Node,
+  trees: HeapTrees,
+  onHeartbeat: HeartbeatHandler,
+): Probes {
+  const probe = message("probe", { tree: trees.index, have: versionVector });
+  node.on(probe, ({ tree, have }, { src }) => onHeartbeat(tree, have, src));
+
+  let nextProbe = 0;
+  return {
+    sendNext(have) {
+      const children = new Set(trees.children(trees.self));
+      const others = node.peers.filter((peer) => !children.has(peer));
+      if (nextProbe >= others.length) nextProbe = 0;
+      for (const peer of others.slice(nextProbe, nextProbe + PROBES_PER_TICK)) {
+        node.send(peer, probe({ tree: trees.self, have }));
+      }
+      nextProbe += PROBES_PER_TICK;
+    },
+    rewind() {
+      nextProbe = 0;
+    },
+  };
+}
+
+// -------------------------------------- a long --max-wait: synchronized rounds
+
+/** How long the root waits for the rest of a round's submissions, in ms. */
+const ROUND_WINDOW = 50;
+/**
+ * How long a follower waits for the root's batch after submitting a round's
+ * values, in ms.
+ */
+const ROUND_TIMEOUT = 300;
+
+interface Rounds {
+  /** Ensures that the held values are sent within `maxWait`. */
+  scheduleHeld(): void;
+  /** Starts a round, unless this node is already collecting values. */
+  onBatch(): void;
+}
+
+interface RoundOptions {
+  readonly maxWait: number;
+  readonly root: Root;
+  readonly submitHeld: () => void;
+  readonly publishWithin: (delay: number) => void;
+}
+
+/**
+ * Delays step 2, so that a follower submits many values in one message. All
+ * followers start a round when they receive the same batch. They therefore
+ * submit at about the same time, and the root responds with a single batch.
+ */
+function synchronizeRounds(
+  node: Node,
+  { maxWait, root, submitHeld, publishWithin }: RoundOptions,
+): Rounds {
+  /**
+   * The follower's phase.
+   *
+   * - `idle`: values are submitted immediately. A batch starts a round.
+   * - `collecting`: values are held until the round ends.
+   * - `submitted`: values are held because the next batch should arrive soon.
+   */
+  let round: "idle" | "collecting" | "submitted" = "idle";
+  let roundTimer: Timer | undefined;
+
+  function startRound(): void {
+    round = "collecting";
+    roundTimer?.cancel();
+    // Leave room in `maxWait` for the other two delays of a value: up to
+    // ROUND_TIMEOUT before this round started, and ROUND_WINDOW at the root.
+    roundTimer = node.after(maxWait - ROUND_TIMEOUT - ROUND_WINDOW, endRound);
+  }
+
+  function endRound(): void {
+    round = "submitted";
+    submitHeld();
+    roundTimer = node.after(ROUND_TIMEOUT, becomeIdle);
+  }
+
+  function becomeIdle(): void {
+    round = "idle";
+    submitHeld();
+  }
+
+  return {
+    scheduleHeld() {
+      // On the root, the followers' next round usually triggers a batch sooner.
+      if (root.isSelf()) publishWithin(maxWait);
+      else if (round === "idle") submitHeld();
+    },
+    onBatch() {
+      if (round !== "collecting") startRound();
+    },
+  };
+}
+
+// ------------------------------------------------ --durable: surviving a crash
+
+/**
+ * Opens this node's write-ahead log in the lin-kv service. The log passes each
+ * value to `accept` only after writing it, and restores its values to the
+ * replica after a restart.
+ */
+function openLog(
+  node: Node,
+  replica: Replica,
+  accept: (values: readonly unknown[]) => void,
+): WriteAheadLog<unknown> {
+  return new WriteAheadLog(node, {
+    kv: node.linKv,
+    name: "broadcast",
+    value: json,
+    apply: accept,
+    recover: (logged) => replica.recover(logged),
+  });
 }
 
 if (import.meta.main) await run(broadcast);

@@ -13,6 +13,19 @@
  * consistent ("Cure", ICDCS 2016), and all copies converge. A killed node loses
  * the writes that it has not sent yet. It restarts as a new incarnation, and
  * writes from before the kill never override later ones.
+ *
+ * The function `transactions` follows a write through three steps:
+ *
+ * 1. A node runs a client's transaction on its `Store` and replies at once.
+ * 2. About every 20 ms, the node sends its new changes to peers in a `delta`.
+ * 3. A peer merges the delta, and passes the changes on in its own deltas.
+ *
+ * A `Link` tracks which changes a peer has, and `Links` sends the messages. The
+ * rest of the file is needed only for faults:
+ *
+ * - `reportGap` and `pollPeriodically` ask for changes that were lost.
+ * - `resendLostChanges` answers those requests.
+ * - `catchUpAtStartup` restores the data and the clock of a restarted node.
  */
 import {
   array,
@@ -28,75 +41,9 @@ import {
   tuple,
 } from "./lib/maelstrom.ts";
 
-/**
- * The time between two rounds of polls, in ms. A poll asks a peer for a delta.
- */
-const POLL_INTERVAL = 500;
-/**
- * The average number of peers that a node polls per round in a large cluster.
- */
-const POLL_FANOUT = 9;
-/**
- * The time between the extra polls that a node sends after it detects a gap (a
- * range of a peer's changes that it has missed), in ms.
- */
-const GAP_POLL_INTERVAL = 100;
-/** The number of extra polls that a node sends after it detects a gap. */
-const GAP_POLLS = 10;
-/**
- * The assumed transfer rate, in characters per ms. A delta is not resent until
- * it has had time to arrive at this rate.
- */
-const RESEND_RATE = 50;
-/**
- * The upper limit on the time that a delta is given to arrive before it is
- * resent, in ms.
- */
-const MAX_RESEND_DELAY = 1000;
-/**
- * The size, in characters, below which unacknowledged writes are resent even
- * without evidence that they were lost.
- */
-const SMALL_DELTA = 1000;
-/** The time between the polls that a node sends during startup, in ms. */
-const STARTUP_POLL_INTERVAL = 200;
-/**
- * The number of unanswered startup polls after which a node stops waiting for a
- * peer's data and begins to serve requests.
- */
-const STARTUP_POLLS = 5;
-/**
- * The maximum time to wait for the timestamp service, lin-tso, during startup,
- * in ms. It must be less than the 10 s that Maelstrom waits for `init_ok`.
- */
-const TIMESTAMP_TIMEOUT = 8000;
-/**
- * The size of the range of clock values that is reserved for each incarnation.
- * An incarnation must run fewer transactions than this.
- */
-const TICKS_PER_START = 1e10;
-/**
- * The number of a peer's incarnations for which a node keeps replication state
- * (see `Link`).
- */
-const LINKS_PER_PEER = 2;
-/**
- * The placeholder for a peer's incarnation until a message from that peer
- * arrives.
- */
-const UNKNOWN = "";
-
 /** A Lamport timestamp. The writer's incarnation breaks ties. */
 type Time = [count: number, incarnation: string];
 type Write = [key: string, value: unknown, time: Time];
-
-const isAfter = ([a, x]: Time, [b, y]: Time) => a > b || (a === b && x > y);
-
-/**
- * A stored write. `change` is its position among this node's changes, starting
- * at 1.
- */
-type Version = { key: string; value: unknown; time: Time; change: number };
 
 /**
  * The fields of every message between nodes. `from` and `to` are the
@@ -116,6 +63,281 @@ const delta = message("delta", {
   writes: array(tuple<Write>(string, json, tuple<Time>(integer, string))),
 });
 
+export default function transactions(node: Node): void {
+  /** Time between two deltas to a peer, in ms. */
+  const interval = node.option("interval", { default: 20, min: 1 });
+  const store = new Store(node);
+  const links = new Links(node);
+
+  // ---------------------------------------------- 1. a node runs a transaction
+
+  node.serve("txn-rw-register", {
+    txn({ txn: ops }) {
+      const writes = new Map<string, unknown>();
+      // An operation is ["w", key, value], or ["r", key, null] with the result
+      // to be filled in.
+      for (const op of ops) {
+        const [f, name, value] = op;
+        const key = canonicalJson(name); // Equal JSON values are the same key.
+        if (f === "w") writes.set(key, value);
+        else if (writes.has(key)) op[2] = writes.get(key);
+        else op[2] = store.get(key)?.value ?? null;
+      }
+      store.commit(writes);
+      return { type: "txn_ok", txn: ops };
+    },
+  });
+
+  // --------------------------------------------- 2. the node sends its changes
+
+  node.every(interval, () => {
+    store.compact();
+    // Send to the peers that are 1, 2, 4, ... positions ahead in the node list.
+    // Those peers forward the changes, so a change reaches all n nodes in log n
+    // hops.
+    const { id, ids } = node;
+    for (let step = 1; step < ids.length; step *= 2) {
+      const link = links.current(ids[(ids.indexOf(id) + step) % ids.length]);
+      const unsent = link.writesToSend(store, link.sent);
+      if (unsent.length > 0) links.sendDelta(link, store, link.sent);
+    }
+  });
+
+  // ---------------------------------------------- 3. a peer merges the changes
+
+  node.on(delta, ({ from, to, serial, since, upTo, writes }, { src }) => {
+    const link = links.select(src, from);
+    // A delta that was addressed to an earlier incarnation of this node omits
+    // writes that the current incarnation may lack.
+    if (to !== node.incarnation && to !== UNKNOWN) {
+      return links.sendProgress(nack, link);
+    }
+    // Reject a delta that follows a gap, because its writes may causally depend
+    // on the missing changes.
+    if (since > link.received) return reportGap(node, links, link, serial);
+
+    for (const write of writes) store.merge(write);
+    link.markShared(store, writes);
+    link.received = Math.max(link.received, upTo);
+    if (serial >= link.gap) link.gap = 0;
+    startup.onMerged(src);
+  });
+
+  // ------------------------------------------------- the mechanisms for faults
+
+  pollPeriodically(node, links);
+  resendLostChanges(node, store, links);
+  const startup = catchUpAtStartup(node, store, links);
+}
+
+// --------------------------------------------------------------------- storage
+
+/**
+ * A stored write. `change` is its position among this node's changes, starting
+ * at 1.
+ */
+type Version = { key: string; value: unknown; time: Time; change: number };
+
+const isAfter = ([a, x]: Time, [b, y]: Time) => a > b || (a === b && x > y);
+
+/** One node's copy of the data, in which the last write to each key wins. */
+class Store {
+  readonly #versions = new Map<string, Version>();
+  /**
+   * The Lamport clock, which is never lower than the timestamp of any stored
+   * write.
+   */
+  #clock = 0;
+  /**
+   * The versions in the order in which they were stored, including some that
+   * have since been overwritten.
+   */
+  #changes: Version[] = [];
+  /** The number of the latest change. */
+  lastChange = 0;
+
+  constructor(private readonly node: Node) {
+    // Lets the simulator check the stored versions.
+    node.reveal("txn", { changes: () => this.#changes });
+  }
+
+  get(key: string): Version | undefined {
+    return this.#versions.get(key);
+  }
+
+  /** Stores all writes of a local transaction with the same new timestamp. */
+  commit(writes: ReadonlyMap<string, unknown>): void {
+    const time: Time = [++this.#clock, this.node.incarnation];
+    for (const [key, value] of writes) this.merge([key, value, time]);
+  }
+
+  /**
+   * Stores a write, unless the key already has a write with the same or a later
+   * timestamp.
+   */
+  merge([key, value, time]: Write): void {
+    this.advanceClock(time[0]);
+    const old = this.get(key);
+    if (old && !isAfter(time, old.time)) return;
+    const version = { key, value, time, change: ++this.lastChange };
+    this.#versions.set(key, version);
+    this.#changes.push(version);
+  }
+
+  advanceClock(count: number): void {
+    this.#clock = Math.max(this.#clock, count);
+  }
+
+  /** Returns the current versions after change number `since`. */
+  changesSince(since: number): Version[] {
+    const last = this.#changes.findLastIndex(({ change }) => change <= since);
+    return this.#changes.slice(last + 1)
+      .filter((version) => this.get(version.key) === version);
+  }
+
+  /** Drops the overwritten versions once they outnumber the current ones. */
+  compact(): void {
+    if (this.#changes.length > 2 * this.#versions.size) {
+      this.#changes = this.changesSince(0);
+    }
+  }
+}
+
+// ----------------------------------------------------------------------- links
+
+/**
+ * The number of a peer's incarnations for which a node keeps replication state
+ * (see `Link`).
+ */
+const LINKS_PER_PEER = 2;
+/**
+ * The placeholder for a peer's incarnation until a message from that peer
+ * arrives.
+ */
+const UNKNOWN = "";
+
+/** The state of replication between this node and one incarnation of a peer. */
+class Link {
+  /**
+   * The number of the last change that this node has sent to the peer. The
+   * delta that carried it may have been lost.
+   */
+  sent = 0;
+  /**
+   * The number of the peer's last change that this node has merged. All earlier
+   * changes have been merged too.
+   */
+  received = 0;
+  /**
+   * The versions that the peer itself sent to this node, by key, so that they
+   * are not sent back. An entry is removed once the peer acknowledges the
+   * change number that this node assigned to the version.
+   */
+  readonly shared = new Map<string, Version>();
+
+  // The remaining fields serve to recover from lost messages.
+
+  /**
+   * The serial number of the last delta that was rejected because earlier
+   * changes were missing, or 0 once that gap is filled.
+   */
+  gap = 0;
+  /** The timer of the next extra poll. */
+  gapTimer: Timer | undefined;
+  /** The `received` field of the peer's latest progress report. */
+  acknowledged = 0;
+  /** The serial number of that report. */
+  reportSerial = 0;
+  /**
+   * The most recent repair sent to the peer. A repair is a delta that contains
+   * all changes after `acknowledged` and can therefore fill any gap.
+   */
+  repair = { serial: 0, sentAt: 0, delay: 0 };
+
+  constructor(readonly peer: string, readonly incarnation: string) {}
+
+  /**
+   * Returns the writes after change number `since`, except those that the peer
+   * already has.
+   */
+  writesToSend(store: Store, since: number): Write[] {
+    const { shared, incarnation } = this;
+    return store.changesSince(since)
+      .filter((version) =>
+        version.time[1] !== incarnation && shared.get(version.key) !== version
+      )
+      .map(({ key, value, time }) => [key, value, time]);
+  }
+
+  /** Records that the peer has these writes, so that they are not sent back. */
+  markShared(store: Store, writes: readonly Write[]): void {
+    for (const [key, , time] of writes) {
+      const version = store.get(key);
+      if (version && !isAfter(version.time, time)) {
+        this.shared.set(key, version);
+      }
+    }
+  }
+}
+
+/** This node's links, through which it sends all messages to its peers. */
+class Links {
+  /**
+   * The links to each peer, one per incarnation. The link to the incarnation
+   * from which a message last arrived comes first.
+   */
+  readonly byPeer = new Map<string, Link[]>();
+  #lastSerial = 0;
+
+  constructor(private readonly node: Node) {}
+
+  current(peer: string): Link {
+    return this.byPeer.get(peer)?.[0] ?? this.select(peer, UNKNOWN);
+  }
+
+  /**
+   * Returns the link to an incarnation of a peer and makes it the current link.
+   * The previous link is kept, because a late message from before a restart
+   * would otherwise look like another restart and cause all data to be sent
+   * again.
+   */
+  select(peer: string, incarnation: string): Link {
+    const known = this.byPeer.get(peer) ?? [];
+    const link = known.find((link) => link.incarnation === incarnation) ??
+      new Link(peer, incarnation);
+    const others = known.filter((other) => other !== link);
+    this.byPeer.set(peer, [link, ...others].slice(0, LINKS_PER_PEER));
+    return link;
+  }
+
+  /** Sends the changes after number `since`. */
+  sendDelta(link: Link, store: Store, since: number): void {
+    const head = this.#nextHeader(link);
+    const writes = link.writesToSend(store, since);
+    const upTo = store.lastChange;
+    this.node.send(link.peer, delta({ ...head, since, upTo, writes }));
+    link.sent = upTo;
+    if (since === link.acknowledged) {
+      const delay = resendDelay(writes);
+      link.repair = { serial: head.serial, sentAt: this.node.now(), delay };
+    }
+  }
+
+  /** Reports how many of the peer's changes this node has merged. */
+  sendProgress(type: typeof poll | typeof nack, link: Link): void {
+    const head = this.#nextHeader(link);
+    const { received, gap } = link;
+    this.node.send(link.peer, type({ ...head, received, gap }));
+  }
+
+  #nextHeader(link: Link): { from: string; to: string; serial: number } {
+    const serial = ++this.#lastSerial;
+    return { from: this.node.incarnation, to: link.incarnation, serial };
+  }
+}
+
+// --------------------------------------------- faults: asking for lost changes
+
 /**
  * The fields of a progress report, which states how many of the recipient's
  * changes the sender has merged. See `Link` for `received` and `gap`.
@@ -130,230 +352,83 @@ const poll = message("poll", progress);
 const nack = message("nack", progress);
 type Progress = Of<typeof poll.request>;
 
-/** The state of replication between this node and one incarnation of a peer. */
-class Link {
-  /**
-   * The number of the peer's last change that this node has merged. All earlier
-   * changes have been merged too.
-   */
-  received = 0;
-  /**
-   * The serial number of the last delta that was rejected because earlier
-   * changes were missing, or 0 once that gap is filled.
-   */
-  gap = 0;
-  /** The timer of the next extra poll. */
-  gapTimer: Timer | undefined;
+/**
+ * The time between the extra polls that a node sends after it detects a gap (a
+ * range of a peer's changes that it has missed), in ms.
+ */
+const GAP_POLL_INTERVAL = 100;
+/** The number of extra polls that a node sends after it detects a gap. */
+const GAP_POLLS = 10;
 
-  /**
-   * The number of the last change that this node has sent to the peer. The
-   * delta that carried it may have been lost.
-   */
-  sent = 0;
-  /** The `received` field of the peer's latest progress report. */
-  acknowledged = 0;
-  /** The serial number of that report. */
-  reportSerial = 0;
-  /**
-   * The versions that the peer itself sent to this node, by key, so that they
-   * are not sent back. An entry is removed once the peer acknowledges the
-   * change number that this node assigned to the version.
-   */
-  readonly shared = new Map<string, Version>();
-  /**
-   * The most recent repair sent to the peer. A repair is a delta that contains
-   * all changes after `acknowledged` and can therefore fill any gap.
-   */
-  repair = { serial: 0, sentAt: 0, delay: 0 };
+/**
+ * Asks a peer for the changes that are missing before its delta `serial`. Then
+ * polls faster for a while, in case the nack or the repair is lost.
+ */
+function reportGap(node: Node, links: Links, link: Link, serial: number): void {
+  link.gap = Math.max(link.gap, serial);
+  links.sendProgress(nack, link);
+  pollUntilFilled(GAP_POLLS);
 
-  constructor(readonly peer: string, readonly incarnation: string) {}
-}
-
-export default function transactions(node: Node): void {
-  /** Time between two deltas to a peer, in ms. */
-  const interval = node.option("interval", { default: 20, min: 1 });
-
-  // ------------------------------------------------------------- transactions
-
-  const store = new Map<string, Version>();
-  /**
-   * The Lamport clock, which is never lower than the timestamp of any stored
-   * write.
-   */
-  let clock = 0;
-  /**
-   * The versions in the order in which they were stored, including some that
-   * have since been overwritten.
-   */
-  let changes: Version[] = [];
-  let lastChange = 0;
-  node.reveal("txn", { changes: () => changes });
-
-  const isCurrent = (version: Version) => store.get(version.key) === version;
-
-  /**
-   * Stores a write, unless the key already has a write with the same or a later
-   * timestamp.
-   */
-  function write(key: string, value: unknown, time: Time): void {
-    clock = Math.max(clock, time[0]);
-    const old = store.get(key);
-    if (old && !isAfter(time, old.time)) return;
-    const version = { key, value, time, change: ++lastChange };
-    store.set(key, version);
-    changes.push(version);
-  }
-
-  node.serve("txn-rw-register", {
-    txn({ txn: ops }) {
-      const writes = new Map<string, unknown>();
-      for (const op of ops) {
-        const [f, name, value] = op;
-        const key = canonicalJson(name); // Equal JSON values are the same key.
-        if (f === "w") writes.set(key, value);
-        else if (writes.has(key)) op[2] = writes.get(key);
-        else op[2] = store.get(key)?.value ?? null;
-      }
-      const time: Time = [++clock, node.incarnation];
-      for (const [key, value] of writes) write(key, value, time);
-      return { type: "txn_ok", txn: ops };
-    },
-  });
-
-  // -------------------------------------------------------------------- links
-
-  /**
-   * The links to each peer, one per incarnation. The link to the incarnation
-   * from which a message last arrived comes first.
-   */
-  const links = new Map<string, Link[]>();
-  let lastSerial = 0;
-
-  /**
-   * Returns the link to an incarnation of a peer and makes it the current link.
-   * The previous link is kept, because a late message from before a restart
-   * would otherwise look like another restart and cause all data to be sent
-   * again.
-   */
-  function selectLink(peer: string, incarnation: string): Link {
-    const known = links.get(peer) ?? [];
-    const link = known.find((link) => link.incarnation === incarnation) ??
-      new Link(peer, incarnation);
-    const others = known.filter((other) => other !== link);
-    links.set(peer, [link, ...others].slice(0, LINKS_PER_PEER));
-    return link;
-  }
-
-  function currentLink(peer: string): Link {
-    return links.get(peer)?.[0] ?? selectLink(peer, UNKNOWN);
-  }
-
-  function nextHeader({ incarnation }: Link) {
-    return { from: node.incarnation, to: incarnation, serial: ++lastSerial };
-  }
-
-  function sendProgress(type: typeof poll | typeof nack, link: Link): void {
-    const { received, gap } = link;
-    node.send(link.peer, type({ ...nextHeader(link), received, gap }));
-  }
-
-  // ----------------------------------------------------------- sending deltas
-
-  /**
-   * Returns the writes after change number `since`, except those that the peer
-   * already has.
-   */
-  function writesFor({ shared, incarnation }: Link, since: number): Write[] {
-    const first = changes.findLastIndex(({ change }) => change <= since) + 1;
-    return changes.slice(first)
-      .filter((version) =>
-        isCurrent(version) && version.time[1] !== incarnation &&
-        shared.get(version.key) !== version
-      )
-      .map(({ key, value, time }) => [key, value, time]);
-  }
-
-  function sendDelta(link: Link, since: number): void {
-    const head = nextHeader(link);
-    const writes = writesFor(link, since);
-    node.send(link.peer, delta({ ...head, since, upTo: lastChange, writes }));
-    link.sent = lastChange;
-    if (since === link.acknowledged) {
-      const size = canonicalJson(writes).length;
-      const delay = Math.min(Math.floor(size / RESEND_RATE), MAX_RESEND_DELAY);
-      link.repair = { serial: head.serial, sentAt: node.now(), delay };
-    }
-  }
-
-  node.every(interval, () => {
-    if (changes.length > 2 * store.size) changes = changes.filter(isCurrent);
-    // Send to the peers that are 1, 2, 4, ... positions ahead in the node list.
-    // Those peers forward the changes, so a change reaches all n nodes in log n
-    // hops.
-    const { id, ids } = node;
-    for (let step = 1; step < ids.length; step *= 2) {
-      const link = currentLink(ids[(ids.indexOf(id) + step) % ids.length]);
-      if (writesFor(link, link.sent).length > 0) sendDelta(link, link.sent);
-    }
-  });
-
-  // --------------------------------------------------------- receiving deltas
-
-  /** The peers from which this node has merged a delta since it started. */
-  const synced = new Set<string>();
-  const allSynced = Promise.withResolvers<void>();
-
-  node.on(delta, ({ from, to, serial, since, upTo, writes }, { src }) => {
-    const link = selectLink(src, from);
-    // A delta that was addressed to an earlier incarnation of this node omits
-    // writes that the current incarnation may lack.
-    if (to !== node.incarnation && to !== UNKNOWN) {
-      return sendProgress(nack, link);
-    }
-    // Reject a delta that follows a gap, because its writes may causally depend
-    // on the missing changes.
-    if (since > link.received) return reportGap(link, serial);
-
-    for (const [key, value, time] of writes) write(key, value, time);
-    for (const [key, , time] of writes) {
-      const version = store.get(key);
-      if (version && !isAfter(version.time, time)) {
-        link.shared.set(key, version);
-      }
-    }
-    link.received = Math.max(link.received, upTo);
-    if (serial >= link.gap) link.gap = 0;
-    synced.add(src);
-    if (synced.size === node.peers.length) allSynced.resolve();
-  });
-
-  function reportGap(link: Link, serial: number): void {
-    link.gap = Math.max(link.gap, serial);
-    sendProgress(nack, link);
-    pollUntilFilled(link, GAP_POLLS);
-  }
-
-  /** Polls faster for a while, in case the nack or the repair is lost. */
-  function pollUntilFilled(link: Link, pollsLeft: number): void {
+  function pollUntilFilled(pollsLeft: number): void {
     link.gapTimer?.cancel();
     link.gapTimer = node.after(GAP_POLL_INTERVAL, () => {
       if (link.gap === 0 || pollsLeft === 0) return;
-      sendProgress(poll, link);
-      pollUntilFilled(link, pollsLeft - 1);
+      links.sendProgress(poll, link);
+      pollUntilFilled(pollsLeft - 1);
     });
   }
+}
 
-  // If the last delta was lost, no later delta reveals the gap. Periodic polls
-  // detect such a loss, because the peer replies to every poll with a delta.
+/**
+ * The time between two rounds of polls, in ms. A poll asks a peer for a delta.
+ */
+const POLL_INTERVAL = 500;
+/**
+ * The average number of peers that a node polls per round in a large cluster.
+ */
+const POLL_FANOUT = 9;
+
+/**
+ * Detects the loss of a peer's last delta, which no later delta would reveal.
+ * The peer replies to every poll with a delta, even if it has no new changes.
+ */
+function pollPeriodically(node: Node, links: Links): void {
   node.every(POLL_INTERVAL, () => {
     const share = POLL_FANOUT / node.peers.length;
     for (const peer of node.peers) {
       const isChosen = share >= 1 || node.random() < share;
-      if (isChosen) sendProgress(poll, currentLink(peer));
+      if (isChosen) links.sendProgress(poll, links.current(peer));
+    }
+  });
+}
+
+// ---------------------------------------------- faults: resending lost changes
+
+/**
+ * The size, in characters, below which unacknowledged writes are resent even
+ * without evidence that they were lost.
+ */
+const SMALL_DELTA = 1000;
+
+/**
+ * Answers nacks and polls. If changes appear to be lost, the answer is a
+ * repair, which repeats all changes that the peer has not acknowledged.
+ */
+function resendLostChanges(node: Node, store: Store, links: Links): void {
+  node.on(nack, (report, { src }) => {
+    const link = links.select(src, report.from);
+    if (!acknowledge(link, report)) return;
+    if (needsRepair(link, report.gap)) {
+      links.sendDelta(link, store, link.acknowledged);
     }
   });
 
-  // ----------------------------------------------------------- repairing gaps
+  node.on(poll, (report, { src }) => {
+    const link = links.select(src, report.from);
+    const isResent = acknowledge(link, report) &&
+      (needsRepair(link, report.gap) || isBacklogSmall(link));
+    links.sendDelta(link, store, isResent ? link.acknowledged : link.sent);
+  });
 
   /**
    * Records a peer's progress report. Returns false, without recording it, if
@@ -391,26 +466,64 @@ export default function transactions(node: Node): void {
    * without evidence that they were lost.
    */
   function isBacklogSmall(link: Link): boolean {
-    const writes = writesFor(link, link.acknowledged);
+    const writes = link.writesToSend(store, link.acknowledged);
     // The first comparison avoids serializing a long backlog.
     return writes.length < SMALL_DELTA &&
       canonicalJson(writes).length < SMALL_DELTA;
   }
+}
 
-  node.on(nack, (report, { src }) => {
-    const link = selectLink(src, report.from);
-    if (!acknowledge(link, report)) return;
-    if (needsRepair(link, report.gap)) sendDelta(link, link.acknowledged);
-  });
+/**
+ * The assumed transfer rate, in characters per ms. A delta is not resent until
+ * it has had time to arrive at this rate.
+ */
+const RESEND_RATE = 50;
+/**
+ * The upper limit on the time that a delta is given to arrive before it is
+ * resent, in ms.
+ */
+const MAX_RESEND_DELAY = 1000;
 
-  node.on(poll, (report, { src }) => {
-    const link = selectLink(src, report.from);
-    const isResent = acknowledge(link, report) &&
-      (needsRepair(link, report.gap) || isBacklogSmall(link));
-    sendDelta(link, isResent ? link.acknowledged : link.sent);
-  });
+/** Returns how long a repair with these writes has to arrive, in ms. */
+function resendDelay(writes: readonly Write[]): number {
+  const size = canonicalJson(writes).length;
+  return Math.min(Math.floor(size / RESEND_RATE), MAX_RESEND_DELAY);
+}
 
-  // ------------------------------------------------------------------ startup
+// ------------------------------------------------------------ faults: restarts
+
+/** The time between the polls that a node sends during startup, in ms. */
+const STARTUP_POLL_INTERVAL = 200;
+/**
+ * The number of unanswered startup polls after which a node stops waiting for a
+ * peer's data and begins to serve requests.
+ */
+const STARTUP_POLLS = 5;
+/**
+ * The maximum time to wait for the timestamp service, lin-tso, during startup,
+ * in ms. It must be less than the 10 s that Maelstrom waits for `init_ok`.
+ */
+const TIMESTAMP_TIMEOUT = 8000;
+/**
+ * The size of the range of clock values that is reserved for each incarnation.
+ * An incarnation must run fewer transactions than this.
+ */
+const TICKS_PER_START = 1e10;
+
+interface Startup {
+  /** Records that this node has merged a delta from a peer. */
+  onMerged(peer: string): void;
+}
+
+/**
+ * Fetches the peers' data and sets the clock before the node serves clients. A
+ * node cannot distinguish a restart from its first start, so it does this at
+ * every start.
+ */
+function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
+  /** The peers from which this node has merged a delta since it started. */
+  const synced = new Set<string>();
+  const allSynced = Promise.withResolvers<void>();
 
   node.onInit(async () => {
     if (node.peers.length === 0) return;
@@ -418,14 +531,14 @@ export default function transactions(node: Node): void {
     // clock from a new timestamp puts it ahead of every write made before a
     // restart.
     const clockIsSet = node.timestamp().then((start) => {
-      clock = Math.max(clock, start * TICKS_PER_START);
+      store.advanceClock(start * TICKS_PER_START);
     });
     // Wait for every peer, because the last writes of this node's previous
     // incarnation may have reached only one of them. A peer's first delta on a
     // new link contains all of its data.
     for (let round = 0; round < STARTUP_POLLS; round++) {
       for (const peer of node.peers) {
-        if (!synced.has(peer)) sendProgress(poll, currentLink(peer));
+        if (!synced.has(peer)) links.sendProgress(poll, links.current(peer));
       }
       await Promise.race([
         allSynced.promise,
@@ -434,6 +547,13 @@ export default function transactions(node: Node): void {
     }
     await Promise.race([clockIsSet, node.sleep(TIMESTAMP_TIMEOUT)]);
   });
+
+  return {
+    onMerged(peer) {
+      synced.add(peer);
+      if (synced.size === node.peers.length) allSynced.resolve();
+    },
+  };
 }
 
 if (import.meta.main) await run(transactions);
