@@ -143,6 +143,13 @@ export class Network {
     return this.options.latency;
   }
 
+  /** Counts the messages that are in flight to the given receivers. */
+  countInFlight(ids: Iterable<string>): number {
+    let count = 0;
+    for (const id of ids) count += this.#endpoints.get(id)?.undelivered ?? 0;
+    return count;
+  }
+
   /** Allocates the next client ID: `c0`, `c1` and so on. */
   nextClientId(): string {
     return `c${this.#nextClient++}`;
@@ -449,9 +456,19 @@ class Endpoint {
     private readonly drop: (packet: Packet, why: Loss) => void,
   ) {}
 
+  /** The number of messages that have not arrived, except the awaited one. */
+  get #queued(): number {
+    return this.#queue.size + this.#inFlight.size + this.#backlog.length +
+      this.#delayed.size;
+  }
+
+  /** The number of messages that have not arrived. */
+  get undelivered(): number {
+    return this.#queued + (this.#awaited === undefined ? 0 : 1);
+  }
+
   enqueue(packet: Packet, due: number): void {
-    const waiting = this.#queue.size + this.#inFlight.size +
-      this.#backlog.length + this.#delayed.size;
+    const waiting = this.#queued;
     if (this.#isDown && waiting >= this.downQueue) {
       return this.drop(packet, "undelivered");
     }

@@ -94,6 +94,8 @@ export interface Outcome extends RunSize {
   readonly error: RunError | undefined;
   /** Replies that no client was waiting for. */
   readonly unexpected: UnexpectedReplies;
+  /** The number of requests to services in flight after the last operation. */
+  readonly serviceRequestsAtEnd: number;
   /** Descriptions of node output that did not end with a newline. */
   readonly unheard: readonly string[];
   /** The exceptions and rejected messages in the nodes' logs. */
@@ -304,8 +306,13 @@ export async function executeRun(
   const size = { mainOperations: 0, faults: 0 };
   let error: RunError | undefined;
   let unheard: string[] = [];
+  let serviceRequestsAtEnd = 0;
   try {
     await Promise.race([work(), failure]);
+    // Without latency, a service replies long before Maelstrom removes a node.
+    if (options.latency > 0) {
+      serviceRequestsAtEnd = network.countInFlight(services.keys());
+    }
   } catch (thrown) {
     const isVerdict = thrown instanceof RunError &&
       !(thrown instanceof UnusableError);
@@ -330,6 +337,7 @@ export async function executeRun(
     knowledge,
     error,
     unexpected,
+    serviceRequestsAtEnd,
     unheard,
     logged: scanner.finish(),
     skippedFaultNotes: [

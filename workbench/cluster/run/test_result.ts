@@ -66,9 +66,19 @@ export interface TestResult {
   readonly notes: readonly string[];
   /** The entries of {@linkcode notesOf} that do not concern the failure. */
   readonly minorNotes?: readonly string[];
+  /** The events that could break the same run on Maelstrom, if any. */
+  readonly hazards?: Hazards;
   /** The exceptions and rejected messages that the nodes logged, if any. */
   readonly logged?: readonly LoggedProblem[];
   readonly storePath: string;
+}
+
+/** Counts of the events that Maelstrom cannot handle. */
+export interface Hazards {
+  /** The replies that were sent after their client had timed out. */
+  readonly lateReplies: number;
+  /** The requests to services that were in flight when the run ended. */
+  readonly serviceRequestsAtEnd: number;
 }
 
 /**

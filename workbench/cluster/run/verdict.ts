@@ -32,6 +32,7 @@ import { Interrupted, type Outcome } from "./lifecycle.ts";
 import { abortDraft, fatalProblem } from "./verdict/aborted.ts";
 import { isAssertion, isReportedBy } from "./verdict/assertion.ts";
 import { checkRun, overall } from "./verdict/checks.ts";
+import { countHazards, hazardNotes } from "./verdict/hazards.ts";
 import { mildPartitionNotes } from "./verdict/mild_partitions.ts";
 import { noFaultNotes, stopNotes } from "./verdict/notes.ts";
 import { powerLossNotes } from "./verdict/power_losses.ts";
@@ -65,6 +66,7 @@ export function evaluateRun(
   );
   const aborted = error === undefined ? [] : [abortDraft(error, fatal)];
   const replies = classifyReplies(outcome, valid, combined);
+  const hazards = countHazards(outcome);
   const report = reported([
     ...aborted,
     ...hasAssertion ? violations.flatMap(findingsOf) : [],
@@ -111,7 +113,9 @@ export function evaluateRun(
         )
         : [],
       ...replies.notes.flatMap(({ details }) => details),
+      ...valid === true && hazards ? hazardNotes(hazards) : [],
     ],
+    ...hazards && { hazards },
     ...logged.length > 0 && { logged },
     storePath,
   };

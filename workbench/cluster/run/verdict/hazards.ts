@@ -1,0 +1,39 @@
+/**
+ * Notes on behavior that is harmless here but can break a run on Maelstrom.
+ *
+ * @module
+ */
+import { counted } from "@glomers/checkers/findings";
+import { type Outcome } from "../lifecycle.ts";
+import { type Hazards } from "../test_result.ts";
+
+/** Counts the hazards of a run. Returns undefined if it has none. */
+export function countHazards(
+  { unexpected, serviceRequestsAtEnd }: Outcome,
+): Hazards | undefined {
+  const lateReplies = unexpected.unmatched("late").at(0)?.count ?? 0;
+  return lateReplies + serviceRequestsAtEnd === 0
+    ? undefined
+    : { lateReplies, serviceRequestsAtEnd };
+}
+
+/** Returns a note for each kind of hazard. */
+export function hazardNotes(
+  { lateReplies, serviceRequestsAtEnd }: Hazards,
+): string[] {
+  const notes: string[] = [];
+  if (lateReplies > 0) {
+    notes.push(
+      `The nodes answered ${counted(lateReplies, "request")} after the ` +
+        "client had timed out. Maelstrom may stop reading a node that does so.",
+    );
+  }
+  if (serviceRequestsAtEnd > 0) {
+    notes.push(
+      `The run ended with ${counted(serviceRequestsAtEnd, "request")} to a ` +
+        "service in flight. Maelstrom may crash without a verdict if a " +
+        "service replies after the nodes have stopped.",
+    );
+  }
+  return notes;
+}
