@@ -28,6 +28,7 @@ import {
 import { outgoing, outgoingRequest, resolveMessageType } from "./legacy.ts";
 import { PendingCalls } from "./pending_calls.ts";
 import { plainCopy } from "./plain_copy.ts";
+import { QueueWait } from "./queue_wait.ts";
 import { Retry } from "./retry.ts";
 import { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
 import { type Runtime, type Timer } from "./runtime.ts";
@@ -60,6 +61,11 @@ type Payload = string | Body;
 const MAX_WARNINGS = 100;
 /** The deadline for a reply to a client, in ms. Clients time out after 5 s. */
 const MAX_ANSWER_TIME = 4500;
+/**
+ * The part of a request's wait in Maelstrom's queue that does not count toward
+ * the deadline, in ms. It fits in the margin before the client's timeout.
+ */
+const QUEUE_ALLOWANCE = 400;
 
 const timestampRequest = message("ts", {}, { ts: integer });
 const initRequest = object({ node_id: string, node_ids: array(string) });
@@ -171,6 +177,7 @@ export class Node implements RpcClient {
   readonly #handlers = new Map<string, Handler>();
   readonly #calls: PendingCalls;
   readonly #held = new HeldRequests(() => this.now());
+  readonly #queueWait = new QueueWait(() => this.now());
   readonly #initHooks: (() => Awaitable<void>)[] = [];
   /**
    * The message types for which an "ignored a message" warning has been logged.
@@ -464,7 +471,8 @@ export class Node implements RpcClient {
    *
    * If the reply to a client is not ready within 4.5 s, the node does not send
    * it. Maelstrom's clients time out after 5 s, and Maelstrom stops reading a
-   * node's output if the node replies to a client that no longer exists.
+   * node's output if the node replies to a client that no longer exists. On a
+   * slow network, the time includes an estimate of the wait in Maelstrom's queue.
    *
    * @throws {UsageError} if the type already has a handler
    *
@@ -597,22 +605,36 @@ export class Node implements RpcClient {
    * ```
    */
   receive(message: Message): void {
-    const { body } = message;
+    const { src, body } = message;
     const { in_reply_to } = body;
-    if (in_reply_to !== undefined) return this.#calls.settle(in_reply_to, body);
-    const age = this.#runtime.inputAge?.() ?? 0;
-    if (age > MAX_ANSWER_TIME && this.#isFromClient(message)) {
-      return this.log(
-        `${this.id}: dropped the ${body.type} request from ${message.src}, ` +
-          "which may have timed out while this process was stopped for " +
-          `${Math.round(age)} ms`,
-      );
+    if (in_reply_to !== undefined) return this.#settle(in_reply_to, message);
+    if (!this.#isFromClient(message)) {
+      this.#queueWait.fromServer();
+      return this.#dispatch(message, 0);
     }
-    this.#dispatch(message, age);
+    const age = Math.max(
+      this.#runtime.inputAge?.() ?? 0,
+      this.#queueWait.fromClient(src) - QUEUE_ALLOWANCE,
+    );
+    if (age <= MAX_ANSWER_TIME) return this.#dispatch(message, age);
+    this.log(
+      `${this.id}: dropped the ${body.type} request from ${src}, which may ` +
+        `have timed out after waiting for ${Math.round(age)} ms`,
+    );
+  }
+
+  #settle(id: number, { src, body }: Message): void {
+    const sentAt = this.#calls.sentAt(id);
+    if (sentAt === undefined || this.#ids.includes(src)) {
+      this.#queueWait.fromServer(sentAt);
+    } else {
+      this.#queueWait.fromService(sentAt);
+    }
+    this.#calls.settle(id, body);
   }
 
   #isFromClient({ src, body }: Message): boolean {
-    return body.type !== "init" && !this.ids.includes(src);
+    return body.type !== "init" && !this.#ids.includes(src);
   }
 
   /**
@@ -886,6 +908,7 @@ export class Node implements RpcClient {
       const id = this.#calls.nextId();
       const payload = this.#capture({ ...request.body, msg_id: id });
       this.#calls.add(id, { dest, request, resolve, reject }, options);
+      if (!this.#ids.includes(dest)) this.#queueWait.calledService();
       this.#transmit(this.id, dest, payload);
     });
   }

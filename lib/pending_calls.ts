@@ -75,6 +75,11 @@ export class PendingCalls {
     this.#pending.set(id, { call, start, timer, signal, abort });
   }
 
+  /** Returns the time at which a recent request was sent, in ms. */
+  sentAt(id: number): number | undefined {
+    return (this.#pending.get(id) ?? this.#timedOut.get(id))?.start;
+  }
+
   /** Completes a request with its reply. */
   settle(id: number, reply: Body): void {
     const pending = this.#end(id);

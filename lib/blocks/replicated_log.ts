@@ -27,6 +27,13 @@ export interface ReplicatedLogOptions<T> {
    * peers may have missed the same entry.
    */
   readonly onRead?: (slot: number, entry: T) => void;
+  /**
+   * Called after each second without a new slot, with the number of applied
+   * slots. Returns whether the node should poll lin-kv for more.
+   *
+   * @default the node always polls
+   */
+  readonly onIdle?: (length: number) => boolean;
 }
 
 /**
@@ -45,10 +52,10 @@ const MAX_BACKLOG = 2 * SEGMENT_SLOTS;
  * How long a node waits without learning a new slot before it polls lin-kv, in
  * ms.
  */
-const SILENCE = 1000;
+export const SILENCE = 1000;
 /**
- * How long a node waits for a missing slot to arrive in a message before
- * reading it from lin-kv, in ms.
+ * The minimum time that a node waits for a missing slot to arrive in a message
+ * before reading it from lin-kv, in ms.
  */
 const REORDERING = 100;
 
@@ -254,7 +261,10 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   learn(slot: number, entry: T): void {
     this.#learn(slot, entry);
     if (!this.#isApplying || this.#early.size === 0) return;
-    this.#gapTimer ??= this.#node.after(REORDERING, async () => {
+    // On a slow network, the missing message is likely to arrive before the
+    // reply to a read would.
+    const wait = Math.max(REORDERING, this.#node.linKv.usualDelay / 2);
+    this.#gapTimer ??= this.#node.after(wait, async () => {
       await Promise.allSettled([this.#reading]); // That read may fill the gaps.
       if (this.#early.size > 0) await this.#fillGaps();
       this.#gapTimer = undefined;
@@ -411,8 +421,9 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const segments = this.#reading = this.#readSegments();
     await Promise.all([segments, this.catchUp()]);
     this.#isReady = true;
+    const { onIdle = () => true } = this.#options;
     this.#node.every(SILENCE, async () => {
-      if (!this.#isFresh) await this.catchUp();
+      if (!this.#isFresh && onIdle(this.#next)) await this.catchUp();
       this.#isFresh = false;
     });
   }

@@ -6,6 +6,7 @@
  */
 import { ErrorCode, RpcError } from "../errors.ts";
 import { groupCommit } from "./groups.ts";
+import { IdleReports } from "./idle_reports.ts";
 import { message } from "../messages.ts";
 import { type Node } from "../node.ts";
 import { ReplicatedLog } from "./replicated_log.ts";
@@ -80,10 +81,11 @@ export interface StateMachineOptions<C, R> {
  * is only an optimization that saves messages. Safety requires only that no log
  * slot is written more than once. A node can have only one such machine.
  *
- * | message | from            | to         | meaning                      |
- * | ------- | --------------- | ---------- | ---------------------------- |
- * | append  | any node        | a writer   | write this batch of commands |
- * | written | a slot's writer | all others | these slots are now durable  |
+ * | message  | from            | to           | meaning                      |
+ * | -------- | --------------- | ------------ | ---------------------------- |
+ * | append   | any node        | a writer     | write this batch of commands |
+ * | written  | a slot's writer | all others   | these slots are now durable  |
+ * | log_idle | an idle node    | its partners | the log has this many slots  |
  *
  * @example
  * ```ts
@@ -200,11 +202,13 @@ export class StateMachine<C, R> {
     this.#written = message("written", {
       slots: array(tuple<Slot<C>>(natural, batches)),
     });
+    const idleReports = new IdleReports(node);
     this.#log = new ReplicatedLog(node, name, {
       shape: batches,
       apply: (batches) => batches.filter((batch) => this.#applyOnce(batch)),
       merge: (slots) => merge(slots.flat()),
       onRead: (index, batches) => this.#relayLater([index, batches]),
+      onIdle: (length) => idleReports.exchange(length),
     });
     this.submit = groupCommit(
       node,
