@@ -8,7 +8,7 @@ import fc from "fast-check";
 
 const VARIABLE = "PROPERTY_SEED";
 
-// A bare `deno test` may not read the environment.
+// A test that runs without permissions may not read the environment.
 const { state } = Deno.permissions.querySync({
   name: "env",
   variable: VARIABLE,

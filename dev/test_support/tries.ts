@@ -5,7 +5,7 @@
  * @module
  */
 
-/** The permission to read `TRIES`, which a bare `deno test` does not have. */
+/** The permission to read `TRIES`, which a test may not have. */
 const access = Deno.permissions.querySync({ name: "env", variable: "TRIES" });
 
 /**

@@ -163,14 +163,10 @@ function writeSnapshots(
  * Loads the snapshots of a test file.
  *
  * @param testUrl the file's `import.meta.url`
- * @param source the text of its snapshot file. A test that runs without
- * permissions cannot read that file, so it imports the text and passes it.
  */
-export function loadWording(testUrl: string, source?: string): Wording {
+export function loadWording(testUrl: string): Wording {
   const path = snapshotPathOf(testUrl.slice(root.href.length));
-  const entries = parseEntries(
-    source ?? readIfExists(new URL(path, root)) ?? "",
-  );
+  const entries = parseEntries(readIfExists(new URL(path, root)) ?? "");
   if (!Deno.args.includes(REWRITE_FLAG)) return new Wording(path, entries);
   return new Wording(
     path,
