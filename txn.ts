@@ -535,7 +535,8 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
     });
     // Wait for every peer, because the last writes of this node's previous
     // incarnation may have reached only one of them. A peer's first delta on a
-    // new link contains all of its data.
+    // new link contains all of its data. Once all have arrived, the remaining
+    // rounds take no time.
     for (let round = 0; round < STARTUP_POLLS; round++) {
       for (const peer of node.peers) {
         if (!synced.has(peer)) links.sendProgress(poll, links.current(peer));

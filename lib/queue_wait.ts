@@ -15,11 +15,16 @@ const BURST = 50;
 const SAMPLES = 15;
 /** The longest plausible delay of a message, in median round trips. */
 const MAX_DELAY = 8;
+/** The same limit in slowest round trips, which is lower if latency is steady. */
+const MAX_STEADY_DELAY = 2;
+/** The time without requests that precedes Maelstrom's final reads, in ms. */
+const RECOVERY = 10_000;
 
 /** Derives an upper bound on a request's wait from the timing of the input. */
 export class QueueWait {
   readonly #now: () => number;
   #lastInput = -Infinity;
+  #lastRequest: number | undefined;
   /** The last period in which a message may have blocked the queue. */
   #blocked = { start: -Infinity, end: -Infinity };
   /** The clients whose requests have arrived since that period. */
@@ -56,9 +61,13 @@ export class QueueWait {
     const start = Math.max(this.#lastInput, notBefore, this.#firstCall);
     this.#lastInput = now;
     if (now - start <= BURST) return;
-    // On a fast network, a long gap means only that the node was idle.
-    const longestDelay = MAX_DELAY * (median(this.#roundTrips) ?? Infinity);
-    this.#blocked = { start: Math.max(start, now - longestDelay), end: now };
+    // Before the final reads, a gap that ends with a message of unknown age is
+    // far more likely to be idle time, and the verdict depends on those reads.
+    const isRecovering = now - (this.#lastRequest ?? now) >= RECOVERY - BURST;
+    if (isRecovering && notBefore === -Infinity) return;
+    // A gap that no delay can explain means that the node was idle.
+    const earliest = now - this.#longestDelay();
+    this.#blocked = { start: Math.max(start, earliest), end: now };
     this.#clients.clear();
   }
 
@@ -66,14 +75,21 @@ export class QueueWait {
   fromClient(client: string): number {
     if (this.#firstCall === undefined) return 0;
     const now = this.#lastInput = this.#now();
+    this.#lastRequest = now;
     const { start, end } = this.#blocked;
     // A client sends one request at a time, so only its first was blocked.
     if (now < end || now - end > BURST || this.#clients.has(client)) return 0;
     this.#clients.add(client);
     return now - start;
   }
-}
 
-function median(values: readonly number[]): number | undefined {
-  return values.toSorted((a, b) => a - b).at(Math.floor(values.length / 2));
+  /** Returns the longest plausible delay of a message, in ms. */
+  #longestDelay(): number {
+    const sorted = this.#roundTrips.toSorted((a, b) => a - b);
+    if (sorted.length === 0) return Infinity;
+    return Math.min(
+      MAX_DELAY * sorted[Math.floor(sorted.length / 2)],
+      MAX_STEADY_DELAY * sorted[sorted.length - 1],
+    );
+  }
 }

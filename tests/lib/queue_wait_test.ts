@@ -44,3 +44,11 @@ Deno.test("queue wait: an idle period on a fast network is not a wait", () => {
   queue.fromServer();
   assert.ok(queue.fromClient("c1") < 100);
 });
+
+Deno.test("queue wait: a final read is not charged for the quiet before it", () => {
+  const { clock, queue } = afterRoundTrip(3000);
+  queue.fromClient("c1");
+  clock.now = 10_300;
+  queue.fromServer();
+  assert.equal(queue.fromClient("c2"), 0);
+});
