@@ -55,7 +55,7 @@ choose_state() {
   exit 2
 }
 
-# Checks that the deno on PATH is at least 2.9, which the lock file requires.
+# Checks that the deno on PATH is at least 2.9, which the tools require.
 has_deno() {
   case $(deno --version 2>/dev/null) in
   "deno "[01].* | "deno 2."[0-8].*) return 1 ;;
@@ -159,7 +159,7 @@ run_module() {
   module=$root/$1
   shift
   exec deno run --quiet --frozen --allow-all --config "$root/deno.json" \
-    "$module" "$@"
+    --lock="$root/deno.lock" "$module" "$@"
 }
 
 case ${1-} in

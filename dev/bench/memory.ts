@@ -11,6 +11,7 @@ import { type Program } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { atMost, noTarget, type Row } from "./row.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const area = "memory";
 const SECONDS = 60;
@@ -34,8 +35,8 @@ function measure(name: string, keepsJournal: boolean): number {
   const { success, stdout } = new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "-A",
-      "--frozen",
       "--v8-flags=--expose-gc",
       fileURLToPath(import.meta.url),
       name,

@@ -15,6 +15,7 @@ import { challenges } from "@glomers/cluster/workloads";
 import eagerBroadcast from "./nodes/eager_broadcast.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
 import { measure } from "./simulation.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const area = "modules";
 const peer = "own target";
@@ -100,8 +101,8 @@ function retainedMemory(path: string, flags: readonly string[]): number {
   const { success, stdout } = new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "-A",
-      "--frozen",
       "--v8-flags=--expose-gc",
       fileURLToPath(import.meta.url),
       path,

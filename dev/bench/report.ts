@@ -18,6 +18,7 @@ import { echo } from "@glomers/maelstrom/programs";
 import flood from "./nodes/flood.ts";
 import { openPage, pollPage } from "./page.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const area = "report";
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
@@ -166,8 +167,8 @@ function cost(cwd: string, ...flags: readonly string[]) {
   const { code, stderr } = new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--quiet",
-      "--frozen",
       "--allow-all",
       "--config",
       path("../../deno.json"),

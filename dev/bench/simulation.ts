@@ -13,6 +13,7 @@ import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { atLeast, atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const area = "simulation";
 const peer = "own target";
@@ -136,7 +137,7 @@ export async function* rows(): AsyncGenerator<Row> {
     peer,
   });
   const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "-A", "--frozen", fileURLToPath(import.meta.url)],
+    args: ["run", ...LOCK_FLAGS, "-A", fileURLToPath(import.meta.url)],
     stderr: "inherit",
   }).output();
   yield atMost(500, {

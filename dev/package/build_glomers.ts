@@ -21,6 +21,7 @@ import { bundle } from "@glomers/bundles";
 import { INSTALLATION as root } from "@glomers/bundles/installation";
 import { declareTypes } from "./declare_types.ts";
 import { readManifest } from "./manifest.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const dist = `${root}dist`;
 const pages = ["report", "runs", "app", "editor", "worker"] as const;
@@ -67,6 +68,7 @@ function bundleEntries(
 ): void {
   const args = [
     "bundle",
+    ...LOCK_FLAGS,
     "--quiet",
     "--platform",
     "deno",

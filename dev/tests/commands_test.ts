@@ -7,6 +7,7 @@ import { Arguments, UnknownFlagError, usage } from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
 import { normalized } from "@glomers/test-support/system";
 import { assertSnapshot } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore simulat
 
@@ -16,6 +17,7 @@ async function execute(file: string, args: string, cwd?: string) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--quiet", // hides download messages on the first run
       "--allow-all",
       fileURLToPath(new URL(`../../${file}`, import.meta.url)),

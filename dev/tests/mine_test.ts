@@ -93,7 +93,7 @@ Deno.test("mine/: the project's own checks ignore the folder", () =>
         ["fmt", "--check"],
         ["lint"],
         ...TRIES_ALL ? [["task", "check"]] : [],
-        ["test", "--no-check", "--frozen"],
+        ["test", "--no-check", "--lock=deno.lock", "--frozen"],
       ]
     ) {
       const { success, text } = await deno(...args);

@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { planIn, runOf } from "@glomers/lab/site";
 import { workbenchCommands } from "@glomers/cli";
 import { surfaceOf } from "./surface.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore fcounter qiou qvmgaaaa ukqt vkoqyk
 
@@ -28,7 +29,14 @@ const modules = [
 /** Returns the flags and commands that a help text lists. */
 function helpOf(script: string, ...args: readonly string[]): string[] {
   const { stdout } = new Deno.Command(Deno.execPath(), {
-    args: ["run", "--allow-all", "--quiet", root + script, ...args],
+    args: [
+      "run",
+      ...LOCK_FLAGS,
+      "--allow-all",
+      "--quiet",
+      root + script,
+      ...args,
+    ],
   }).outputSync();
   const help = new TextDecoder().decode(stdout);
   const names = help.matchAll(

@@ -18,6 +18,7 @@ import {
 import { INSTALLATION, IS_PACKAGE } from "./installation.ts";
 import { RunError } from "@glomers/cluster/errors";
 import { writeBundle } from "./bundler.ts";
+import { LOCK_FLAGS } from "./lock.ts";
 
 /** The entry point of each bundle. */
 const entries = {
@@ -38,7 +39,7 @@ function recipeOf(name: Entry): Recipe {
     root: INSTALLATION,
     settings: ["deno.lock", "workbench/bundles/bundler.ts"]
       .map((path) => INSTALLATION + path),
-    configure: () => ["--frozen-lockfile"],
+    configure: () => [...LOCK_FLAGS],
     write(folder, flags) {
       const script = `${folder}/${name}.js`;
       writeBundle(entry, script, flags);

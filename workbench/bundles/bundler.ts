@@ -8,6 +8,7 @@ import { appendFileSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { runDeno } from "./build.ts";
 import { INSTALLATION } from "./installation.ts";
+import { LOCK_FLAGS } from "./lock.ts";
 
 // cspell:ignore licen
 
@@ -20,7 +21,7 @@ import { INSTALLATION } from "./installation.ts";
 export function writeBundle(
   entry: string,
   output: string,
-  flags: readonly string[] = [],
+  flags: readonly string[] = LOCK_FLAGS,
 ): void {
   runDeno([
     "bundle",

@@ -26,6 +26,7 @@ import { reportSharedModules } from "./shared_modules.ts";
 import { type SeedJob, type Unusable, type Verdict } from "./verdict.ts";
 import { v8Flags } from "./worker_flags.ts";
 import { WorkerLog } from "./worker_log.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 export interface SeedPoolOptions {
   /** The number of processes. @default the number of cores */
@@ -200,6 +201,8 @@ export class SeedPool implements SeedRunner {
       this.#worker,
       [
         ...configFlags(this.#config),
+        // A bundled worker already contains the locked packages.
+        ...this.#worker.endsWith(".ts") ? LOCK_FLAGS : [],
         ...this.options.tracesExecutables ? ["--allow-all"] : permissions,
       ],
       this.options,
@@ -293,7 +296,7 @@ function cachePackages(worker: string): Promise<unknown> | undefined {
   if (!worker.endsWith(".ts")) return undefined;
   return downloads.getOrInsertComputed(worker, async () => {
     const { success, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: ["cache", "--quiet", "--frozen", worker],
+      args: ["cache", "--quiet", ...LOCK_FLAGS, worker],
       cwd: dirname(worker),
     }).output();
     if (success) return;

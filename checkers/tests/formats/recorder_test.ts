@@ -10,6 +10,7 @@ import {
   readText,
   refusalAt,
 } from "@glomers/test-support/histories";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = new URL("../../../", import.meta.url);
 const read = (path: string): string =>
@@ -42,7 +43,7 @@ Deno.test("docs: the library's example finds the stale read", async () => {
   try {
     await Deno.writeTextFile(file, codeOf("docs/histories.md", "check.ts"));
     const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: ["run", "--quiet", "--config", "deno.json", file],
+      args: ["run", ...LOCK_FLAGS, "--quiet", "--config", "deno.json", file],
       cwd: root,
       env: { NO_COLOR: "1" },
     }).output();

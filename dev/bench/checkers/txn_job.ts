@@ -6,6 +6,7 @@
 import process from "node:process";
 import { type Isolation, runDatabase } from "@glomers/checkers/oracles";
 import { checkListAppend, checkRwRegister } from "@glomers/checkers/workloads";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const checkers = {
   "rw-register": { write: "w", check: checkRwRegister },
@@ -76,6 +77,7 @@ export async function measureInSubprocess(
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--allow-all",
       "--v8-flags=--max-old-space-size=8192",
       import.meta.filename ?? "",

@@ -15,6 +15,7 @@ import { subtleRaftBugs } from "../../tools/mutants/subtle_raft.ts";
 import { targets } from "../../tools/targets.ts";
 import { atLeast, type Row } from "../row.ts";
 import { onAllCores, SEEDS } from "./median_time.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 /** The CPU seconds after which a search gives up. */
 const LIMIT = 30;
@@ -32,7 +33,15 @@ async function measure(
   await copy.plant(bug);
   const script = `${copy.folder}/dev/bench/fuzzing/search_process.ts`;
   const { success, stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "--quiet", "--allow-all", script, bug.target, `${LIMIT}`],
+    args: [
+      "run",
+      ...LOCK_FLAGS,
+      "--quiet",
+      "--allow-all",
+      script,
+      bug.target,
+      `${LIMIT}`,
+    ],
     stderr: "inherit",
   }).output();
   if (!success) throw new Error(`the search for ${bug.name} failed`);

@@ -14,6 +14,7 @@ import { REWRITE_FLAG } from "../assertions/snapshot.ts";
 import { USAGE_LOG_FLAG } from "../assertions/wording.ts";
 import { pruneSnapshotFile } from "../assertions/wording/prune.ts";
 import { snapshotPathOf } from "../assertions/wording/snapshot_file.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = new URL("../../../", import.meta.url);
 
@@ -77,8 +78,8 @@ async function rewrite(tests: readonly string[]): Promise<number> {
   const { code } = await new Deno.Command(Deno.execPath(), {
     args: [
       "test",
+      ...LOCK_FLAGS,
       "--no-check",
-      "--frozen",
       "--allow-all",
       "--quiet",
       `--junit-path=${junit}`,

@@ -11,6 +11,7 @@ import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { findTestFiles } from "./find_tests.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = new URL("../../../", import.meta.url);
 
@@ -68,10 +69,10 @@ async function run(flags: readonly string[]): Promise<number> {
     const child = new Deno.Command(Deno.execPath(), {
       args: [
         "test",
+        ...LOCK_FLAGS,
         "--config",
         fileURLToPath(new URL("deno.json", root)),
         "--no-check",
-        "--frozen",
         "--allow-all",
         "--parallel",
         "--quiet",

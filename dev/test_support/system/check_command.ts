@@ -4,6 +4,7 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const main = fileURLToPath(
   new URL("../../../glomers.ts", import.meta.url),
@@ -33,7 +34,15 @@ export class CheckFolder implements Disposable {
 
   #command(args: readonly string[], stderr: "piped" | "null" = "piped") {
     return new Deno.Command(Deno.execPath(), {
-      args: ["run", "--allow-all", "--quiet", main, "check", ...args],
+      args: [
+        "run",
+        ...LOCK_FLAGS,
+        "--allow-all",
+        "--quiet",
+        main,
+        "check",
+        ...args,
+      ],
       cwd: this.path,
       stdin: "null",
       stdout: "piped",

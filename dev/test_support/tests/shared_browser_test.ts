@@ -9,6 +9,7 @@ import {
   read,
   until,
 } from "../system/processes.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const module = new URL("../browser/shared_browser.ts", import.meta.url).href;
 const config = fileURLToPath(new URL("../../../deno.json", import.meta.url));
@@ -38,6 +39,7 @@ Deno.test({
       const child = new Deno.Command(Deno.execPath(), {
         args: [
           "run",
+          ...LOCK_FLAGS,
           "--allow-all",
           "--no-check",
           "--config",

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { readManifest } from "../../package/manifest.ts";
 import { codeOf } from "@glomers/test-support/system";
 import { TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = new URL("../../../", import.meta.url);
 const path = (file: string) => fileURLToPath(new URL(file, root));
@@ -227,7 +228,7 @@ Deno.test("examples: each example is formatted, compiles and runs", async () => 
       "--quiet",
       "--allow-all",
       "--cached-only",
-      "--frozen",
+      ...LOCK_FLAGS,
       "--config",
       path("deno.json"),
       all,

@@ -7,6 +7,7 @@ import { entriesOf } from "../mutants.ts";
 import { type Bug } from "../mutants/bug.ts";
 import { ProjectCopy, root } from "../mutants/planting.ts";
 import { type Tally } from "./tally.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 /** The number of runs within which the fuzzer must find a failure to verify. */
 const MAX_RUNS = 60;
@@ -52,8 +53,8 @@ async function simulateIn(
   const { success, stdout } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--allow-all",
-      "--frozen",
       `--config=${root}/deno.json`,
       `${folder}/dev/tools/evidence/mutant_process.ts`,
       `mutants/${name}`,

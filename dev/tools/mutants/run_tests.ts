@@ -5,6 +5,7 @@
  */
 import { type CheckerBug } from "./bug.ts";
 import { ProjectCopy, root } from "./planting.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 /** The outcome of a mutant's test file. */
 export interface TestCatch {
@@ -48,6 +49,7 @@ async function firstFailedTest(
   const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
       "test",
+      ...LOCK_FLAGS,
       "-A",
       "--no-check",
       "--fail-fast",

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { dirname, join, resolve } from "node:path";
 import { checkInit } from "../commands/compile.ts";
 import { TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const ROOT = resolve(import.meta.dirname ?? "", "../../..");
 
@@ -27,7 +28,13 @@ function writeScript(path: string, body: string): string {
 async function compileInto(folder: string, denort: string) {
   const bin = join(folder, "bin");
   const { code, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "--allow-all", "workbench/cli/commands/compile.ts", bin],
+    args: [
+      "run",
+      ...LOCK_FLAGS,
+      "--allow-all",
+      "workbench/cli/commands/compile.ts",
+      bin,
+    ],
     cwd: ROOT,
     env: {
       PATH: `${folder}:${dirname(Deno.execPath())}:${Deno.env.get("PATH")}`,

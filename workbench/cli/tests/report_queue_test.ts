@@ -7,6 +7,7 @@ import { formatVerdictLine } from "../terminal/summary.ts";
 import { ReportQueue } from "../report_queue.ts";
 import { linesOf } from "@glomers/checkers/util";
 import { TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const path = (name: string) =>
   fileURLToPath(new URL(`../../../${name}`, import.meta.url));
@@ -20,8 +21,8 @@ Deno.test(
       const process = new Deno.Command(Deno.execPath(), {
         args: [
           "run",
+          ...LOCK_FLAGS,
           "--quiet",
-          "--frozen",
           "--allow-all",
           "--config",
           path("deno.json"),

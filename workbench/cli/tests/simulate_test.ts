@@ -14,6 +14,7 @@ import {
 import { captured } from "@glomers/test-support/system";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore ecko wiat
 
@@ -32,8 +33,8 @@ async function inProcesses(args: string) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "-A",
-      "--frozen",
       "glomers.ts",
       "simulate",
       ...args.split(" "),

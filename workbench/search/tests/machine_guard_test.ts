@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { places, runProgram } from "./guarded_program.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const wording = loadWording(import.meta.url);
 
@@ -242,8 +243,8 @@ Deno.test("machine guard: a search prints the error once and exits with 2", asyn
     const { code, stderr } = await new Deno.Command(Deno.execPath(), {
       args: [
         "run",
+        ...LOCK_FLAGS,
         "-A",
-        "--frozen",
         "glomers.ts",
         "simulate",
         ...flags.split(" "),

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { places, runProgram } from "./guarded_program.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -192,7 +193,14 @@ Deno.test("virtual globals: a search names a shared package once", async () => {
     );
     const flags = `-w echo --program ${file} --time-limit 1 --seeds 6`;
     const { code, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: ["run", "-A", "glomers.ts", "simulate", ...flags.split(" ")],
+      args: [
+        "run",
+        ...LOCK_FLAGS,
+        "-A",
+        "glomers.ts",
+        "simulate",
+        ...flags.split(" "),
+      ],
       cwd: root,
     }).output();
     const text = new TextDecoder().decode(stderr);

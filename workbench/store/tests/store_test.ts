@@ -21,7 +21,7 @@ async function output(
     args: [
       "-c",
       `${before}; exec "$0" run --quiet --frozen --allow-all --config ` +
-      `${root}deno.json ${root}glomers.ts ${args}`,
+      `${root}deno.json --lock=${root}deno.lock ${root}glomers.ts ${args}`,
       Deno.execPath(),
     ],
     cwd: folder,

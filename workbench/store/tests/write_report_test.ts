@@ -14,6 +14,7 @@ import { forgetful } from "@glomers/test-support/nodes";
 import { simulateAndStore } from "@glomers/test-support/browser";
 import { folderWith } from "@glomers/test-support/system";
 import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const wording = loadWording(import.meta.url);
 
@@ -107,6 +108,7 @@ async function bundleIn(
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--allow-all",
       `--config=${ROOT.pathname}deno.json`,
       "make.ts",
@@ -157,8 +159,8 @@ function simulate(cwd: string, ...flags: string[]) {
   const { code, stdout } = new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--quiet",
-      "--frozen",
       "--allow-all",
       "--config",
       new URL("deno.json", ROOT).pathname,

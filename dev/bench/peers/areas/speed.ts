@@ -15,6 +15,7 @@ import { reportRow } from "./check.ts";
 import { manyKeysRows } from "./porcupine.ts";
 import { longRunRows } from "./simulate.ts";
 import { tracedRows } from "./traced.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const area = "speed";
 const RELEASE = "10443e1e";
@@ -45,7 +46,15 @@ function fuzzRow(): Row {
   const fuzz = search(RUNS);
   const driver = join(ROOT, "dev/bench/peers/minimal_simulator.ts");
   const minimal = measure({
-    argv: [Deno.execPath(), "run", "--allow-all", driver, RAFT, `${RUNS}`],
+    argv: [
+      Deno.execPath(),
+      "run",
+      ...LOCK_FLAGS,
+      "--allow-all",
+      driver,
+      RAFT,
+      `${RUNS}`,
+    ],
   });
   const ours = JSON.parse(fuzz.stdout).messages / fuzz.seconds;
   const theirs = Number(minimal.stdout) / minimal.seconds;

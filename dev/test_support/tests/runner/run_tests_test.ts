@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { groupByThread } from "../../runner/run_tests.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const main = fileURLToPath(
   new URL("../../runner/run_tests.ts", import.meta.url),
@@ -25,7 +26,7 @@ Deno.test("run_tests: only the named files run, and their results are reported",
         `Deno.test("${name}", () => { if (${code}) throw new Error("oh"); });`,
       );
       const ended = await new Deno.Command(Deno.execPath(), {
-        args: ["run", "--allow-all", main, path],
+        args: ["run", ...LOCK_FLAGS, "--allow-all", main, path],
         env: { NO_COLOR: "1" },
       }).output();
       const text = new TextDecoder().decode(ended.stdout);

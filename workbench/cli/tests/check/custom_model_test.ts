@@ -11,6 +11,7 @@ import {
 } from "@glomers/test-support/system";
 import { checkCommand } from "../../commands/check/check.ts";
 import { assertMentions } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const PAGE = "docs/extending.md";
 
@@ -86,6 +87,7 @@ Deno.test("check: the help lists the models and their flags", async () => {
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--allow-all",
       "--quiet",
       fileURLToPath(new URL("../../../../glomers.ts", import.meta.url)),

@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
 import { TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -43,6 +44,7 @@ async function assertVerdict(command: string, valid: boolean): Promise<void> {
     const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
       args: [
         "run",
+        ...LOCK_FLAGS,
         "-A",
         `${root}glomers.ts`,
         ...command.split(" ").map(withPath),

@@ -12,6 +12,7 @@ import {
   withStore,
 } from "@glomers/test-support/system";
 import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -22,6 +23,7 @@ async function glomers(
   const { code, stdout } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--quiet",
       "--allow-all",
       "--config",

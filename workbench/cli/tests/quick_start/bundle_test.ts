@@ -9,6 +9,7 @@ import * as quickFs from "../../quick_start/builtins/fs.ts";
 import * as quickPath from "../../quick_start/builtins/path.ts";
 import { CheckFolder } from "@glomers/test-support/system";
 import { TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -18,7 +19,15 @@ const BUILD_TIMEOUT = 600_000;
 /** Runs a module, and returns its output and stored files without run names. */
 async function outcomeOf(folder: string, module: string, args: string[]) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "--allow-all", "--quiet", module, ...args],
+    args: [
+      "run",
+      `--config=${ROOT}deno.json`,
+      ...LOCK_FLAGS,
+      "--allow-all",
+      "--quiet",
+      module,
+      ...args,
+    ],
     cwd: folder,
     env: { GLOMERS_NO_BUNDLE: "1" },
   }).output();

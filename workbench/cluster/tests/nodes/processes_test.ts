@@ -6,6 +6,7 @@ import { runTest } from "@glomers/store/run";
 import { isAlive, NEEDS_PROC, read, until } from "@glomers/test-support/system";
 import { Interrupted } from "../../run/lifecycle.ts";
 import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -129,6 +130,7 @@ Deno.test("processes: Ctrl-C ends a run with status 130 and an unknown verdict",
   const workbench = new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--allow-all",
       here("../../../../glomers.ts"),
       "test",

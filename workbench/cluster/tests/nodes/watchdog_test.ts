@@ -10,6 +10,7 @@ import {
   NEEDS_PROC,
   until,
 } from "@glomers/test-support/system";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const root = fileURLToPath(new URL("../../../..", import.meta.url));
 const node = (name: string) => `${root}dev/test_support/nodes/${name}`;
@@ -29,8 +30,8 @@ async function withCommand(
         new Deno.Command(Deno.execPath(), {
           args: [
             "run",
+            ...LOCK_FLAGS,
             "--quiet",
-            "--frozen",
             "--allow-all",
             "--config",
             `${root}deno.json`,

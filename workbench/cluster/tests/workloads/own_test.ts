@@ -22,6 +22,7 @@ import { RunError } from "../../errors.ts";
 import { codeOf } from "@glomers/test-support/system";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
 import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore cuont
 
@@ -56,6 +57,7 @@ async function workbench(cwd: string, args: string) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
       "run",
+      ...LOCK_FLAGS,
       "--allow-all",
       fileURLToPath(new URL("glomers.ts", root)),
       ...args.split(" "),

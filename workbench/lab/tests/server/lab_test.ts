@@ -5,6 +5,7 @@ import { linesOf } from "@glomers/checkers/util";
 import { makePages } from "../../server/lab.ts";
 import { withStore, workbenchRunFiles } from "@glomers/test-support/system";
 import { loadWording, TRIES_ALL } from "@glomers/test-support";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const wording = loadWording(import.meta.url);
 
@@ -14,7 +15,17 @@ const main = fileURLToPath(
 
 const lab = (store: string, ...args: readonly string[]) =>
   new Deno.Command(Deno.execPath(), {
-    args: ["run", "--quiet", "-A", main, "lab", store, "--no-open", ...args],
+    args: [
+      "run",
+      ...LOCK_FLAGS,
+      "--quiet",
+      "-A",
+      main,
+      "lab",
+      store,
+      "--no-open",
+      ...args,
+    ],
     stdin: "null",
     stdout: "piped",
     stderr: "piped",
