@@ -23,6 +23,8 @@ jobs:
         with:
           node-version: 22
       - run: .ci/run
+        env:
+          COMPILER: current # see .ci/compile
 
   # This job has not run yet, so its failures do not fail the workflow. Remove
   # continue-on-error once it passes.

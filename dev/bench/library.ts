@@ -20,7 +20,7 @@ const BARE = [...DENO, path("nodes/bare_echo.ts")];
 const HELLO = [...DENO, path("nodes/hello.ts")];
 
 const ECHOES = 200_000;
-const INIT =
+export const INIT =
   '{"id":0,"src":"c0","dest":"n0","body":{"type":"init","msg_id":0,' +
   '"node_id":"n0","node_ids":["n0"]}}\n';
 
@@ -127,7 +127,7 @@ function buildGoEcho(): string[] | undefined {
  * Repeats each measurement `runs` times and returns the lowest result for each,
  * to reduce the noise from other processes on the machine.
  */
-async function fastest(
+export async function fastest(
   runs: number,
   ...measures: readonly (() => Promise<number>)[]
 ): Promise<number[]> {
@@ -190,7 +190,7 @@ async function latency(command: readonly string[]): Promise<number> {
 }
 
 /** Returns the time from starting a process to its first output line, in ms. */
-async function startUp(
+export async function startUp(
   command: readonly string[],
   line?: string,
 ): Promise<number> {

@@ -17,6 +17,7 @@ import { RunError } from "@glomers/cluster/errors";
 import { linesOf } from "@glomers/checkers/util";
 import { updatePage } from "./results_page.ts";
 import { formatValue, type Row } from "./row.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const visibleFlags = {
   "update": toggle(
@@ -64,9 +65,11 @@ const areas: Record<
   },
   counter: () => import("./counter.ts"),
   kafka: () => import("./kafka.ts"),
+  slow_networks: () => import("./slow_networks.ts"),
   txn: () => import("./txn.ts"),
   raft: () => import("./raft.ts"),
   library: () => import("./library.ts"),
+  startup: () => import("./startup.ts"),
   network: () => import("./network.ts"),
   simulation: () => import("./simulation.ts"),
   loader: () => import("./loader.ts"),
@@ -137,7 +140,14 @@ async function* measure(
   signal: AbortSignal,
 ): AsyncGenerator<Row> {
   const process = new Deno.Command(Deno.execPath(), {
-    args: ["run", "--allow-all", import.meta.filename ?? "", "--json", area],
+    args: [
+      "run",
+      ...LOCK_FLAGS,
+      "--allow-all",
+      import.meta.filename ?? "",
+      "--json",
+      area,
+    ],
     stdout: "piped",
     stderr: "inherit",
     signal,

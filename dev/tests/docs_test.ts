@@ -688,6 +688,9 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "parsable",
     "wrap",
     "dependency", // npm and Slurm
+    "lock",
+    "no-check",
+    "no-npm",
     "no-config",
     "output", // deno compile
   ]);
