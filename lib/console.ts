@@ -75,7 +75,7 @@ function isProtocol([first, ...rest]: readonly unknown[], id: string): boolean {
 /** Formats values like `console.log`, closely enough to recognize JSON. */
 function format(template: string, values: readonly unknown[]): string {
   const unused = [...values];
-  const text = template.replace(/%[sdifj]/g, (specifier) => {
+  const text = template.replace(/%(?:s|d|i|f|j)/g, (specifier) => {
     if (unused.length === 0) return specifier;
     const value = unused.shift();
     return specifier === "%j" ? JSON.stringify(value) : String(value);

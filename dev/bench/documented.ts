@@ -109,6 +109,22 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
     ["library", /^request to reply/, "median round trip of one request"],
     ["library", /init_ok/, "time from process start to `init_ok`"],
   ],
+  "Slow networks": ["g-counter at 1000 ms", "kafka at 500 ms"].flatMap((
+    setting,
+  ) =>
+    [
+      "late replies",
+      "requests that did not succeed",
+      "runs that end during a service request",
+    ]
+      .map((
+        figure,
+      ): Selection => [
+        "slow_networks",
+        new RegExp(`^${setting}: ${figure}`),
+        `${setting}, 100 seeds: ${figure}`,
+      ])
+  ),
   "Workbench": [
     ["network", /^4 processes[^:]*$/, "throughput between four real processes"],
     ["modules", /^3b, .* Go/, "one simulated run of 3b with a node in Go"],

@@ -12,7 +12,7 @@ function afterRoundTrip(ms: number) {
 }
 
 Deno.test("queue wait: the requests behind a slow message may have waited for the whole gap", () => {
-  const { clock, queue } = afterRoundTrip(1000);
+  const { clock, queue } = afterRoundTrip(2000);
   clock.now = 3000;
   queue.fromServer();
   assert.equal(queue.fromClient("c1"), 3000);
