@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs the challenges, the workbench and the tests; see `./run.sh help`.
+# Runs glomers from a clone; see `./run.sh help`.
 # This script only finds Deno, or downloads it, and then starts it.
 set -eu
 
@@ -151,50 +151,12 @@ if ! has_deno; then
   fi
 fi
 
+if [ "${1-}" = deno ]; then
+  shift
+  exec deno "$@"
+fi
+
 # Commands use this path when they print a command line for the user.
 export RUN_SH="$0"
-
-# Runs one of the project's modules in the caller's working directory.
-run_module() {
-  module=$root/$1
-  shift
-  exec deno run --quiet --frozen --allow-all --config "$root/deno.json" \
-    --lock="$root/deno.lock" "$module" "$@"
-}
-
-case ${1-} in
-new | task | hint | watch | status | solution) set -- workbench "$@" ;;
-esac
-
-case $* in
-test)
-  cd "$root"
-  unset RUN_SH
-  exec deno task ok
-  ;;
-deno | deno\ *)
-  shift
-  # Tests compare printed commands, which must not depend on the caller.
-  [ "${1-}" != test ] || unset RUN_SH
-  exec deno "$@"
-  ;;
-workbench | workbench\ * | lab | lab\ *)
-  [ "$1" = lab ] || shift
-  run_module glomers.ts "$@"
-  ;;
-soak | soak\ * | mutants | mutants\ * | limits | limits\ * | \
-  ladder | ladder\ * | scenarios | scenarios\ * | bench | bench\ *)
-  task=$1
-  cd "$root"
-  export RUN_SH=./run.sh
-  shift
-  exec deno task --quiet "$task" "$@"
-  ;;
-compile)
-  cd "$root"
-  run_module workbench/cli/commands/compile.ts bin
-  ;;
-*)
-  run_module workbench/cli/quick_start/challenges.ts "$@"
-  ;;
-esac
+exec deno run --quiet --frozen --allow-all --config "$root/deno.json" \
+  --lock="$root/deno.lock" "$root/glomers.ts" "$@"

@@ -125,7 +125,7 @@ export const documented: Readonly<Record<string, readonly Selection[]>> = {
         `${setting}, 100 seeds: ${figure}`,
       ])
   ),
-  "Workbench": [
+  "Test runner": [
     ["network", /^4 processes[^:]*$/, "throughput between four real processes"],
     ["modules", /^3b, .* Go/, "one simulated run of 3b with a node in Go"],
     [

@@ -7,8 +7,5 @@
  */
 import process from "node:process";
 import { tryCheck } from "@glomers/cli/quick-check";
-import { callAs } from "@glomers/flags/command";
-import { invocation } from "./invocation.ts";
 
-callAs(invocation());
-await tryCheck(process.argv.slice(process.argv.indexOf("check", 2) + 1));
+await tryCheck(process.argv.slice(3));

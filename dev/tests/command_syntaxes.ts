@@ -4,23 +4,21 @@
  * @module
  */
 import { syntax as bench } from "../bench/main.ts";
-import { command as lab } from "@glomers/lab";
 import { syntax as ladder } from "../tools/ladder.ts";
 import { syntax as limits } from "../tools/limits.ts";
 import { syntax as mutants } from "../tools/mutants.ts";
 import { syntax as scenarios } from "../tools/scenarios.ts";
 import { syntax as soak } from "../tools/soak.ts";
-import { workbenchCommands } from "@glomers/cli";
+import { userCommands } from "@glomers/cli";
 import { challengeSyntax } from "@glomers/cli/commands";
 import { type Command } from "@glomers/flags/command";
 
 const modules = await Promise.all(
-  workbenchCommands.flatMap(({ load }) => load?.() ?? []),
+  userCommands.map(({ load }) => load()),
 );
 
 export const allSyntaxes: readonly Command[] = [
   ...modules.map(({ command }) => command.syntax),
-  lab.syntax,
   challengeSyntax,
   soak,
   mutants,

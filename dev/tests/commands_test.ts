@@ -1,7 +1,7 @@
 /** The table of commands, their help, and their usage errors. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { workbenchCommands } from "@glomers/cli";
+import { userCommands } from "@glomers/cli";
 import { parseChallengeOptions } from "@glomers/cli/commands";
 import { Arguments, UnknownFlagError, usage } from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
@@ -10,8 +10,6 @@ import { assertSnapshot } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore simulat
-
-const CHALLENGES = "workbench/cli/run_challenges.ts";
 
 async function execute(file: string, args: string, cwd?: string) {
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
@@ -31,9 +29,8 @@ async function execute(file: string, args: string, cwd?: string) {
 }
 
 Deno.test("commands: each row of the table loads the command of that name", async () => {
-  for (const { name, load } of workbenchCommands) {
-    if (load === undefined) continue;
-    assert.equal((await load()).command.syntax.name, `workbench ${name}`);
+  for (const { name, load } of userCommands) {
+    assert.equal((await load()).command.syntax.name, name);
   }
 });
 
@@ -53,7 +50,7 @@ Deno.test("commands: the help of each command matches its snapshot", () => {
   assertSnapshot(
     import.meta.url,
     "cli_commands/usage",
-    normalized(text).replaceAll("deno task", "./run.sh"),
+    normalized(text),
   );
 });
 
@@ -66,11 +63,11 @@ function assertOneScreen(text: string): void {
 }
 
 Deno.test("commands: help fits on one screen", async () => {
-  const help = await execute(CHALLENGES, "help");
+  const help = await execute("glomers.ts", "help");
   assert.equal(help.code, 0);
   assertOneScreen(help.out);
-  assert.deepEqual(await execute(CHALLENGES, "--help"), help);
   assert.deepEqual(await execute("glomers.ts", "--help"), help);
+  assert.deepEqual(await execute("glomers.ts", "workbench -h"), help);
   assertSnapshot(import.meta.url, "cli_commands/help", help.out);
 });
 
@@ -78,7 +75,7 @@ Deno.test("commands: in a project, help lists the learner's commands on one scre
   const folder = await Deno.makeTempDir();
   try {
     await Deno.writeTextFile(`${folder}/glomers.json`, "{}");
-    const { out } = await execute(CHALLENGES, "help", folder);
+    const { out } = await execute("glomers.ts", "help", folder);
     assertOneScreen(out);
     assertSnapshot(import.meta.url, "cli_commands/help_in_project", out);
   } finally {
@@ -87,11 +84,11 @@ Deno.test("commands: in a project, help lists the learner's commands on one scre
 });
 
 Deno.test("commands: help --all lists every command, and ends with the help of the challenges", async () => {
-  const all = await execute(CHALLENGES, "help --all");
-  const challenge = await execute(CHALLENGES, "3b --help");
+  const all = await execute("glomers.ts", "help --all");
+  const challenge = await execute("glomers.ts", "3b --help");
   assert.deepEqual([all.code, challenge.code], [0, 0]);
-  for (const { name } of workbenchCommands) {
-    assert.match(all.out, new RegExp(`run\\.sh (workbench )?${name} `));
+  for (const { name } of userCommands) {
+    assert.match(all.out, new RegExp(`run\\.sh ${name} `));
   }
   assert.match(challenge.out, /--full\b/);
   assert.ok(all.out.endsWith(challenge.out));
@@ -114,14 +111,14 @@ Deno.test("commands: a usage error goes to stderr and exits with 2", async () =>
   for (
     const [file, args] of [
       ["dev/bench/main.ts", "nothing"],
-      [CHALLENGES, "--ful"],
-      [CHALLENGES, "beyond g-set --bin /no/node"],
-      [CHALLENGES, "1 --bin /usr"],
+      ["glomers.ts", "--ful"],
+      ["glomers.ts", "beyond g-set --bin /no/node"],
+      ["glomers.ts", "1 --bin /usr"],
       ["glomers.ts", "test -w echo --bin /no/node"],
       ["glomers.ts", "test --shrink"],
       ["glomers.ts", "clean --verbose"],
       ["glomers.ts", "simulat"],
-      ["glomers.ts", "serve"],
+      ["glomers.ts", "-w echo"],
     ]
   ) {
     const { code, out, err } = await execute(file, args);

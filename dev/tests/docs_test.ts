@@ -143,7 +143,7 @@ Deno.test("docs: the generated lists of flags and workloads are up to date", asy
     ],
   );
   const stale = found.filter(({ isStale }) => isStale).map(({ path }) => path);
-  assert.deepEqual(stale, [], "Run deno task workbench doc --update.");
+  assert.deepEqual(stale, [], "Run ./run.sh doc --update.");
   // Every flag of `test` and `simulate` must be listed.
   const documented = found.map(({ text }) => text).join("");
   for (const { flags } of [testCommand.syntax, simulateSyntax]) {
@@ -308,7 +308,7 @@ for (const block of blocks("docs/testing.md", "console")) {
     }
     const { code, stdout } = await new Deno.Command(
       fileURLToPath(new URL("run.sh", root)),
-      { args: ["workbench", ...args], cwd, env: { NO_COLOR: "1" } },
+      { args: [...args], cwd, env: { NO_COLOR: "1" } },
     ).output();
     await Deno.remove(cwd, { recursive: true });
     assert.equal(code, 1);
@@ -456,10 +456,8 @@ function runsOn(page: string): string[][] {
   return [
     ...bare,
     ...commandsOn(page).flatMap(([program, command, ...args]) =>
-      program === "maelstrom" && command === "test"
+      program !== "deno" && command === "test" && args.includes("--bin")
         ? [args]
-        : command === "workbench" && args[0] === "test"
-        ? [args.slice(1)]
         : []
     ),
   ];
@@ -469,10 +467,12 @@ function runsOn(page: string): string[][] {
 function checkCommand(page: string, line: readonly string[]): void {
   const [program, command, ...args] = withScripts(page, line);
   const { tasks } = JSON.parse(read("deno.json"));
-  if (program === "chmod" || program === "mkdir") return;
+  if (["chmod", "ln", "mkdir"].includes(program)) return;
   if (program === "cp") return void Deno.statSync(new URL(command, root));
   if (program === "go") return void assert.equal(command, "build");
-  if (program === "maelstrom") return void assert.equal(command, "test");
+  if (program.endsWith("maelstrom")) {
+    return assert.match(command, /^(test|serve)$/);
+  }
   if (program === "deno" || command === "deno") {
     if (args[0] === "run") {
       const file = args.find((arg) => arg.endsWith(".ts")) ?? "";
@@ -492,18 +492,15 @@ function checkCommand(page: string, line: readonly string[]): void {
     return;
   }
   assert.equal(program, "./run.sh");
-  if (command === "workbench") {
-    const [verb, ...flags] = args;
-    if (verb === "test") return; // `runsOn` covers these commands.
-    if (verb === "simulate") return void parseSimulateOptions(flags);
-    if (verb === "fuzz") return void parseFuzzOptions(flags);
-    const syntax = allSyntaxes.find(({ name }) =>
-      name === verb || name === `workbench ${verb}`
-    );
-    assert.ok(syntax, verb);
-    if (verb === "merge" || verb === "doc") new Arguments(flags, syntax);
+  if (command === "test") {
+    // `runsOn` covers the tests of a node.
+    if (!args.includes("--bin")) args.forEach(read);
     return;
   }
+  if (command === "simulate") return void parseSimulateOptions(args);
+  if (command === "fuzz") return void parseFuzzOptions(args);
+  // The flags of `check` depend on files that the reader creates.
+  if (command === "check") return;
   if (command === "new") {
     return assert.ok(languages.some(({ id }) => id === args[0]), args[0]);
   }
@@ -522,6 +519,8 @@ function checkCommand(page: string, line: readonly string[]): void {
   if (command === "bench") {
     return args.forEach((area) => read(`dev/bench/${area}.ts`));
   }
+  const syntax = allSyntaxes.find(({ name }) => name === command);
+  if (syntax && command !== "beyond") return void new Arguments(args, syntax);
   if (["coverage", "snapshots"].includes(command)) return args.forEach(read);
   if (command === "compile" || Object.hasOwn(tasks, command)) {
     return assert.deepEqual(args, []);
@@ -530,7 +529,7 @@ function checkCommand(page: string, line: readonly string[]): void {
   const words = [command, ...args].filter((word) => word !== undefined);
   const at = words.indexOf("--bin");
   if (at >= 0) words[at + 1] = "echo.ts";
-  if (words.at(-1) === "--maelstrom") words.push("./run.sh");
+  if (words.at(-1) === "--maelstrom") words.push("./echo.ts");
   parseChallenges(words);
 }
 
@@ -573,9 +572,9 @@ Deno.test("docs: the documented runs of the solutions are valid for two seconds"
     // These pages demonstrate failures.
     const failing = ["data/limits", "data/scenarios", "data/ladder"];
     if (failing.some((pageName) => page === `docs/${pageName}.md`)) continue;
-    const simulated = commandsOn(page).flatMap(([, command, verb, ...flags]) =>
+    const simulated = commandsOn(page).flatMap(([, command, ...flags]) =>
       // Commands with a custom nemesis have their own test.
-      command === "workbench" && verb === "simulate" &&
+      command === "simulate" &&
         flags.filter((arg) => arg.endsWith(".ts")).length === 1
         ? [parseSimulateOptions(withScripts(page, flags))]
         : []
@@ -672,7 +671,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
       optionName
     ),
     "full",
-    "maelstrom", // run_challenges.ts
+    "maelstrom", // a flag of the challenges
     "text", // dev/tools/evidence/show.ts
     "filter",
     "dry-run",

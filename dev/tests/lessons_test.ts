@@ -146,7 +146,7 @@ const simulations = (text: string): string[][] =>
   [...text.matchAll(/^```console\n(.*?)^```$/gms)].flatMap(([, block]) =>
     block.replaceAll(/ *\\\n */g, " ").split("\n")
   ).flatMap((line) => {
-    const [, words] = /^\$ \.\/run\.sh workbench simulate (.*)/.exec(line) ??
+    const [, words] = /^\$ \.\/run\.sh simulate (.*)/.exec(line) ??
       [];
     return words === undefined ? [] : [words.split(/\s+/)];
   });

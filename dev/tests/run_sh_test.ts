@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { maintainerCommands } from "@glomers/cli";
+import { maintainerCommands, userCommands } from "@glomers/cli";
 import { lineIn, normalized } from "@glomers/test-support/system";
 import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
 
@@ -101,7 +101,7 @@ Deno.test("run.sh: an unknown argument prints one sentence and exits with 2", ()
         "--frobnicate",
         "soak --seedz 3",
         "workbench tset",
-        "workbench test --shrink",
+        "test --shrink",
       ]
     ) {
       const { code, out, err } = await runSh(machine, args.split(" "));
@@ -125,16 +125,9 @@ Deno.test("run.sh: help --all names every challenge and exits 0", () =>
 Deno.test("run.sh: help --all lists every command", () =>
   withMachine(async (machine) => {
     const { out } = await runSh(machine, ["help", "--all"]);
-    const script = (await Deno.readTextFile(join(ROOT, "run.sh")))
-      .replaceAll(/\\\n */g, "");
-    const names = new Set(
-      [...script.matchAll(/^([a-z]+(?: \| .*)?)\)$/gm)].flatMap(([, words]) =>
-        words.split(" | ").map((word) => word.split("\\")[0])
-      ),
-    );
-    const listed = maintainerCommands.map(({ name }) => name);
-    assert.deepEqual(names, new Set([...listed, "workbench", "lab"]));
-    for (const name of names) assert.ok(out.includes(`/run.sh ${name} `), name);
+    for (const { name } of [...userCommands, ...maintainerCommands]) {
+      assert.ok(out.includes(`/run.sh ${name} `), name);
+    }
   }));
 
 Deno.test("run.sh: suggested commands use the path by which the script was called", () =>
@@ -149,14 +142,14 @@ Deno.test("run.sh: suggested commands use the path by which the script was calle
       ...flags.split(" "),
     ]);
     assert.equal(code, 1, out + err);
-    assert.ok(out.includes(` ${run} workbench simulate -w `), out);
+    assert.ok(out.includes(` ${run} simulate -w `), out);
     const wrong = await runSh(machine, ["workbench", "test", "--nodes-cuont"]);
     assert.ok(
-      wrong.err.includes(` ${run} workbench test --help`),
+      wrong.err.includes(` ${run} test --help`),
     );
     const clean = await runSh(machine, ["workbench", "clean", "--help"]);
     assert.ok(
-      clean.out.startsWith(`Usage: ${run} workbench clean [--keep N]\n`),
+      clean.out.startsWith(`Usage: ${run} clean [--keep N]\n`),
     );
   }));
 
@@ -257,8 +250,32 @@ Deno.test("run.sh: Maelstrom's output is shown if it writes no results", () =>
     const text = "#!/bin/sh\necho 'java: not found' >&2\nexit 127\n";
     const path = await machine.script("maelstrom", text);
     const { code, out } = await runSh(machine, ["1", "--maelstrom", path]);
-    assert.equal(code, 1);
+    assert.equal(code, 2);
     assert.match(out, /status 127.*\n.*java: not found/);
+  }));
+
+Deno.test("run.sh: --maelstrom does not mistake glomers for Maelstrom", () =>
+  withMachine(async (machine) => {
+    const { folder } = machine;
+    await Deno.symlink(join(ROOT, "run.sh"), join(folder, "bin/maelstrom"));
+    await machine.script("maelstrom", fakeMaelstrom(true));
+    const PATH = `${folder}/bin:${folder}:${SYSTEM}`;
+    const real = await runSh(machine, ["1", "--maelstrom"], { PATH });
+    assert.match(real.out, /^1 +Echo +valid +42/m);
+
+    const text = `#!/bin/sh\nexec "${ROOT}/run.sh" "$@"\n`;
+    const wrapper = await machine.script("wrapper", text);
+    const { code, out } = await runSh(machine, ["1", "--maelstrom", wrapper]);
+    assert.equal(code, 2);
+    assert.match(out, /not the real Maelstrom/);
+  }));
+
+Deno.test("run.sh: test runs the named test file, from any folder", () =>
+  withMachine(async (machine) => {
+    await machine.script("own_test.ts", 'Deno.test("one", () => {});');
+    const { code, out, err } = await runSh(machine, ["test", "own_test.ts"]);
+    assert.equal(code, 0, err);
+    assert.match(out, /\b1 passed/);
   }));
 
 // ------------------------------------------------------------ fetching Deno
@@ -268,13 +285,11 @@ Deno.test("run.sh: Maelstrom's output is shown if it writes no results", () =>
  */
 async function copyOfProject(machine: Machine): Promise<string> {
   const project = join(machine.folder, "project");
-  await Deno.mkdir(join(project, "workbench/cli/quick_start"), {
-    recursive: true,
-  });
+  await Deno.mkdir(project);
   await Deno.copyFile(join(ROOT, "run.sh"), join(project, "run.sh"));
   await Deno.writeTextFile(join(project, "deno.json"), "{}");
   await Deno.writeTextFile(
-    join(project, "workbench/cli/quick_start/challenges.ts"),
+    join(project, "glomers.ts"),
     `const { stdout } = await new Deno.Command("/usr/bin/env", {
       args: ["deno", "--version"],
     }).output();
@@ -319,25 +334,14 @@ Deno.test("run.sh: every command gets the installed Deno and the path of the scr
     await Deno.symlink(Deno.execPath(), join(project, ".deno/bin/deno"));
     const say = `console.log(Deno.args.join(" "), Deno.env.get("RUN_SH"));`;
     await Deno.writeTextFile(join(project, "glomers.ts"), say);
-    const tasks = ["soak", "mutants", "limits", "scenarios", "bench"];
-    await Deno.writeTextFile(
-      join(project, "deno.json"),
-      JSON.stringify({
-        tasks: Object.fromEntries(
-          tasks.map((task) => [task, `deno run -A glomers.ts ${task}`]),
-        ),
-      }),
-    );
-    for (const task of [...tasks, "workbench"]) {
+    for (const task of ["soak", "test", "workbench"]) {
       const { code, out, err } = await output(
         command(machine, run, [task, "--flag", "a b"]),
       );
       assert.equal(code, 0, err);
       assert.equal(
         out,
-        task === "workbench"
-          ? `--flag a b ${run}\n`
-          : `${task} --flag a b ./run.sh\n`,
+        `${task} --flag a b ${run}\n`,
       );
     }
   }));
@@ -493,7 +497,7 @@ Deno.test("run.sh: compile fails if the executable does not answer init", {
   withMachine(async (machine) => {
     const env = { DENORT_BIN: Deno.execPath() };
     const { code, out, err } = await runSh(machine, ["compile"], env);
-    assert.equal(code, 1);
+    assert.equal(code, 2);
     assert.equal(out, "");
     assert.match(err, /echo\.ts did not answer init.*\nDENORT_BIN is set to /);
   }));

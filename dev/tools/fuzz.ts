@@ -21,7 +21,7 @@ const commandFlags = { duration, runs, seed, shard, jobs };
 
 /** The command line. */
 export const syntax: Command = {
-  name: "fuzz",
+  name: "deno task fuzz",
   synopsis: "[--duration S] [--runs N] [--seed TEXT] [TARGET ...]",
   description: "Fuzzes the solutions. The limits apply to each target.",
   flags: commandFlags,
@@ -58,4 +58,6 @@ async function main(signal: AbortSignal): Promise<number> {
   return failed === 0 ? 0 : 1;
 }
 
-if (import.meta.main) await runCommand("fuzz", () => usage(syntax), main);
+if (import.meta.main) {
+  await runCommand("deno task fuzz", () => usage(syntax), main);
+}

@@ -8,7 +8,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { planIn, runOf } from "@glomers/lab/site";
-import { workbenchCommands } from "@glomers/cli";
+import { userCommands } from "@glomers/cli";
 import { surfaceOf } from "./surface.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
@@ -40,14 +40,17 @@ function helpOf(script: string, ...args: readonly string[]): string[] {
   }).outputSync();
   const help = new TextDecoder().decode(stdout);
   const names = help.matchAll(
-    /(?<=^|[ ,|])--?[a-z][a-z-]*|(workbench|run\.sh) [a-z]{2,}/gm,
+    /(?<=^|[ ,|])--?[a-z][a-z-]*|run\.sh [a-z]{2,}/gm,
   );
   return [...names].map(([name]) => `help: ${name}`);
 }
 
 const releasedBy = (commit: string): string[] =>
   Deno.readTextFileSync(`${root}tests/released/${commit}/surface.txt`)
-    .trim().split("\n");
+    .trim().split("\n")
+    // The help omits this word. `command_lines_test.ts` checks that it works.
+    .filter((line) => line !== "help: run.sh workbench")
+    .map((line) => line.replace("help: workbench ", "help: run.sh "));
 
 /** Extracts the name, such as `node.rpc`, from a signature. */
 const nameOf = (line: string): string =>
@@ -60,10 +63,8 @@ const withoutParameterNames = (line: string): string =>
 
 const now = new Set([
   ...surfaceOf(modules),
-  ...workbenchCommands.flatMap(({ name }) =>
-    helpOf("glomers.ts", name, "--help")
-  ),
-  ...helpOf("workbench/cli/run_challenges.ts", "help", "--all"),
+  ...userCommands.flatMap(({ name }) => helpOf("glomers.ts", name, "--help")),
+  ...helpOf("glomers.ts", "help", "--all"),
 ]);
 
 /** The old forms of signatures that now accept more. */

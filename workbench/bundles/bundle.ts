@@ -109,7 +109,7 @@ function codeOf({ script, failure = "" }: Manifest): string {
   throw new RunError(
     "Cannot bundle the page's code. On first use, Deno downloads its " +
       "bundler and the page's libraries from npm. Once you are online, run " +
-      "`workbench report` with the run's folder to write the report. " +
+      "`glomers report` with the run's folder to write the report. " +
       `Deno reported: ${reason.trim().replaceAll(/\s*\n\s*/g, " ")}`,
   );
 }

@@ -5,7 +5,12 @@
  * @module
  */
 import { RunError } from "@glomers/cluster/errors";
-import { calledAs, formatUsageError, wantsHelp } from "@glomers/flags/command";
+import {
+  callAs,
+  calledAs,
+  formatUsageError,
+  wantsHelp,
+} from "@glomers/flags/command";
 import { UsageError } from "@glomers/flags";
 import {
   listenForInterruption,
@@ -13,45 +18,78 @@ import {
 } from "./terminal/interruption.ts";
 import { guardOutput } from "@glomers/terminal/streams";
 import { warn } from "@glomers/terminal";
+import { invocation } from "./dispatch/invocation.ts";
+import { INVALID_CODE_VARIABLE } from "./exit_code.ts";
+
+/** A command that is ready to run. */
+export interface Job {
+  /** The command's name, for usage errors. */
+  readonly name: string;
+  /** Returns the exit code. It should stop when `signal` is aborted. */
+  perform(signal: AbortSignal): Promise<number> | number;
+  /**
+   * Whether a signal may end the command immediately, even during a long
+   * computation. @default false
+   */
+  readonly needsNoCleanup?: boolean;
+}
 
 /**
- * Runs a command and ends the process. After a usage error, it prints one
- * sentence and exits with code 2. After a signal or a closed output pipe, it
- * exits with the code that a shell would report for the corresponding signal.
- *
- * @param name the command's name: `soak` for `deno task soak`
- * @param help returns the text of `--help`
- * @param perform runs the command and returns its exit code; it should stop
- * when `signal` is aborted
- * @param needsNoCleanup whether a signal may end the command immediately, even
- * during a long computation
+ * Runs a job and ends the process. The exit code is 1 only if the job returns
+ * it, and 2 after any error. After a signal or a closed output pipe, it is the
+ * code that a shell would report for the corresponding signal.
  */
-export async function runCommand(
+export async function runToExit(select: () => Job): Promise<never> {
+  guardOutput();
+  let name = "";
+  let interruption = uninterrupted;
+  const fail = (error: unknown): never => {
+    const { signal, exitCode } = interruption;
+    const code = signal.aborted ? 0 : reportError(name, error);
+    // Reporting the error may have hit a closed pipe.
+    return Deno.exit(signal.aborted ? exitCode() : code);
+  };
+  // The runtime would exit with 1 in each of these cases.
+  addEventListener("error", ({ error }) => fail(error));
+  addEventListener("unhandledrejection", ({ reason }) => fail(reason));
+  addEventListener("beforeunload", () => {
+    fail(
+      new RunError("The command is waiting for a promise that never settles."),
+    );
+  });
+  try {
+    callAs(invocation);
+    const job = select();
+    name = job.name;
+    if (!job.needsNoCleanup) interruption = listenForInterruption();
+    const code = await job.perform(interruption.signal);
+    if (interruption.signal.aborted) Deno.exit(interruption.exitCode());
+    Deno.exit(
+      code === 1 ? Number(Deno.env.get(INVALID_CODE_VARIABLE) ?? 1) : code,
+    );
+  } catch (error) {
+    return fail(error);
+  }
+}
+
+/**
+ * Runs a maintainer's script, and ends the process like {@linkcode runToExit}.
+ *
+ * @param help returns the text of `--help`
+ */
+export function runCommand(
   name: string,
   help: () => string | Promise<string>,
-  perform: (signal: AbortSignal) => Promise<number> | number,
-  needsNoCleanup = false,
+  perform: Job["perform"],
 ): Promise<never> {
-  guardOutput();
-  if (wantsHelp(Deno.args)) {
-    try {
-      console.log(await help());
-      Deno.exit(0);
-    } catch (error) {
-      Deno.exit(reportError(name, error));
-    }
-  }
-  const { signal, exitCode } = needsNoCleanup
-    ? uninterrupted
-    : listenForInterruption();
-  try {
-    const code = await perform(signal);
-    Deno.exit(signal.aborted ? exitCode() : code);
-  } catch (error) {
-    if (signal.aborted) Deno.exit(exitCode());
-    const code = reportError(name, error);
-    Deno.exit(signal.aborted ? exitCode() : code);
-  }
+  const printHelp = async () => {
+    console.log(await help());
+    return 0;
+  };
+  return runToExit(() => ({
+    name,
+    perform: wantsHelp(Deno.args) ? printHelp : perform,
+  }));
 }
 
 /** Prints an error, and returns the exit code for it. */

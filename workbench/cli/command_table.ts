@@ -14,14 +14,15 @@ export interface CommandEntry {
   readonly summary: string;
 }
 
-/** A subcommand of `./run.sh workbench` or `glomers`. */
-export interface WorkbenchCommand extends CommandEntry {
+/** A command that every installation has. */
+export interface UserCommand extends CommandEntry {
+  /** Imports the command's module. */
+  readonly load: CommandLoader;
   /**
-   * Imports the command's module. The `lab` command has no loader and is
-   * imported by `glomers.ts` instead. The lab depends on the workbench, so
-   * importing it here would create a circular dependency.
+   * Whether the command simulates programs. That requires a sandbox, which
+   * Node.js lacks, so the npm package restarts such a command in Deno.
    */
-  readonly load?: CommandLoader;
+  readonly simulates?: (args: readonly string[]) => boolean;
   /**
    * Whether a signal can safely end the command immediately. This is true only
    * for commands that start no other processes.
@@ -29,11 +30,25 @@ export interface WorkbenchCommand extends CommandEntry {
   readonly needsNoCleanup?: boolean;
 }
 
-/**
- * The commands for solving the exercises. `./run.sh` accepts them without the
- * word `workbench`.
- */
-export const exerciseCommands: readonly WorkbenchCommand[] = [
+const always = (): boolean => true;
+
+/** The command that a challenge's number selects, as in `3b --bin FILE`. */
+export const challengeCommand: UserCommand = {
+  name: "",
+  summary: "Run fly.io's tests, as in 3b or 3b --bin YOUR_NODE",
+  load: () => import("./commands/challenges/challenges.ts"),
+};
+
+/** The command that the same number selects in an exercise project. */
+export const stageCommand: UserCommand = {
+  name: "",
+  summary: "Check a stage of your project, such as 3c",
+  load: () => import("./commands/exercises/stage.ts"),
+  simulates: always,
+};
+
+/** The commands for solving the exercises. */
+export const exerciseCommands: readonly UserCommand[] = [
   {
     name: "new",
     summary: "Create a project in TypeScript, Python, Go or Rust",
@@ -53,11 +68,13 @@ export const exerciseCommands: readonly WorkbenchCommand[] = [
     name: "watch",
     summary: "Check the current stage whenever you save",
     load: () => import("./commands/exercises/watch.ts"),
+    simulates: always,
   },
   {
     name: "status",
     summary: "Show which stages you have passed",
     load: () => import("./commands/exercises/status.ts"),
+    simulates: (args) => args.includes("--check"),
   },
   {
     name: "solution",
@@ -66,23 +83,24 @@ export const exerciseCommands: readonly WorkbenchCommand[] = [
   },
 ];
 
-/** The commands for users. */
-export const workbenchCommands: readonly WorkbenchCommand[] = [
-  ...exerciseCommands,
+/** The commands that most users need, in any folder. */
+export const mainCommands: readonly UserCommand[] = [
   {
     name: "test",
-    summary: "Test a node program as real processes",
+    summary: "Test a node program as real processes, as Maelstrom does",
     load: () => import("./commands/test.ts"),
   },
   {
     name: "simulate",
     summary: "Test a node program on many seeds under virtual time",
     load: () => import("./commands/simulate/simulate.ts"),
+    simulates: always,
   },
   {
     name: "fuzz",
     summary: "Search for a failing run without choosing settings",
     load: () => import("./commands/fuzz/fuzz.ts"),
+    simulates: always,
   },
   {
     name: "check",
@@ -96,12 +114,15 @@ export const workbenchCommands: readonly WorkbenchCommand[] = [
     load: () => import("./commands/report.ts"),
     needsNoCleanup: true,
   },
-  { name: "lab", summary: "Open lessons, clusters and runs in a browser" },
   {
-    name: "merge",
-    summary: "Combine the results of a sharded search",
-    load: () => import("./commands/merge.ts"),
-    needsNoCleanup: true,
+    name: "lab",
+    summary: "Open lessons, clusters and runs in a browser",
+    load: () => import("@glomers/lab"),
+  },
+  {
+    name: "serve",
+    summary: "Open the stored runs in a browser",
+    load: async () => ({ command: (await import("@glomers/lab")).serve }),
   },
   {
     name: "doc",
@@ -116,12 +137,47 @@ export const workbenchCommands: readonly WorkbenchCommand[] = [
   },
 ];
 
-/**
- * The commands that are available only through `./run.sh`, which starts each of
- * them directly.
- */
+/** The commands that only `help --all` lists. */
+export const otherCommands: readonly UserCommand[] = [
+  {
+    name: "beyond",
+    summary: "Run Maelstrom's workloads under faults",
+    load: async () => ({
+      command:
+        (await import("./commands/challenges/challenges.ts")).beyondCommand,
+    }),
+  },
+  {
+    name: "merge",
+    summary: "Combine the results of a sharded search",
+    load: () => import("./commands/merge.ts"),
+    needsNoCleanup: true,
+  },
+  {
+    name: "version",
+    summary: "Print the version",
+    load: () => import("./commands/version.ts"),
+  },
+  {
+    name: "help",
+    summary: "List the commands, or describe one",
+    load: () => import("./commands/help.ts"),
+  },
+];
+
+/** The commands that every installation selects by name. */
+export const userCommands: readonly UserCommand[] = [
+  ...exerciseCommands,
+  ...mainCommands,
+  ...otherCommands,
+];
+
+/** The commands that need a clone; see `commands/maintenance.ts`. */
 export const maintainerCommands: readonly CommandEntry[] = [
-  { name: "test", summary: "Run this project's linters and tests" },
+  {
+    name: "test",
+    summary: "Run this project's checks, or the named test files",
+  },
   { name: "soak", summary: "Simulate the solutions on 10,000 seeds" },
   { name: "mutants", summary: "Check that planted bugs are detected" },
   { name: "limits", summary: "Find the limits at which the solutions fail" },

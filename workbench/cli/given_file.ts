@@ -5,17 +5,9 @@
  */
 import { statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { isFile } from "@glomers/cluster/search-path";
 import { howToBuild, namesDeno, requireDeno } from "@glomers/cluster/system";
 import { UsageError } from "@glomers/flags";
-
-/** Checks whether a path is an accessible file. */
-export function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false; // missing or inaccessible
-  }
-}
 
 /**
  * Returns the absolute path of a file.

@@ -1,72 +1,78 @@
 /**
- * Selects and runs one of the workbench's commands.
+ * Runs a command line. A clone, `deno install` and the npm package all start
+ * here.
  *
  * @module
  */
-import { didYouMean, UsageError } from "@glomers/flags";
+import process from "node:process";
+import { IS_PACKAGE } from "@glomers/bundles/installation";
+import { RunError } from "@glomers/cluster/errors";
+import { UsageError } from "@glomers/flags";
 import {
   acceptedNames,
-  type CommandLoader,
+  type CommandModule,
+  repairDashes,
   UnknownFlagError,
   usage,
+  wantsHelp,
 } from "@glomers/flags/command";
-import { runCommand } from "./command.ts";
-import { exerciseCommands, workbenchCommands } from "./command_table.ts";
-import { isStageCommand } from "./project/find_project.ts";
-import { preferRunSh } from "./project/invocation.ts";
-import { runStage } from "./run_stage.ts";
+import { warn } from "@glomers/terminal";
+import { runToExit } from "./command.ts";
+import { type UserCommand, userCommands } from "./command_table.ts";
+import { selectCommand } from "./dispatch/select_command.ts";
 
-/**
- * Hints that point to the equivalents of Maelstrom's `serve` and `demo`
- * commands.
- */
-const maelstromHints: ReadonlyMap<string, string> = new Map([
-  ["serve", " (lab shows all runs)"],
-  ["demo", " (./run.sh runs the challenges)"],
-]);
-
-/**
- * Runs the command that the command line specifies, and ends the process.
- *
- * @param loadLab imports the `lab` command. The caller supplies it because the
- * workbench must not depend on the lab.
- */
-export function runWorkbench(loadLab: CommandLoader): Promise<never> {
-  const words = Deno.args[0] === "workbench" ? Deno.args.slice(1) : Deno.args;
-  if (isStageCommand(words)) return runStage(words);
-  const [name, ...args] = words;
-  const entry = workbenchCommands.find((entry) => entry.name === name);
-  if (entry === undefined) {
-    const overview = async () =>
-      await (await import("./overview.ts")).overview(words);
-    return runCommand("workbench", overview, async () => {
-      if (name !== undefined && name !== "help") throw unknownCommand(name);
-      console.log(await overview());
-      return name === undefined ? 2 : 0;
-    });
-  }
-  if (exerciseCommands.includes(entry)) preferRunSh();
-  const load = entry.load ?? loadLab;
-  const help = async () => {
-    const { command } = await load();
-    const more = await command.moreHelp?.(args);
-    return [usage(command.syntax), ...more ? [more] : []].join("\n\n");
-  };
-  const perform = async (signal: AbortSignal) => {
-    const { command } = await load();
-    try {
-      return await command.run(args, signal);
-    } catch (error) {
-      throw error instanceof UnknownFlagError ? await withOwners(error) : error;
+/** Runs the command that a command line specifies, and ends the process. */
+export function main(words: readonly string[]): Promise<never> {
+  return runToExit(() => {
+    if (process.env.GLOMERS_EXPECTS_MAELSTROM) {
+      throw new RunError("This program is glomers, not the real Maelstrom.");
     }
-  };
-  return runCommand(`workbench ${name}`, help, perform, entry.needsNoCleanup);
+    const selection = selectCommand(repairDashes(words, warn));
+    if ("task" in selection) {
+      const perform = async (signal: AbortSignal) => {
+        const { maintain } = await import("./commands/maintenance.ts");
+        return await maintain(selection.task, selection.args, signal);
+      };
+      return { name: selection.task, perform };
+    }
+    const { entry, args } = selection;
+    return { ...entry, perform: (signal) => perform(entry, args, signal) };
+  });
 }
 
-function unknownCommand(name: string): UsageError {
-  const names = workbenchCommands.map((entry) => entry.name);
-  const hint = maelstromHints.get(name) ?? didYouMean(name, names);
-  return new UsageError(`unknown command ${name}${hint}`);
+async function perform(
+  entry: UserCommand,
+  args: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
+  if (wantsHelp(args)) {
+    console.log(await formatHelp((await entry.load()).command, args));
+    return 0;
+  }
+  if (IS_PACKAGE && process.versions.deno === undefined) {
+    const { provideDeno, runInDeno } = await import(
+      "./dispatch/run_in_deno.ts"
+    );
+    if (entry.simulates?.(args)) {
+      const words = entry.name === "" ? args : [entry.name, ...args];
+      return await runInDeno(words, signal);
+    }
+    provideDeno();
+  }
+  const { command } = await entry.load();
+  try {
+    return await command.run(args, signal);
+  } catch (error) {
+    throw error instanceof UnknownFlagError ? await withOwners(error) : error;
+  }
+}
+
+async function formatHelp(
+  command: CommandModule,
+  args: readonly string[],
+): Promise<string> {
+  const more = await command.moreHelp?.(args);
+  return [usage(command.syntax), ...more ? [more] : []].join("\n\n");
 }
 
 /**
@@ -75,8 +81,8 @@ function unknownCommand(name: string): UsageError {
  */
 async function withOwners(error: UnknownFlagError): Promise<UsageError> {
   const owners: string[] = [];
-  for (const { name, load } of workbenchCommands) {
-    const flags = (await load?.())?.command.syntax.flags ?? {};
+  for (const { name, load } of userCommands) {
+    const { flags } = (await load()).command.syntax;
     if (acceptedNames(flags).has(error.flag)) owners.push(name);
   }
   if (owners.length === 0) return error;

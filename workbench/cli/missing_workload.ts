@@ -10,7 +10,7 @@ import { calledAs } from "@glomers/flags/command";
 import { workloadIn } from "@glomers/cluster/options";
 import { type Verdict } from "@glomers/search";
 import { workloadSpecs } from "@glomers/cluster/workloads";
-import { isFile } from "./given_file.ts";
+import { isFile } from "@glomers/cluster/search-path";
 
 /**
  * An explanation of the likely mistake, and a corrected command line that
@@ -26,7 +26,7 @@ export interface WorkloadAdvice {
  * default workload, lin-kv, succeeded. Successful reads do not show that the
  * node implements lin-kv, because other workloads also use `read` requests.
  *
- * @param command the command's name, such as `workbench test`
+ * @param command the command's name, such as `test`
  * @param args its arguments
  * @param program the path of the node program
  */

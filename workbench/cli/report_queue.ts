@@ -64,13 +64,13 @@ export class ReportQueue {
       return { report: this.enqueue(folder, command) };
     }
     const argument = quoted([pathArgument(relative("", folder))]);
-    return { reportCommand: `${calledAs("workbench report")} ${argument}` };
+    return { reportCommand: `${calledAs("report")} ${argument}` };
   }
 
   /**
    * Writes the queued reports. A signal during rendering ends the process
    * immediately. This is safe because the verdict has already been printed and
-   * `workbench report` can write the report later.
+   * `report` can write the report later.
    */
   async writeAll(): Promise<void> {
     const status = new StatusLine();

@@ -27,7 +27,7 @@ const OPENING_QUOTE = /(?<=^|^--[\w-]+=)[\u2018-\u201f]/;
 
 /** The syntax of a command. */
 export interface Command {
-  /** The words that select the command, such as `workbench test`. */
+  /** The words that select the command, such as `test`. */
   readonly name: string;
   /** A summary of its arguments. */
   readonly synopsis: string;
@@ -248,9 +248,29 @@ export function wantsHelp(args: readonly string[]): boolean {
 }
 
 /**
+ * Replaces the typographic dashes at the start of flags, so that a command can
+ * be pasted from a web page. For example, fly.io's own page shows `–-nemesis`.
+ *
+ * @param warn receives a message for each replacement
+ */
+export function repairDashes(
+  args: readonly string[],
+  warn: (message: string) => void,
+): string[] {
+  const end = commandArgumentsOf(args).length;
+  return args.map((arg, i) => {
+    const [dashes = ""] = LEADING_DASHES.exec(arg) ?? [];
+    const name = arg.slice(dashes.length);
+    if (i >= end || !/[^-]/.test(dashes) || !/^[a-z]/.test(name)) return arg;
+    const flag = name.length === 1 ? `-${name}` : `--${name}`;
+    warn(`Reading ${arg}, which has a typographic dash, as ${flag}.`);
+    return flag;
+  });
+}
+
+/**
  * Rejects typographic dashes and quotes that came from pasting a command from a
- * web page. For example, fly.io's own page shows `–-nemesis`. A quote inside a
- * value, as in `Bob’s node.go`, is allowed.
+ * web page. A quote inside a value, as in `Bob’s node.go`, is allowed.
  *
  * @throws {UsageError}
  */

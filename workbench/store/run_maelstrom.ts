@@ -36,6 +36,8 @@ export async function runMaelstrom(
     child = new Deno.Command(executable, {
       args: ["test", ...args],
       cwd: folder,
+      // A script named maelstrom may start glomers, which then refuses to run.
+      env: { GLOMERS_EXPECTS_MAELSTROM: "1" },
       stdin: "null",
       stdout: "piped",
       stderr: "piped",

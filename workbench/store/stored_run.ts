@@ -75,7 +75,7 @@ export async function readStoredRun(
   if (author === "jepsen") return await readJepsenRun(folder);
   if (author === undefined) {
     throw new RunError(
-      `${folder} is not a run folder: it has neither the workbench's ` +
+      `${folder} is not a run folder: it has neither glomers' ` +
         "results.json and history.jsonl nor Maelstrom's or Jepsen's " +
         "results.edn and history.edn",
     );

@@ -96,7 +96,7 @@ export async function render(run: RunDocument): Promise<string> {
 <div class="loading">
 <p>Loading the run …</p>
 <p class="late">If this message does not disappear, the file is damaged or incomplete.
-To regenerate the report, run <code>workbench report FOLDER</code>, where FOLDER is the run's folder under store/.</p>
+To regenerate the report, run <code>glomers report FOLDER</code>, where FOLDER is the run's folder under store/.</p>
 </div>
 </div>
 <noscript>This report requires JavaScript. Enable it and reload the page.</noscript>

@@ -34,7 +34,7 @@ Deno.test("docs: the first example history gives the documented output", async (
   desk.write(name, codeOf("docs/histories.md", name));
   const { code, out, err } = await desk.check(name, "--model", "register");
   assert.equal(code, 1, err);
-  const command = `./run.sh workbench check mine/${name} --model register`;
+  const command = `./run.sh check mine/${name} --model register`;
   assert.match(out, outputOf("docs/histories.md", command));
 });
 

@@ -1,7 +1,13 @@
 import process from "node:process";
 
-const [first, second] = process.argv.slice(2);
-if ((first === "workbench" ? second : first) === "check") {
-  await import(new URL("./quick_check.js", import.meta.url).href);
+const args = process.argv.slice(2);
+try {
+  if (args[0] === "check") {
+    await import(new URL("./quick_check.js", import.meta.url).href);
+  }
+  const { main } = await import("@glomers/cli");
+  await main(args);
+} catch (error) {
+  console.error(`glomers cannot start: ${error}\nInstall the package again.`);
+  process.exit(2);
 }
-await import("../run_command.ts");

@@ -165,7 +165,7 @@ export const command = (page: Page) =>
 
 /** Runs a command from the page in a shell in the given folder. */
 export async function repeat(words: string, cwd: string) {
-  const [, args] = /^\.\/run\.sh workbench (.*)$/.exec(words) ?? [];
+  const [, args] = /^\.\/run\.sh (.*)$/.exec(words) ?? [];
   assert.ok(args, words);
   const { code, stdout, stderr } = await new Deno.Command("bash", {
     args: [

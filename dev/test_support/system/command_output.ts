@@ -33,7 +33,7 @@ export function normalized(text: string, temporaryFolder?: string): string {
     : text;
   return portable
     .replaceAll(root, "")
-    .replaceAll(/(?<!\.\/)run\.sh|deno task(?= workbench)/g, "./run.sh")
+    .replaceAll(/(?<!\.\/)run\.sh/g, "./run.sh")
     .replaceAll(/\d{4}-\d\d-\d\dT[\d.]+Z[\d-]*/g, "TIME")
     .replaceAll(/, [\d.]+\/s$/gm, ", RATE/s");
 }

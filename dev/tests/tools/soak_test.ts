@@ -39,7 +39,7 @@ Deno.test("soak: a failing program is reported with a command that replays the f
   assert.equal(code, 1, text);
   assert.match(text, /forgetful .*\b1\/1\b/);
   assert.match(text, /\nforgetful, network:\n.*\blost\b/);
-  const [, replay] = /deno task workbench simulate (.*)/
+  const [, replay] = /run\.sh simulate (.*)/
     .exec(text) ?? assert.fail(text);
   const { seed, journalHash } = parseSimulateOptions(replay.split(" "));
   assert.match(seed, /^test\/\d$/);

@@ -42,7 +42,7 @@ Deno.test("the cache never changes the result of check", {
       const { code, text } = await shell(
         `rm -rf store; (cd clone; ${change})
         export XDG_CACHE_HOME="$PWD/cache"
-        clone/run.sh workbench check history.csv --model register`,
+        clone/run.sh check history.csv --model register`,
         folder.path,
       );
       assert.equal(code, 1, text);
@@ -62,7 +62,7 @@ Deno.test("simulate works from source with an empty package cache", {
   const { code, text } = await shell(
     `project=$(dirname "$GLOMERS")
     export DENO_DIR="$PWD/cache" GLOMERS_NO_BUNDLE=1
-    "$project/run.sh" workbench simulate -w echo --program "$project/echo.ts" \\
+    "$project/run.sh" simulate -w echo --program "$project/echo.ts" \\
       --seeds 1 &&
     ls cache/npm/*`,
     folder.path,

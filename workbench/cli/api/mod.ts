@@ -4,6 +4,5 @@
  * @module
  */
 export { runCommand } from "../command.ts";
-export { maintainerCommands, workbenchCommands } from "../command_table.ts";
-export { runWorkbench } from "../main.ts";
-export { isStageCommand } from "../project/find_project.ts";
+export { maintainerCommands, userCommands } from "../command_table.ts";
+export { main } from "../main.ts";

@@ -25,7 +25,7 @@ const flags = {
 };
 
 const syntax: Command = {
-  name: "workbench clean",
+  name: "clean",
   synopsis: "[--keep N]",
   description: "Deletes old runs from `store/`, except runs in progress.",
   flags,

@@ -7,6 +7,8 @@
  * @module
  */
 import { basename, join, relative, resolve } from "node:path";
+import { Arguments, type Command, usage } from "@glomers/flags/command";
+import { runCommand } from "../command.ts";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type Message, parseMessage } from "@glomers/maelstrom";
 import { beyond } from "@glomers/cluster/workloads";
@@ -206,11 +208,25 @@ async function compileAll(folder: string): Promise<number> {
     } catch (error) {
       if (!(error instanceof CompileError)) throw error;
       console.error(`${error.message}\n${baseBinaryAdvice()}`);
-      return 1;
+      return 2;
     }
     console.log(relative(".", output));
   }
   return 0;
 }
 
-if (import.meta.main) Deno.exit(await compileAll(resolve(Deno.args[0])));
+const syntax: Command = {
+  name: "compile",
+  synopsis: "[FOLDER]",
+  description:
+    "Compiles the solutions into a folder of the clone, by default bin/.",
+  flags: {},
+  takesPositionals: true,
+};
+
+if (import.meta.main) {
+  await runCommand(syntax.name, () => usage(syntax), () => {
+    const [folder = "bin"] = new Arguments(Deno.args, syntax).words;
+    return compileAll(resolve(folder));
+  });
+}

@@ -37,7 +37,7 @@ const docFlags = {
 };
 
 const syntax: Command = {
-  name: "workbench doc",
+  name: "doc",
   synopsis: "[WORKLOAD ...]",
   description: "Describes workloads and their messages, in Markdown.",
   flags: docFlags,
@@ -165,7 +165,7 @@ const exerciseFlags = () =>
     ...[status, solution].map(({ syntax: { name, flags } }) =>
       `${
         formatFlagList(filterFlags(flags, (flag) => !(flag in attemptFlags)))
-      } (\`${name.replace("workbench ", "")}\`)`
+      } (\`${name}\`)`
     ),
   ].join("\n");
 
@@ -225,7 +225,7 @@ const parts: Readonly<Record<string, () => string | Promise<string>>> = {
   "flags of check": () => flagsBeyond(checkFlags, testFlags),
 };
 
-const PART = /^<!-- workbench doc: (.*?) -->$.*?^<!-- until here -->$/gms;
+const PART = /^<!-- glomers doc: (.*?) -->$.*?^<!-- until here -->$/gms;
 
 /** A documentation page with its generated sections up to date. */
 export interface Page {

@@ -24,7 +24,7 @@ import {
 import { printResult } from "../terminal/output.ts";
 
 const syntax: Command = {
-  name: "workbench merge",
+  name: "merge",
   synopsis: "FILE OR FOLDER ...",
   description:
     "Combines the files that `--save-counts` wrote for the shards of " +

@@ -12,7 +12,7 @@ import {
 } from "@glomers/flags/command";
 
 const syntax: Command = {
-  name: "workbench report",
+  name: "report",
   synopsis: "[RUN FOLDER ...]",
   description:
     "Writes `report.html` into each given run folder (by default, `store/latest`).",

@@ -84,7 +84,7 @@ export const maelstromFlags = {
 export const additionalFlags = { ...workbenchRunFlags, ...reportFlags };
 
 const syntax: Command = {
-  name: "workbench test",
+  name: "test",
   synopsis: "-w WORKLOAD --bin FILE [FLAGS] [-- NODE ARGUMENTS]",
   description: "Starts a cluster of processes, sends it requests, injects " +
     "faults and checks the replies. Accepts the flags of `maelstrom test`.",

@@ -8,7 +8,7 @@ import { basename, delimiter, dirname, join, relative } from "node:path";
 import process from "node:process";
 import { RunError } from "@glomers/cluster/errors";
 import { quoted } from "@glomers/flags";
-import { isFile } from "../given_file.ts";
+import { isFile } from "@glomers/cluster/search-path";
 import { type Toolchain } from "./languages.ts";
 import { type Project } from "./project.ts";
 

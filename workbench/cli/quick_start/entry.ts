@@ -5,8 +5,8 @@
  */
 import { UsageError } from "@glomers/flags";
 import { RunError } from "@glomers/cluster/errors";
-import { usage, wantsHelp } from "@glomers/flags/command";
-import { runCommand } from "../command.ts";
+import { wantsHelp } from "@glomers/flags/command";
+import { runToExit } from "../command.ts";
 import { command } from "../commands/check/check.ts";
 import {
   loadCustomModel,
@@ -20,13 +20,11 @@ import { statSync } from "node:fs";
  */
 export async function tryCheck(args: readonly string[]): Promise<void> {
   if (wantsHelp(args) || !await checksOnlyFiles(args)) return;
-  const needsNoCleanup = true;
-  await runCommand(
-    "workbench check",
-    () => usage(command.syntax),
-    (signal) => command.run(args, signal),
-    needsNoCleanup,
-  );
+  await runToExit(() => ({
+    name: "check",
+    perform: (signal) => command.run(args, signal),
+    needsNoCleanup: true,
+  }));
 }
 
 /**

@@ -15,7 +15,6 @@ import {
   findBundle,
   type Manifest,
 } from "@glomers/bundles/manifest";
-import type { CommandLoader } from "@glomers/flags/command";
 import { CHECK_BUNDLE, SIMULATION_BUNDLE } from "./key.ts";
 import { loadOrExit } from "./load.ts";
 
@@ -39,7 +38,6 @@ const EXTENSION =
  */
 export async function tryQuickStart(
   args: readonly string[],
-  loadLab: CommandLoader,
 ): Promise<void> {
   const [name, ...rest] = args[0] === "workbench" ? args.slice(1) : args;
   if (name === "check") {
@@ -50,7 +48,7 @@ export async function tryQuickStart(
     const entry = await importBundle<typeof import("../main.ts")>(
       SIMULATION_BUNDLE,
     );
-    await entry?.runWorkbench(loadLab);
+    await entry?.main(args);
   }
 }
 

@@ -51,7 +51,7 @@ Deno.test("compile: a wrong DENORT_BIN is reported and leaves no executable", {
   withFolder(async (folder) => {
     for (const denort of [Deno.execPath(), join(folder, "missing")]) {
       const { code, errors, files } = await compileInto(folder, denort);
-      assert.equal(code, 1);
+      assert.equal(code, 2);
       assert.ok(errors.includes(`DENORT_BIN is set to ${denort}.`), errors);
       assert.deepEqual(files, []);
     }

@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { quoted } from "@glomers/flags";
 import { buildProgram } from "../build/build_program.ts";
-import { calledAs } from "@glomers/flags/command";
+import { asCommandWord } from "../dispatch/invocation.ts";
 import { commandFor, parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "@glomers/search/pool";
 import { AWKWARD_NAMES, folderWith } from "@glomers/test-support/system";
@@ -120,14 +120,14 @@ Deno.test("file names: a printed command finds run.sh in any folder", () => {
       ...folders.map((folder) => `${folder}/run.sh`),
     ]
   ) {
-    assert.deepEqual(pasted(calledAs("soak", script), script), ["soak"]);
+    assert.deepEqual(pasted(`${asCommandWord(script)} soak`, script), ["soak"]);
   }
 });
 
 /** Checks that the replay command of a run describes the same run. */
 function assertReplays(args: readonly string[]): void {
   const run = parseRun(["-w", "echo", "--program=a.ts", "--seed=s", ...args]);
-  const words = pasted(commandFor(run, "./run.sh"), "run.sh");
+  const words = pasted(commandFor(run), "run.sh");
   const flags = words.slice(words.indexOf("simulate") + 1);
   assert.deepEqual(parseRun(flags), run, quoted(flags));
 }

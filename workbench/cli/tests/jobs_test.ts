@@ -34,7 +34,7 @@ Deno.test("jobs: fuzz performs the same runs with any number of workers", async 
   const messages: number[] = [];
   for (const jobs of [1, 3]) {
     const { code, text } = await shell(
-      `"$GLOMERS" workbench fuzz -w echo --program "${ECHO}" --seed a \\
+      `"$GLOMERS" fuzz -w echo --program "${ECHO}" --seed a \\
         --runs 20 --jobs ${jobs} --json`,
       folder.path,
     );

@@ -40,7 +40,7 @@ Deno.test(
     cpSync(at("one"), at("merger"), { recursive: true });
     for (const [index, machine] of ["one", "two"].entries()) {
       const { status, stderr } = shell(
-        `${runSh} workbench simulate -w broadcast --program 'my node.ts' ` +
+        `${runSh} simulate -w broadcast --program 'my node.ts' ` +
           `--latency-dist ../latency.ts --script-of-faults "./-it's.jsonl" ` +
           `--node-count 3 --time-limit 2 --p-loss 0.9 --seed "a 'seed'" ` +
           `--seeds 2 --shard ${index + 1}/2 --results ../../shards/`,
@@ -49,7 +49,7 @@ Deno.test(
       assert.equal(status, 1, stderr);
     }
     const mergeIn = (folder: string): string => {
-      const command = `${runSh} workbench merge ${quoted([at("shards")])}`;
+      const command = `${runSh} merge ${quoted([at("shards")])}`;
       const { status, stdout, stderr } = shell(command, at(folder));
       assert.equal(status, 1, stderr);
       return stdout;

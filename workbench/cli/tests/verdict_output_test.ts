@@ -47,7 +47,7 @@ async function simulateJson(args: string): Promise<Json> {
 
 /** Returns the arguments of a printed command. */
 const argumentsOf = (command: string): string =>
-  command.split(/ workbench \w+ /)[1];
+  command.split(/run\.sh \w+ /)[1];
 
 for (
   const [name, args, code] of [
@@ -133,7 +133,7 @@ Deno.test("missing -w: the suggested command passes", async () => {
 Deno.test("missing -w: no advice if lin-kv was requested, works, or was never tried", () => {
   const failed = { valid: false, operations: 9, succeeded: ["read"] };
   const advise = (args: string[], changes: Partial<typeof failed>) =>
-    adviseWorkload("workbench test", args, "node", { ...failed, ...changes });
+    adviseWorkload("test", args, "node", { ...failed, ...changes });
   assert.ok(advise([], {}));
   assert.equal(advise(["-w", "lin-kv"], {}), undefined);
   assert.equal(advise([], { succeeded: ["write"] }), undefined);

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { statSync } from "node:fs";
-import { basename, delimiter, dirname, join } from "node:path";
+import { basename, delimiter, dirname } from "node:path";
 import process from "node:process";
 import { RunError } from "../errors.ts";
+import { findOnPath } from "./search_path.ts";
 
 /**
  * The environment variable that holds the path of the Deno that the npm package
@@ -25,10 +25,7 @@ export function downloadDenoWith(downloader: () => string): void {
 }
 
 /** Checks whether PATH has an executable named `deno`. */
-export const hasDeno = (): boolean =>
-  (process.env.PATH ?? "").split(delimiter).some((folder) =>
-    statSync(join(folder, "deno"), { throwIfNoEntry: false })?.isFile()
-  );
+export const hasDeno = (): boolean => findOnPath("deno").length > 0;
 
 /** Adds a downloaded Deno to the PATH that child processes inherit. */
 export function useDownloadedDeno(deno: string): void {

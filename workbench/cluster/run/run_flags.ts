@@ -405,7 +405,7 @@ export const workbenchRunFlags = {
   ...maelstromVerdictFlag,
   "seed": text({
     value: "TEXT",
-    help: "seed for the workbench's random choices; every run prints its " +
+    help: "seed for the run's random choices; every run prints its " +
       "seed. Only a simulated run repeats exactly, because the timing " +
       "of real processes varies",
     defaultText: "random",
@@ -586,8 +586,8 @@ export const numberedNodeIds = (count: number) =>
   Array.from({ length: count }, (_, i) => `n${i}`);
 
 /** Returns the shortest command that repeats a simulated run. */
-export const commandFor = (run: SimulatedRun, runSh?: string): string =>
-  `${calledAs("workbench simulate", runSh)} ${quoted(wordsFor(run))}`;
+export const commandFor = (run: SimulatedRun): string =>
+  `${calledAs("simulate")} ${quoted(wordsFor(run))}`;
 
 /** Returns the shortest command that repeats a test on real processes. */
 export function testCommandFor(
@@ -599,7 +599,7 @@ export function testCommandFor(
     programArgument(run.bin),
     ...extraFlags,
   ]);
-  return `${calledAs("workbench test")} ${quoted(words)}`;
+  return `${calledAs("test")} ${quoted(words)}`;
 }
 
 /**
@@ -612,7 +612,7 @@ export function simulateCommandFor(
 ): string {
   const words = wordsFor(run);
   const end = commandArgumentsOf(words).length;
-  return `${calledAs("workbench simulate")} ${
+  return `${calledAs("simulate")} ${
     quoted(words.toSpliced(end, 0, ...extraFlags))
   }`;
 }
@@ -622,7 +622,7 @@ export function simulateCommandFor(
  * command uses `./run.sh`, because the reader may not have Deno installed.
  */
 export const commandOnPage = (run: SimulatedRun): string =>
-  commandFor(run, "./run.sh");
+  `./run.sh simulate ${quoted(wordsFor(run))}`;
 
 /** The flags that define a simulated run. */
 const flags = {
@@ -641,7 +641,7 @@ const flags = {
  */
 export function parseRun(words: readonly string[]): SimulatedRun {
   const command = {
-    name: "workbench simulate",
+    name: "simulate",
     synopsis: "",
     flags,
     takesNodeArguments: true,

@@ -15,9 +15,10 @@ export {
   formatFlagRows,
   formatHelpRow,
   formatUsageError,
+  repairDashes,
   UnknownFlagError,
   usage,
   wantsHelp,
 } from "../arguments.ts";
-export { callAs, calledAs, isOneProgram } from "../called_as.ts";
+export { callAs, calledAs } from "../called_as.ts";
 export { type CommandLoader, type CommandModule } from "../command_module.ts";

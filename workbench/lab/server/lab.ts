@@ -1,5 +1,5 @@
 /**
- * The `lab` command, which serves the lab and the stored runs to a browser.
+ * The commands `lab` and `serve`, which serve the lab and the stored runs.
  *
  * @module
  */
@@ -23,35 +23,58 @@ import { createLabHandler, type Handler } from "./server.ts";
 const MAX_PORT = 65535;
 const PORT_RANGE = `a port number from 0 to ${MAX_PORT}`;
 
-const flags = {
+const flagsWithPort = (port: number) => ({
   "port": number("natural", {
+    short: "p",
     value: "N",
     help: "port to listen on (localhost only); 0 picks a free port",
-    default: 8400,
+    default: port,
   }, PORT_RANGE),
   "no-open": toggle("print the address without opening a browser"),
-};
+});
 
-const syntax: Command = {
+/** The syntax of a command that starts the server, and the page that it opens. */
+interface ServerCommand extends Command {
+  readonly flags: ReturnType<typeof flagsWithPort>;
+  readonly page: string;
+}
+
+const labSyntax: ServerCommand = {
   name: "lab",
   synopsis: "[STORE FOLDER] [--port N] [--no-open]",
   description:
     "Serves the lessons, live clusters and stored runs to a browser.",
-  flags,
+  flags: flagsWithPort(8400),
   takesPositionals: true,
+  page: "playground/",
 };
 
-export const command: CommandModule = { syntax, run: labCommand };
+const serveSyntax: ServerCommand = {
+  ...labSyntax,
+  name: "serve",
+  description: "Opens the stored runs in a browser, on Maelstrom's port.",
+  flags: flagsWithPort(8080),
+  page: "",
+};
+
+export const command: CommandModule = { syntax: labSyntax, run: labCommand };
+
+export const serve: CommandModule = {
+  syntax: serveSyntax,
+  run: (args, signal) => labCommand(args, signal, serveSyntax),
+};
 
 /**
  * Parses the command's arguments. Throws a `UsageError` if they are invalid.
  */
-function parseLabOptions(args: readonly string[]) {
+function parseLabOptions(args: readonly string[], syntax: ServerCommand) {
   const given = new Arguments(args, syntax);
-  const { port, noOpen } = given.values(flags);
+  const { port, noOpen } = given.values(syntax.flags);
   const [folder, extra] = given.words;
   if (extra !== undefined) {
-    throw new UsageError(`lab takes at most one folder, but also got ${extra}`);
+    throw new UsageError(
+      `${syntax.name} takes at most one folder, but also got ${extra}`,
+    );
   }
   if (port > MAX_PORT) {
     throw new UsageError(`--port requires ${PORT_RANGE}, got "${port}"`);
@@ -71,8 +94,9 @@ const pages = ["runs", "app", "editor", "worker"] as const;
 export async function labCommand(
   args: readonly string[],
   signal: AbortSignal,
+  syntax: ServerCommand = labSyntax,
 ): Promise<number> {
-  const { folder, port, noOpen } = parseLabOptions(args);
+  const { folder, port, noOpen } = parseLabOptions(args, syntax);
   const store = resolve(folder ?? "store");
   if (folder !== undefined) checkStore(folder);
   makePages(console.error);
@@ -88,7 +112,7 @@ export async function labCommand(
   );
   // The address has already been printed, so the lab is usable even if no
   // browser opens.
-  if (!noOpen) await openInBrowser(`${address}playground/`);
+  if (!noOpen) await openInBrowser(address + syntax.page);
   await server.finished;
   return 0;
 }
@@ -128,7 +152,7 @@ async function listenOn(
       : messageOf(error);
     throw new RunError(
       `Cannot listen on port ${port}: ${reason}. Choose another port with ` +
-        `${calledAs("lab")} --port N, or use --port 0 for any free port.`,
+        "--port N, or use --port 0 for any free port.",
     );
   }
 }
@@ -144,7 +168,7 @@ function checkStore(folder: string): void {
   if (authorOf(folder) !== undefined) {
     throw new UsageError(
       `${folder} is a single run, but the lab requires a folder of runs, such as store. ` +
-        `To view this run, use ${calledAs("workbench report")} ${folder}`,
+        `To view this run, use ${calledAs("report")} ${folder}`,
     );
   }
 }

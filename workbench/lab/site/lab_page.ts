@@ -70,9 +70,7 @@ export function playgroundPage(host: PlaygroundHost): string {
 <meta http-equiv="Content-Security-Policy" content="${playgroundPolicy(host)}">
 <meta name="host" content="${host === "files" ? host : "lab"}">
 <meta name="simulate" content="${
-    host === "files"
-      ? "./run.sh workbench simulate"
-      : calledAs("workbench simulate")
+    host === "files" ? "./run.sh simulate" : calledAs("simulate")
   }">
 <link rel="icon" href="data:,">
 <link rel="stylesheet" href="app.css">

@@ -171,7 +171,7 @@ export function searchSpaceOf(
  */
 export function parseSearchSpace(words: readonly string[]): SearchSpace {
   const command = {
-    name: "workbench fuzz",
+    name: "fuzz",
     synopsis: "",
     flags: { ...workload, ...program, ...searchSpaceFlags },
     takesNodeArguments: true,

@@ -70,7 +70,7 @@ function relocate(
     }
   }
 
-  const local = `${calledAs("workbench simulate")} ${quoted(localArgs)}`;
+  const local = `${calledAs("simulate")} ${quoted(localArgs)}`;
   if (missing.length === 0) return local;
   const canUseFolder = existsSync(folder) &&
     inputs.every((input) => isCopyOf(input, input.path));

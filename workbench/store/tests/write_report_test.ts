@@ -146,7 +146,7 @@ Deno.test("report: bundling without a registry or cache gives a clear error", as
     DENO_DIR: join(folder.path, "cache"),
     NPM_CONFIG_REGISTRY: `http://127.0.0.1:${registry.addr.port}/`,
   });
-  assertMentions(output, "RunError", "`workbench report`");
+  assertMentions(output, "RunError", "`glomers report`");
   assert.doesNotMatch(output, /Stack backtrace|\n/);
 });
 
@@ -257,7 +257,7 @@ function startupModules(program: string): string[] {
 for (
   const program of [
     "broadcast.ts",
-    "workbench/cli/run_challenges.ts",
+    "workbench/cli/commands/challenges/challenges.ts",
     "workbench/cli/main.ts",
     "workbench/cli/commands/test.ts",
   ]

@@ -50,7 +50,7 @@ async function shell(desk: CheckFolder, script: string) {
     env: {
       DENO: Deno.execPath(),
       GLOMERS: pathOf("glomers.ts"),
-      CHALLENGES: pathOf("workbench/cli/run_challenges.ts"),
+      CHALLENGES: pathOf("glomers.ts"),
       GITHUB_ACTIONS: "true",
     },
   }).output();

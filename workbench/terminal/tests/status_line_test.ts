@@ -53,7 +53,7 @@ function printingOn(screen: Screen, run: () => void): void {
 }
 
 const REPLAY = `replay it:  ${
-  "deno task workbench simulate --p-loss 0.1 ".repeat(5)
+  "./run.sh simulate --p-loss 0.1 ".repeat(5)
 }--seed a/1`;
 
 Deno.test("progress: long messages wrap and are never overwritten by the status line", () => {

@@ -19,7 +19,7 @@ function ErrorPage({ error }: { readonly error: unknown }) {
       </p>
       <p>
         To regenerate the report, run{" "}
-        <code>workbench report FOLDER</code>, where FOLDER is the run's folder
+        <code>glomers report FOLDER</code>, where FOLDER is the run's folder
         under store/. If the error persists, this browser may be too old.
       </p>
     </div>

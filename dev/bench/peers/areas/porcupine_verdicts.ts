@@ -96,7 +96,7 @@ function ourVerdicts(
   flags: readonly string[],
   paths: readonly string[],
 ): string[] {
-  const command = [join(ROOT, "run.sh"), "workbench", "check"];
+  const command = [join(ROOT, "run.sh"), "check"];
   const { stdout } = measure({
     argv: [...command, ...paths, ...flags, "--no-report", "--json"],
     codes: Object.values(EXIT),

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { join, relative, resolve } from "node:path";
+import { join, relative } from "node:path";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import {
   counted,
   findingToJson,
@@ -26,6 +27,7 @@ import {
   testArguments,
   timeLimit,
 } from "@glomers/cluster/workloads";
+import { exitCode } from "../../exit_code.ts";
 import { ReportQueue } from "../../report_queue.ts";
 import { prepareOutput, printResult } from "../../terminal/output.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
@@ -43,8 +45,6 @@ import {
   table,
 } from "./table.ts";
 
-const ROOT = resolve(import.meta.dirname ?? ".", "../../../..");
-
 const LEGEND =
   "median, max: latency in ms; for broadcast and g-set, the time " +
   "until every read contains a value";
@@ -53,6 +53,16 @@ export const command: CommandModule = {
   syntax: challengeSyntax,
   moreHelp: listChallenges,
   run: main,
+};
+
+export const beyondCommand: CommandModule = {
+  syntax: {
+    ...challengeSyntax,
+    name: "beyond",
+    synopsis: "[WORKLOAD ...] [FLAGS] [-- NODE ARGUMENTS]",
+  },
+  moreHelp: listChallenges,
+  run: (args, signal) => main(["beyond", ...args], signal),
 };
 
 function listChallenges(): string {
@@ -90,7 +100,7 @@ async function run(
   { pace, bin, maelstrom, asMaelstrom, nodeArguments }: Request,
   signal: AbortSignal,
 ): Promise<ChallengeResult> {
-  const path = bin ?? join(ROOT, challenge.script);
+  const path = bin ?? join(INSTALLATION, challenge.script);
   const args = testArguments(challenge, pace, path, nodeArguments);
   if (maelstrom) return await runMaelstrom(maelstrom, args, Deno.cwd(), signal);
   const result = await runTest({
@@ -122,7 +132,7 @@ async function run(
     minorNotes: result.minorNotes,
     seed: result.seed,
     storePath: result.storePath,
-    command: `${calledAs("workbench test")} ${
+    command: `${calledAs("test")} ${
       quoted([
         "--seed",
         result.seed,
@@ -213,7 +223,7 @@ function suggestNextStep(
     "To watch a cluster, inject faults and follow the lessons, open the lab:",
     `  ${calledAs("lab")}`,
     "Or read the first lesson:",
-    `  ${relative("", join(ROOT, "lessons/echo/1_no_answer.md"))}`,
+    `  ${relative("", join(INSTALLATION, "lessons/echo/1_no_answer.md"))}`,
     "Or test your own node program, in any language:",
     `  ${calledAs("")} 3b --bin mine/my_node`,
   ].join("\n");
@@ -233,10 +243,8 @@ function announce(request: Request): string {
     seconds(shared) /
       Math.max(1, Math.min(concurrencyOf(request), shared.length));
   const noun = isBeyond ? "workload" : "challenge";
-  return `Running ${counted(length, noun)} on ` +
-    `${maelstrom ? "Maelstrom" : "the workbench"}, about ${
-      Math.ceil(total)
-    } s` +
+  return `Running ${counted(length, noun)}` +
+    `${maelstrom ? " on Maelstrom" : ""}, about ${Math.ceil(total)} s` +
     `${
       pace !== "short"
         ? ""
@@ -302,14 +310,15 @@ async function main(
     return 2;
   }
   const summaries = lines.map(summaryOf);
+  const valid = worst(
+    lines.map(({ passed, valid }) =>
+      passed || valid === "unknown" ? valid : false
+    ),
+  );
   printResult(output, {
     title: failed.map((line) => label(line.challenge)).join(" "),
     summary: {
-      valid: worst(
-        lines.map(({ passed, valid }) =>
-          passed || valid === "unknown" ? valid : false
-        ),
-      ),
+      valid,
       passed: lines.length - failed.length,
       failed: failed.length,
       findings: failed.map((line) => line.explanation[0] ?? line.verdict),
@@ -325,5 +334,5 @@ async function main(
     suggestNextStep(request, failed[0] ?? lines[0]);
   if (next) say(`\n${next}`);
   await pages.writeAll();
-  return failed.length > 0 ? 1 : 0;
+  return exitCode({ valid });
 }

@@ -24,7 +24,7 @@ export const challengeFlags = {
   ...maelstromVerdictFlag,
   "maelstrom": text({
     value: "[FILE]",
-    help: "run on a real Maelstrom instead of the workbench: FILE, " +
+    help: "run on the real Maelstrom: FILE, " +
       "$MAELSTROM, or `maelstrom` on PATH",
   }),
 };

@@ -15,7 +15,7 @@ import {
   runArguments,
   searchArguments,
 } from "@glomers/cluster/workloads";
-import { isFile } from "../../given_file.ts";
+import { isFile } from "@glomers/cluster/search-path";
 import { CAN_TRACE, chooseHost } from "../simulate/choose_host.ts";
 import { SUGGESTED_TRACED_SEEDS } from "../simulate/options.ts";
 
@@ -93,9 +93,7 @@ export function suggestMoreRuns(
       ...passed ? searchArguments(challenge) : challengeArguments,
     ];
   if (nodeArguments.length > 0) words.push("--", ...nodeArguments);
-  const command = simulated === undefined
-    ? "workbench test"
-    : "workbench simulate";
+  const command = simulated === undefined ? "test" : "simulate";
   const afterFailure = simulated === undefined
     ? "After fixing the node, run the test again:"
     : "Run the program in the simulator to get a failure that can be replayed and shrunk:";

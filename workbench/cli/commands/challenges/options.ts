@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { closest, UsageError } from "@glomers/flags";
 import {
   acceptedNames,
@@ -12,7 +12,6 @@ import {
   calledAs,
   type Command,
   commandArgumentsOf,
-  isOneProgram,
 } from "@glomers/flags/command";
 import { workloadFlagNamed } from "@glomers/cluster/options";
 import {
@@ -22,12 +21,10 @@ import {
   type Pace,
   select,
 } from "@glomers/cluster/workloads";
-import {
-  exerciseCommands,
-  maintainerCommands,
-  workbenchCommands,
-} from "../../command_table.ts";
-import { givenFile, givenProgram, isFile } from "../../given_file.ts";
+import { maintainerCommands, userCommands } from "../../command_table.ts";
+import { findOnPath, isFile } from "@glomers/cluster/search-path";
+import { startsGlomers } from "../../dispatch/invocation.ts";
+import { givenFile, givenProgram } from "../../given_file.ts";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { type OutputOptions } from "../../terminal/output.ts";
 import { simulationFlags } from "../simulate/options.ts";
@@ -59,32 +56,23 @@ function explainUnknownFlag(
 ): string | undefined {
   const flag = name.length === 1 ? `-${name}` : `--${name}`;
   const testFlags = acceptedNames({ ...test.syntax.flags, ...jepsenFlags });
+  if (name === "w" || name === "workload") {
+    return `${flag} needs a command, as in ${
+      calledAs("test")
+    } -w WORKLOAD --bin FILE`;
+  }
   if (testFlags.has(name) || workloadFlagNamed(name) !== undefined) {
     return `a challenge runs with fly.io's flags; to set ${flag}, use ${
-      calledAs("workbench test")
+      calledAs("test")
     } -w WORKLOAD --bin FILE ${flag} ...`;
   }
   if (acceptedNames(simulationFlags).has(name)) {
-    return `${flag} is a flag of ${calledAs("workbench simulate")}`;
+    return `${flag} is a flag of ${calledAs("simulate")}`;
   }
   const known = [...acceptedNames(challengeFlags).keys(), "help"];
   if (closest(name, known) !== undefined) return undefined;
   return `unknown flag ${flag}; put the node's flags after a bare --, ` +
     `as in ${calledAs("")} ${challenge} -- ${flag}`;
-}
-
-/**
- * Returns the arguments that are treated as command names rather than challenge
- * names.
- */
-function commandNames(): string[] {
-  const names = isOneProgram() ? workbenchCommands.map(({ name }) => name) : [
-    ...[...exerciseCommands, ...maintainerCommands].map(({ name }) => name),
-    "workbench",
-    "lab",
-    "help",
-  ];
-  return ["beyond", ...names];
 }
 
 /** @throws {UsageError} */
@@ -170,7 +158,9 @@ export function parse(
         "of the faults and checks that beyond uses",
     );
   }
-  const commands = commandNames();
+  const commands = [...userCommands, ...maintainerCommands].map(({ name }) =>
+    name
+  );
   const command = names.find((name) => commands.includes(name));
   if (command !== undefined) {
     throw new UsageError(
@@ -190,24 +180,23 @@ export function parse(
     };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw new UsageError(
-      `${error.message}, and the commands ${commands.join(", ")}`,
-    );
+    throw new UsageError(error.message);
   }
 }
 
 /** @throws {UsageError} if Maelstrom is not found */
 function findMaelstrom(name: string): string {
-  if (name.includes("/")) {
-    const inFolder = join(name, "maelstrom");
-    return givenFile(isFile(inFolder) ? inFolder : name);
-  }
-  const found = (Deno.env.get("PATH") ?? "").split(delimiter)
-    .map((folder) => join(folder, name)).find(isFile);
-  if (found === undefined) {
-    throw new UsageError(
-      `${name} is not on PATH; pass its path to --maelstrom`,
-    );
-  }
-  return found;
+  const inFolder = join(name, "maelstrom");
+  const candidates = name.includes("/")
+    ? [givenFile(isFile(inFolder) ? inFolder : name)]
+    : findOnPath(name);
+  const found = candidates.find((file) => !startsGlomers(file));
+  if (found !== undefined) return found;
+  throw new UsageError(
+    candidates.length === 0
+      ? `${name} is not on PATH; pass its path to --maelstrom`
+      : `${
+        candidates[0]
+      } starts glomers; pass the path of the real Maelstrom to --maelstrom`,
+  );
 }

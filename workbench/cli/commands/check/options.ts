@@ -105,7 +105,7 @@ export const checkFlags = {
 
 /** The syntax of `check`, excluding model-specific flags. */
 export const checkSyntax: Command = {
-  name: "workbench check",
+  name: "check",
   synopsis: "FILE OR FOLDER ... [-w WORKLOAD | --model NAME] [FLAGS]",
   description: "Checks recorded histories or stored runs. `-` reads stdin.",
   flags: checkFlags,

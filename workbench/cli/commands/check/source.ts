@@ -215,9 +215,7 @@ function explainerOf(
     ? `This describes the records that ${convert} returned.`
     : "To read the records with your own function, pass --convert FILE.ts. " +
       "This command prints a starter:\n" +
-      `  ${calledAs("workbench check")} ${
-        quoted(starterArguments)
-      } --print-converter`;
+      `  ${calledAs("check")} ${quoted(starterArguments)} --print-converter`;
   return (action) => {
     try {
       return action();

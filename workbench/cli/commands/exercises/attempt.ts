@@ -49,13 +49,13 @@ export interface Outcome {
  * Checks a stage, saves the result, and prints what to do next. After a pass,
  * the next unsolved stage becomes the project's current stage.
  *
- * @returns whether the stage passed
+ * @returns the command's exit code
  */
 export async function attemptStage(
   project: Project,
   selection: Selection,
   options: AttemptOptions,
-): Promise<boolean> {
+): Promise<number> {
   const { stage } = selection;
   project.current = stage.id;
   const { passed, realTime, isBroken } = await buildAndCheck(
@@ -65,13 +65,13 @@ export async function attemptStage(
   );
   if (!passed) {
     project.record(stage.id, { failing: true });
-    if (isBroken) return false;
+    if (isBroken) return 2;
     const suggestions = formatSuggestions([
       [`task ${stage.id}`, "Read the task"],
       suggestHelp(project, stage),
     ]);
     say(`\n${suggestions}`);
-    return false;
+    return 1;
   }
   project.record(stage.id, { passed, failing: undefined, realTime });
   const next = nextUnsolved(project, stage);
@@ -81,7 +81,7 @@ export async function attemptStage(
     project.current = next.stage.id;
     say(`\nNext: ${formatTask(next, project)}`);
   }
-  return true;
+  return 0;
 }
 
 /**

@@ -20,7 +20,7 @@ import {
 } from "./stage_text.ts";
 
 const syntax: Command = {
-  name: "workbench hint",
+  name: "hint",
   synopsis: "[STAGE]",
   description: "Prints the next hint for a stage, below the hints that you " +
     "have already seen. The default is the current stage of your project.",

@@ -15,7 +15,7 @@ import {
   type CommandModule,
 } from "@glomers/flags/command";
 import { createProject } from "../../project/create_project.ts";
-import { calledFrom } from "../../project/invocation.ts";
+import { calledFrom } from "../../dispatch/invocation.ts";
 import {
   formatLanguages,
   type Language,
@@ -25,7 +25,7 @@ import { archiveInstallation } from "../../project/workflow.ts";
 import { allStages } from "./select_stage.ts";
 
 const syntax: Command = {
-  name: "workbench new",
+  name: "new",
   synopsis: "LANGUAGE DIR",
   description: "Creates a project in which you solve the challenges " +
     "yourself. It has a node library, an unsolved starter for each challenge " +

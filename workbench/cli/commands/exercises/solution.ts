@@ -25,7 +25,7 @@ const flags = {
 };
 
 const syntax: Command = {
-  name: "workbench solution",
+  name: "solution",
   synopsis: "[STAGE] [--spoil]",
   description: "Prints our TypeScript solution for a stage, and lists the " +
     "lesson that develops it. Without `--spoil`, it prints only a spoiler " +

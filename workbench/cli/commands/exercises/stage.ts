@@ -33,11 +33,10 @@ export const command: CommandModule = {
     const project = Project.open();
     const selection = selectStage(given.words, () => project);
     const options = given.values(attemptFlags);
-    const passed = await attemptStage(project, selection, {
+    return await attemptStage(project, selection, {
       ...options,
       signal,
     });
-    return passed ? 0 : 1;
   },
 };
 

@@ -32,7 +32,7 @@ const flags = {
 };
 
 const syntax: Command = {
-  name: "workbench status",
+  name: "status",
   synopsis: "[--check]",
   description: "Shows which stages of your project you have passed.",
   flags,
@@ -118,9 +118,15 @@ async function recheck(
     return 0;
   }
   const failed: string[] = [];
+  let isInvalid = false;
   for (const selection of selections) {
-    const { passed } = await buildAndCheck(project, selection, options);
+    const { passed, isBroken } = await buildAndCheck(
+      project,
+      selection,
+      options,
+    );
     if (!passed) failed.push(selection.stage.id);
+    isInvalid ||= !passed && !isBroken;
     say("");
   }
   const findings = failed.map((id) => `Stage ${id} no longer passes.`);
@@ -131,5 +137,6 @@ async function recheck(
     summary: { valid: failed.length === 0, findings },
     text: [...findings, total].join("\n"),
   });
-  return failed.length === 0 ? 0 : 1;
+  if (failed.length === 0) return 0;
+  return isInvalid ? 1 : 2;
 }

@@ -15,7 +15,7 @@ import { selectStage } from "./select_stage.ts";
 import { formatTask } from "./stage_text.ts";
 
 const syntax: Command = {
-  name: "workbench task",
+  name: "task",
   synopsis: "[STAGE]",
   description: "Prints the task of a stage, the requests to handle and the " +
     "pass criterion. The default is the current stage of your project.",

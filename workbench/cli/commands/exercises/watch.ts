@@ -24,7 +24,7 @@ import { currentStage, selectStage } from "./select_stage.ts";
 const RULE = "─".repeat(80);
 
 const syntax: Command = {
-  name: "workbench watch",
+  name: "watch",
   synopsis: "[STAGE] [FLAGS]",
   description: "Checks a stage now, and again whenever you save a source " +
     "file. A save cancels the check in progress. After a pass, the next " +

@@ -183,7 +183,7 @@ const replacements: ReadonlyMap<string, string> = new Map([
 
 /** The syntax of `fuzz`, excluding workload-specific flags. */
 export const fuzzSyntax: Command = {
-  name: "workbench fuzz",
+  name: "fuzz",
   synopsis:
     "-w WORKLOAD (--bin FILE | --program FILE) [FLAGS] [-- NODE ARGUMENTS]",
   description:

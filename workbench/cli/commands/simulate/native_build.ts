@@ -14,7 +14,7 @@ import {
   cargoBinaryArguments,
   isInCargoProject,
 } from "../../build/cargo_binaries.ts";
-import { isFile } from "../../given_file.ts";
+import { isFile } from "@glomers/cluster/search-path";
 
 /** The name of the executable, unless the build tool chooses a name. */
 export const EXECUTABLE = "my_node";

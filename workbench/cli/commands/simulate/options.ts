@@ -107,7 +107,7 @@ const replacements: ReadonlyMap<string, string> = new Map([
 
 /** The syntax of `simulate`, excluding workload-specific flags. */
 export const simulateSyntax: Command = {
-  name: "workbench simulate",
+  name: "simulate",
   synopsis: "-w WORKLOAD (--bin FILE | --program FILE) [FLAGS] " +
     "[-- NODE ARGUMENTS]",
   description: "Runs a node program under virtual time, once for each seed. " +

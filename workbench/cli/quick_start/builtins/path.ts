@@ -6,6 +6,8 @@
 import * as pathe from "pathe";
 import { forwarded } from "./on_demand.ts";
 
+export const sep: string = Deno.build.os === "windows" ? "\\" : "/";
+export const delimiter: string = Deno.build.os === "windows" ? ";" : ":";
 export const basename = forwarded("node:path", "basename");
 export const dirname = forwarded("node:path", "dirname");
 export const join = forwarded("node:path", "join");

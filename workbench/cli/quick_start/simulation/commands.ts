@@ -3,4 +3,4 @@
  *
  * @module
  */
-export { runWorkbench } from "../../main.ts";
+export { main } from "../../main.ts";

@@ -172,7 +172,7 @@ Deno.test("convert: the converter for serde's enums from the docs works", async 
     "c.ts",
     "--no-report",
   );
-  const command = "workbench check mine/serde.jsonl --convert mine/serde.ts";
+  const command = "check mine/serde.jsonl --convert mine/serde.ts";
   assert.match(out, outputOf(PAGE, `./run.sh ${command}`));
 });
 

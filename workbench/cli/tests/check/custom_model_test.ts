@@ -35,7 +35,7 @@ Deno.test("check: the model from the docs detects a ticket that was issued twice
   assert.equal(good.code, 0, good.out + good.err);
   const twice = await desk.check("twice.jsonl", ...args);
   assert.equal(twice.code, 1, twice.err);
-  const command = "workbench check mine/tickets.jsonl --model mine/tickets.ts";
+  const command = "check mine/tickets.jsonl --model mine/tickets.ts";
   assert.match(twice.out, outputOf(PAGE, `./run.sh ${command}`));
 });
 

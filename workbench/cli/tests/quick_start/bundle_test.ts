@@ -89,8 +89,8 @@ Deno.test("the bundle of simulate behaves like the sources", {
   assert.ok(manifest?.script, manifest?.failure);
   folder.write(
     "main.js",
-    `import { runWorkbench } from ${JSON.stringify(manifest.script)};`,
-    "await runWorkbench();",
+    `import { main } from ${JSON.stringify(manifest.script)};`,
+    "await main(Deno.args);",
   ).write(
     "node.ts",
     'import { type Node } from "glomers";',

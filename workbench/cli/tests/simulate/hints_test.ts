@@ -39,7 +39,7 @@ function followHints(
     const { status, stdout, stderr } = shell(line, folder.path);
     assert.equal(status, code, `${line}\n${stdout}${stderr}`);
     commands.push(command);
-    const start = stdout.lastIndexOf(`${RUN_SH} workbench `);
+    const start = stdout.lastIndexOf(`${RUN_SH} `);
     hint = start < 0 ? undefined : stdout.slice(start).split("\n")[0];
   }
   return commands;
@@ -49,7 +49,7 @@ const ignore = !CAN_TRACE || onPath("python3") === undefined;
 const FLAGS = "-w echo --node-count 1 --time-limit 1";
 
 Deno.test("hints: a valid test leads to a simulation", { ignore }, () => {
-  const first = `workbench test ${FLAGS} --bin 'my node.py' --no-report`;
+  const first = `test ${FLAGS} --bin 'my node.py' --no-report`;
   const [_, next] = followHints(first, 'body["echo"]', [0, 0]);
   assert.match(next, / simulate .*--bin /);
 });
@@ -70,8 +70,7 @@ Deno.test(
   "hints: a script given to --program is replayed with --bin",
   { ignore },
   () => {
-    const first =
-      `workbench simulate ${FLAGS} --program 'my node.py' --seeds 1`;
+    const first = `simulate ${FLAGS} --program 'my node.py' --seeds 1`;
     const [_, replay] = followHints(first, "1", [1, 1]);
     assert.match(replay, / --bin /);
   },

@@ -107,7 +107,7 @@ testTraced(
       })
     );
     assert.ok(message.startsWith("n1 is stuck."));
-    const [, printed] = /workbench test (.*)$/.exec(message) ?? assert.fail();
+    const [, printed] = /run\.sh test (.*)$/.exec(message) ?? assert.fail();
     assert.deepEqual(
       parseTestOptions(printed.split(" ")),
       parseTestOptions(`-w echo --bin /bin/sh ${shared} -- -x`.split(" ")),

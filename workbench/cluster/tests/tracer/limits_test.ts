@@ -27,7 +27,7 @@ function start(
   const [command, ...args] = [
     ...launcher,
     RUN_SH,
-    ..."workbench simulate -w echo --node-count 1 --time-limit 1".split(" "),
+    ..."simulate -w echo --node-count 1 --time-limit 1".split(" "),
     "--seeds=1",
     `--env=MARKER=${folder}/marker`,
     "--bin",

@@ -22,7 +22,7 @@ import { JobCancelled, Runner } from "../worker.ts";
  */
 const SIMULATE =
   document.querySelector<HTMLMetaElement>('meta[name="simulate"]')?.content ??
-    "./run.sh workbench simulate";
+    "./run.sh simulate";
 
 /**
  * How long the settings must stay unchanged before the journal's hash is

@@ -126,7 +126,7 @@ testRun(
           );
         assert.deepEqual(clipped, []);
         assert.deepEqual(await findLowContrastText(page), []);
-        await page.getByText("./run.sh workbench simulate").waitFor();
+        await page.getByText("./run.sh simulate").waitFor();
       },
     );
 

@@ -143,7 +143,7 @@ testPage(
       try {
         await Deno.writeTextFile(`${folder}/broadcast.ts`, code);
         const { code: status, out } = await repeat(
-          "./run.sh workbench simulate -w broadcast --program=broadcast.ts " +
+          "./run.sh simulate -w broadcast --program=broadcast.ts " +
             "--time-limit 2 --seed 1",
           folder,
         );

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -16,7 +16,16 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { hasDeno, useDownloadedDeno } from "@glomers/cluster/system";
+import { RunError } from "@glomers/cluster/errors";
+import {
+  downloadDenoWith,
+  hasDeno,
+  useDownloadedDeno,
+} from "@glomers/cluster/system";
+import { INVALID_CODE_VARIABLE } from "../exit_code.ts";
+import { handOver } from "./hand_over.ts";
+import { EXECUTABLE } from "./invocation.ts";
+import { calledAs } from "@glomers/flags/command";
 
 /** The version of Deno to install. */
 const VERSION = "2.9.6";
@@ -24,30 +33,47 @@ const OLDEST = [2, 9];
 
 const isWindows = process.platform === "win32";
 
-/** Runs a module in Deno with all permissions, and exits with its status. */
+/** The child's exit code for an invalid verdict. Deno itself fails with 1. */
+const INVALID = 71;
+
+/** Arranges for Deno to be downloaded if a node turns out to need it. */
+export function provideDeno(): void {
+  downloadDenoWith(() => downloadDeno("The node's shebang line names Deno."));
+}
+
+/**
+ * Runs a command line of this package in Deno, and returns its exit code.
+ *
+ * @throws {RunError} if Deno ends without a result
+ */
 export async function runInDeno(
-  module: string,
-  args: readonly string[],
-): Promise<void> {
+  words: readonly string[],
+  signal: AbortSignal,
+): Promise<number> {
   const deno = isRecent("deno")
     ? "deno"
     : downloadDeno("Simulated programs need a sandbox, which Node.js lacks.");
   // A traced node may also be a script for Deno.
   if (!hasDeno()) useDownloadedDeno(deno);
-  const child = spawn(
-    deno,
-    ["run", "--quiet", "--allow-all", "--no-lock", module, ...args],
-    { stdio: "inherit", env: { DENO_NO_UPDATE_CHECK: "1", ...process.env } },
-  );
-  // Forward these signals to the child instead of exiting, so that this process
-  // waits for the child's exit status.
-  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-    process.on(signal, () => child.kill(signal));
+  const args = [
+    "run",
+    "--quiet",
+    "--allow-all",
+    "--no-lock",
+    EXECUTABLE,
+    ...words,
+  ];
+  const env = {
+    DENO_NO_UPDATE_CHECK: "1",
+    ...process.env,
+    GLOMERS_CALLED_AS: calledAs(""),
+    [INVALID_CODE_VARIABLE]: `${INVALID}`,
+  };
+  const code = await handOver(deno, args, signal, { env });
+  if (code === 1) {
+    throw new RunError("Deno failed, so the command has no result.");
   }
-  const code = await new Promise<number>((resolve) =>
-    child.once("exit", (code) => resolve(code ?? 1))
-  );
-  process.exit(code);
+  return code === INVALID ? 1 : code;
 }
 
 function isRecent(deno: string): boolean {
@@ -70,7 +96,7 @@ function isRecent(deno: string): boolean {
  *
  * @param reason a sentence that explains why Deno is needed
  */
-export function downloadDeno(reason: string): string {
+function downloadDeno(reason: string): string {
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), ".cache");
   const folder = join(cache, "glomers", VERSION);
   const file = isWindows ? "deno.exe" : "deno";
@@ -98,13 +124,12 @@ export function downloadDeno(reason: string): string {
     renameSync(join(packages, name, file), deno);
     return deno;
   } catch (error) {
-    console.error(
+    throw new RunError(
       `Deno can't be fetched: ${
         error instanceof Error ? error.message : error
       }` +
         "\nInstall Deno 2.9 or later (https://deno.com) and run this command again.",
     );
-    process.exit(2);
   } finally {
     rmSync(work, { recursive: true, force: true });
   }

@@ -1,26 +1,36 @@
 /**
- * Formats the list of commands that `help` prints.
+ * The `help` command, which lists the commands.
  *
  * @module
  */
 import { challenges, label } from "@glomers/cluster/workloads";
-import { calledAs, isOneProgram, usage } from "@glomers/flags/command";
+import { IS_PACKAGE } from "@glomers/bundles/installation";
+import { toggle } from "@glomers/flags";
+import {
+  Arguments,
+  calledAs,
+  type Command,
+  type CommandModule,
+  usage,
+} from "@glomers/flags/command";
 import { allStages } from "@glomers/maelstrom/exercises";
 import {
+  challengeCommand,
   type CommandEntry,
   exerciseCommands,
+  mainCommands,
   maintainerCommands,
-  workbenchCommands,
-} from "./command_table.ts";
-import { command as challengeCommand } from "./commands/challenges/challenges.ts";
-import { findProjectRoot } from "./project/find_project.ts";
+  otherCommands,
+  stageCommand,
+} from "../command_table.ts";
+import { findProjectRoot } from "../project/find_project.ts";
 
 const COLUMNS = 80;
 
 const [create, ...projectCommands] = exerciseCommands;
 
 const inProject: readonly CommandEntry[] = [
-  { name: "STAGE", summary: "Check a stage of your project, such as 3c" },
+  { ...stageCommand, name: "STAGE" },
   ...projectCommands,
 ];
 
@@ -30,33 +40,28 @@ const forLearners: CommandEntry = {
   summary: "Solve the challenges in TypeScript, Python, Go or Rust",
 };
 
-const challenge: CommandEntry = {
-  name: "CHALLENGE ...",
-  summary: "Run fly.io's tests, as in 3b or 3b --bin YOUR_NODE",
+const challenge: CommandEntry = { ...challengeCommand, name: "CHALLENGE ..." };
+
+const syntax: Command = {
+  name: "help",
+  synopsis: "[COMMAND | --all]",
+  description: "Lists the main commands, or describes the named one.",
+  flags: { "all": toggle("list every command") },
 };
 
-/** Returns the commands that work in any folder, as the user types them. */
-const generalCommands = (): CommandEntry[] => [
-  { name: "beyond", summary: "Run Maelstrom's workloads under faults" },
-  ...workbenchCommands.filter((entry) => !exerciseCommands.includes(entry))
-    .map(({ name, summary }) => ({
-      name: isOneProgram() || name === "lab" ? name : `workbench ${name}`,
-      summary,
-    })),
-];
-
-/**
- * Returns the text of `help`. It fits on one screen unless the arguments
- * include `--all`.
- */
-export async function overview(args: readonly string[]): Promise<string> {
-  return args.includes("--all") ? await fullOverview() : shortOverview();
-}
+export const command: CommandModule = {
+  syntax,
+  async run(args) {
+    const listsAll = new Arguments(args, syntax).has("all");
+    console.log(listsAll ? await fullOverview() : shortOverview());
+    return 0;
+  },
+};
 
 /** Returns the flags of the challenge commands, and the list of challenges. */
-export async function challengeHelp(): Promise<string> {
-  const list = await challengeCommand.moreHelp?.([]);
-  return [usage(challengeCommand.syntax), list].join("\n\n");
+async function challengeHelp(): Promise<string> {
+  const { command } = await challengeCommand.load();
+  return [usage(command.syntax), await command.moreHelp?.([])].join("\n\n");
 }
 
 /**
@@ -72,11 +77,11 @@ function shortOverview(): string {
   return [
     `Usage: ${calledAs("")} COMMAND`,
     "",
-    ...formatRows([...commands, ...generalCommands()]),
+    ...formatRows([...commands, ...mainCommands]),
     "",
     ...formatStages("Challenges:", isChallenge),
     ...formatStages("Only in a project:", (id) => !isChallenge(id)),
-    "Add --help to a command for its flags. help --all lists every command.",
+    "help COMMAND describes a command, and help --all lists every command.",
   ].join("\n");
 }
 
@@ -91,10 +96,10 @@ async function fullOverview(): Promise<string> {
     ]),
     section("Commands:", [
       challenge,
-      ...generalCommands(),
-      { name: "help", summary: "Print a short list of commands" },
+      ...mainCommands,
+      ...otherCommands,
     ]),
-    ...isOneProgram() ? [] : [
+    ...IS_PACKAGE ? [] : [
       section("Commands for maintainers of this project:", maintainerCommands),
     ],
     await challengeHelp(),

@@ -1,0 +1,79 @@
+/**
+ * Determines the shell text with which the user can start glomers again.
+ *
+ * @module
+ */
+import { statSync } from "node:fs";
+import { basename, join, resolve, sep } from "node:path";
+import process from "node:process";
+import { quoted } from "@glomers/flags";
+import { calledAs } from "@glomers/flags/command";
+import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
+import { findOnPath } from "@glomers/cluster/search-path";
+
+/** The executable of this installation. */
+export const EXECUTABLE: string = INSTALLATION +
+  (IS_PACKAGE ? "dist/bin/glomers.js" : "run.sh");
+
+/** An upper bound on the size of a script that only starts glomers, in bytes. */
+const MAX_SCRIPT_SIZE = 16_384;
+
+/** Returns the path by which `run.sh` was called, if it started this process. */
+export function runShPath(): string | undefined {
+  return IS_PACKAGE ? undefined : Deno.env.get("RUN_SH") || undefined;
+}
+
+/** Returns the shell text that starts glomers in the working directory. */
+export function invocation(): string {
+  // The package sets this variable when it restarts a command in Deno.
+  const inherited = Deno.env.get("GLOMERS_CALLED_AS");
+  if (inherited) return inherited;
+  if (IS_PACKAGE && Deno.env.get("npm_command") === "exec") {
+    return "npx glomers";
+  }
+  const path = IS_PACKAGE ? process.argv[1] : runShPath();
+  if (path !== undefined) {
+    const name = basename(path);
+    return findOnPath(name)[0] === path ? quoted([name]) : asCommandWord(path);
+  }
+  // The script that `deno install` writes does not pass on its own name.
+  const installed = findOnPath("glomers").at(0);
+  if (installed && scriptText(installed).includes(Deno.mainModule)) {
+    return "glomers";
+  }
+  return resolve("run.sh") === EXECUTABLE ? "./run.sh" : quoted([EXECUTABLE]);
+}
+
+/** Returns the shell text that starts glomers in another working directory. */
+export function calledFrom(folder: string): string {
+  const here = calledAs("");
+  // npx finds the package only below the folder that contains node_modules.
+  const worksThere = here === "npx glomers"
+    ? `${folder}${sep}`.startsWith(join(resolve(INSTALLATION, "../.."), sep))
+    : !here.includes("/") || /^'?\//.test(here);
+  return worksThere ? here : quoted([EXECUTABLE]);
+}
+
+/** Checks whether a file is a link to glomers, or a script that starts it. */
+export function startsGlomers(file: string): boolean {
+  return /\/glomers\.[jt]s\b/.test(
+    `${Deno.realPathSync(file)}\n${scriptText(file)}`,
+  );
+}
+
+/** Returns the text of a file, or nothing if it is too large to be a script. */
+function scriptText(file: string): string {
+  return statSync(file).size > MAX_SCRIPT_SIZE
+    ? ""
+    : Deno.readTextFileSync(file);
+}
+
+/**
+ * Formats a script's path so that it can be the first word of a shell command.
+ * Without a `./` prefix, the shell would search PATH for a bare name such as
+ * `run.sh`, and would parse `a=b/run.sh` as a variable assignment.
+ */
+export function asCommandWord(path: string): string {
+  const needsPrefix = !path.includes("/") || /^(-|\w+=)/.test(path);
+  return quoted([needsPrefix ? `./${path}` : path]);
+}

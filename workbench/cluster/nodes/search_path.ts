@@ -1,0 +1,25 @@
+/**
+ * Finds programs on PATH.
+ *
+ * @module
+ */
+import { statSync } from "node:fs";
+import { delimiter, join } from "node:path";
+
+/** Checks whether a path is an accessible file. */
+export function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false; // missing or inaccessible
+  }
+}
+
+/**
+ * Returns the files with a given name in the folders of PATH, in order. Like a
+ * shell, it passes over the folders that it cannot search.
+ */
+export function findOnPath(name: string): string[] {
+  return (Deno.env.get("PATH") ?? "").split(delimiter)
+    .map((folder) => join(folder, name)).filter(isFile);
+}
