@@ -177,7 +177,10 @@ export class Node implements RpcClient {
   readonly #handlers = new Map<string, Handler>();
   readonly #calls: PendingCalls;
   readonly #held = new HeldRequests(() => this.now());
-  readonly #queueWait = new QueueWait(() => this.now());
+  readonly #queueWait = new QueueWait(
+    () => this.now(),
+    () => this.#calls.isWaiting,
+  );
   readonly #initHooks: (() => Awaitable<void>)[] = [];
   /**
    * The message types for which an "ignored a message" warning has been logged.

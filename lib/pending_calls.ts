@@ -51,6 +51,11 @@ export class PendingCalls {
     this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);
   }
 
+  /** Whether any request is waiting for its reply. */
+  get isWaiting(): boolean {
+    return this.#pending.size > 0;
+  }
+
   /** Allocates the `msg_id` of a request. */
   nextId(): number {
     return ++this.#lastMsgId;

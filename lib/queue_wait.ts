@@ -23,6 +23,7 @@ const RECOVERY = 10_000;
 /** Derives an upper bound on a request's wait from the timing of the input. */
 export class QueueWait {
   readonly #now: () => number;
+  readonly #isWaiting: () => boolean;
   #lastInput = -Infinity;
   #lastRequest: number | undefined;
   /** The last period in which a message may have blocked the queue. */
@@ -34,8 +35,10 @@ export class QueueWait {
   /** The time of the first call to a service, in ms. */
   #firstCall: number | undefined;
 
-  constructor(now: () => number) {
+  /** @param isWaiting returns whether the node expects a reply */
+  constructor(now: () => number, isWaiting: () => boolean) {
     this.#now = now;
+    this.#isWaiting = isWaiting;
   }
 
   /** Records that the node sent a request to a service. */
@@ -61,10 +64,10 @@ export class QueueWait {
     const start = Math.max(this.#lastInput, notBefore, this.#firstCall);
     this.#lastInput = now;
     if (now - start <= BURST) return;
-    // Before the final reads, a gap that ends with a message of unknown age is
+    // Before the final reads, a gap in which the node expected no reply is
     // far more likely to be idle time, and the verdict depends on those reads.
     const isRecovering = now - (this.#lastRequest ?? now) >= RECOVERY - BURST;
-    if (isRecovering && notBefore === -Infinity) return;
+    if (isRecovering && notBefore === -Infinity && !this.#isWaiting()) return;
     // A gap that no delay can explain means that the node was idle.
     const earliest = now - this.#longestDelay();
     this.#blocked = { start: Math.max(start, earliest), end: now };

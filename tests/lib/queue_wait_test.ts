@@ -4,7 +4,7 @@ import { QueueWait } from "../../lib/queue_wait.ts";
 /** Creates an estimator that has seen one call to a service, ending at time 0. */
 function afterRoundTrip(ms: number) {
   const clock = { now: -ms };
-  const queue = new QueueWait(() => clock.now);
+  const queue = new QueueWait(() => clock.now, () => false);
   queue.calledService();
   clock.now = 0;
   queue.fromService(-ms);

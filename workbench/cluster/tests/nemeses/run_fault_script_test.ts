@@ -351,7 +351,8 @@ Deno.test("fault script: steps appear in the history, and all faults end with th
     { at: 3600, do: "skew", node: "n0", by: -500 },
   ]);
   assert.equal(result.valid, true, result.explanation.join("\n"));
-  assert.deepEqual(result.notes, []);
+  // The only note is on the requests that waited for a node that was down.
+  assert.deepEqual([result.notes.length, result.hazards?.lateReplies], [1, 2]);
   assert.deepEqual(scriptedEntries(result).slice(0, 6), [
     '1000 pause ["n2"]',
     '2000 resume ["n2"]',
@@ -398,8 +399,8 @@ Deno.test("fault script: steps that have no effect are reported and do not fail 
   ]);
   assert.equal(result.valid, true, result.explanation.join("\n"));
   assert.equal(scriptedEntries(result).length, 2);
-  assert.equal(result.notes.length, 8);
-  wording.assert(t, result.notes.join("\n"));
+  assert.equal(result.skippedFaultNotes.length, 8);
+  wording.assert(t, result.skippedFaultNotes.join("\n"));
 });
 
 Deno.test("fault script: a nemesis does not restart a node that the script killed", async () => {
