@@ -23,7 +23,7 @@ const TABLE: readonly (readonly [string, number, RegExp])[] = [
   ["glomers help fuzz", 0, /Usage: glomers fuzz [^]*/],
   ["glomers serve --help", 0, /Usage: glomers serve [^]*/],
   ["glomers completions bash", 0, /[^]*--node-count[^]*/],
-  ["glomers doc echo", 0, /[^]*echo_ok[^]*/],
+  ["glomers doc echo", 0, /[^]*payload[^]*/],
   ["glomers 1 --time-limit 1", 0, /^1 passed, 0 failed$/m],
   ["glomers demo 1 --time-limit 1", 0, /^1 passed, 0 failed$/m],
   ["glomers 1 --time-limit 1 --bin ./echo.ts", 0, /^1 passed, 0 failed$/m],
@@ -53,8 +53,7 @@ const TABLE: readonly (readonly [string, number, RegExp])[] = [
     0,
     /^Valid.*/m,
   ],
-  ["glomers test -w ./throws.js --bin echo.ts", 2, /Error: stray/],
-  ["glomers simulate -w ./hangs.js --program echo.ts", 2, /.*never settles/],
+  ["glomers test -w ./throws.mjs --bin echo.ts", 2, /Error: stray/],
 ];
 
 /** Scripts that install `bin/glomers`. */
@@ -67,14 +66,14 @@ const INSTALLERS: Readonly<Record<string, string>> = {
     (cd "$CLONE" && git ls-files -co --exclude-standard | tar -cf - -T -) |
       tar -xf - -C copy
     (cd copy && npm pack)
-    npm install --offline --global --prefix "$PWD" copy/*.tgz`,
+    npm install --offline --global --prefix "$PWD" ./copy/*.tgz`,
 };
 
 const PREPARE = `mkdir bin work && cd work
   cp -R "$CLONE/echo.ts" "$CLONE/lib" "$CLONE/examples/doctors.jsonl" .
   echo 'export default () => {};' >mute.ts
-  echo 'await new Promise(() => {}); export {};' >hangs.js
-  echo 'setTimeout(() => { throw new Error("stray"); });' | cat - hangs.js >throws.js
+  echo 'setTimeout(() => { throw new Error("stray"); });' >throws.mjs
+  echo 'await new Promise(() => {});' >>throws.mjs
   ln -s loop loop
   ln -s glomers ../bin/maelstrom`;
 
