@@ -1,9 +1,15 @@
 /** The table of commands, their help, and their usage errors. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { userCommands } from "@glomers/cli";
+import { challengeCommand, stageCommand, userCommands } from "@glomers/cli";
 import { parseChallengeOptions } from "@glomers/cli/commands";
-import { Arguments, UnknownFlagError, usage } from "@glomers/flags/command";
+import {
+  Arguments,
+  formatFlagRows,
+  shortUsage,
+  UnknownFlagError,
+  usage,
+} from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
 import { normalized } from "@glomers/test-support/system";
 import { assertSnapshot } from "@glomers/test-support";
@@ -54,11 +60,68 @@ Deno.test("commands: the help of each command matches its snapshot", () => {
   );
 });
 
-/** Asserts that a help text fits on a screen and names the last stages. */
-function assertOneScreen(text: string): void {
+const userSyntaxes = await Promise.all(
+  [...userCommands, challengeCommand, stageCommand].map(async ({ load }) =>
+    (await load()).command.syntax
+  ),
+);
+
+Deno.test("commands: each has two examples, which it can parse", async () => {
+  for (const syntax of userSyntaxes) {
+    const { name, synopsis, examples = [], positionalNames } = syntax;
+    assert.equal(examples.length, synopsis === "" ? 0 : 2, name);
+    for (const example of examples) {
+      if (name === "help") {
+        // The dispatcher reads the topic, so the command never receives it.
+        assert.equal((await execute("glomers.ts", `help ${example}`)).code, 0);
+        continue;
+      }
+      const args = example.split(" > ")[0].match(/\S+/g) ?? [];
+      const given = new Arguments(args, syntax);
+      given.values(syntax.flags);
+      if (positionalNames !== undefined && given.words.length > 0) {
+        assert.ok(positionalNames.includes(given.words[0]), example);
+      }
+    }
+  }
+});
+
+Deno.test("commands: the short help of each fits on a screen and lists existing flags", () => {
+  for (const syntax of userSyntaxes) {
+    assertFits(shortUsage(syntax));
+    for (const name of Object.keys(syntax.commonFlags ?? {})) {
+      assert.ok(name in syntax.flags, name);
+    }
+  }
+});
+
+Deno.test("commands: the full help lists every flag once, in a named group", () => {
+  for (const syntax of userSyntaxes) {
+    const help = usage(syntax);
+    for (const row of formatFlagRows(Object.entries(syntax.flags))) {
+      assert.equal(help.split(row).length, 2, row);
+    }
+    assert.doesNotMatch(help, /Other flags:\n(?! {2}-h,)/);
+  }
+});
+
+Deno.test("commands: -h and help COMMAND print the short help", async () => {
+  const short = await execute("glomers.ts", "simulate -h");
+  assertSnapshot(import.meta.url, "cli_commands/short_help", short.out);
+  for (const args of ["help simulate", "simulate -h -- --help"]) {
+    assert.deepEqual(await execute("glomers.ts", args), short);
+  }
+});
+
+function assertFits(text: string): void {
   const lines = text.trimEnd().split("\n");
   assert.ok(lines.length <= 24, text);
   assert.deepEqual(lines.filter((line) => line.length > 80), []);
+}
+
+/** Asserts that a help text fits on a screen and names the last stages. */
+function assertOneScreen(text: string): void {
+  assertFits(text);
   assert.match(text, /\b7a 7b\b/);
 }
 
@@ -117,6 +180,8 @@ Deno.test("commands: a usage error goes to stderr and exits with 2", async () =>
       ["glomers.ts", "test -w echo --bin /no/node"],
       ["glomers.ts", "test --shrink"],
       ["glomers.ts", "clean --verbose"],
+      ["glomers.ts", "completions"],
+      ["glomers.ts", "completions csh"],
       ["glomers.ts", "simulat"],
       ["glomers.ts", "-w echo"],
     ]

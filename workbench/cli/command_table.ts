@@ -154,6 +154,11 @@ export const otherCommands: readonly UserCommand[] = [
     needsNoCleanup: true,
   },
   {
+    name: "completions",
+    summary: "Print a completion script for bash, zsh or fish",
+    load: () => import("./commands/completions/completions.ts"),
+  },
+  {
     name: "version",
     summary: "Print the version",
     load: () => import("./commands/version.ts"),

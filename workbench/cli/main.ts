@@ -10,8 +10,10 @@ import { RunError } from "@glomers/cluster/errors";
 import { UsageError } from "@glomers/flags";
 import {
   acceptedNames,
+  commandArgumentsOf,
   type CommandModule,
   repairDashes,
+  shortUsage,
   UnknownFlagError,
   usage,
   wantsHelp,
@@ -71,6 +73,9 @@ async function formatHelp(
   command: CommandModule,
   args: readonly string[],
 ): Promise<string> {
+  if (!commandArgumentsOf(args).includes("--help")) {
+    return shortUsage(command.syntax);
+  }
   const more = await command.moreHelp?.(args);
   return [usage(command.syntax), ...more ? [more] : []].join("\n\n");
 }

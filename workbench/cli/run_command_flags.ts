@@ -39,6 +39,11 @@ export const jepsenFlags: Flags = Object.fromEntries(
   ]),
 );
 
+/** The flags of all built-in workloads. */
+export const allWorkloadFlags: Flags = Object.fromEntries(
+  workloadFlags.map(({ name, flag }) => [name, flag]),
+);
+
 /**
  * Formats the flags of the workload that a command line selects, or of all
  * workloads if no workload is selected.

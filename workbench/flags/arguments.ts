@@ -1,6 +1,5 @@
 /**
- * Parses command lines, formats them and generates their help text, based on
- * tables of flags.
+ * Parses and formats command lines, based on tables of flags.
  *
  * @module
  */
@@ -8,7 +7,6 @@
 // browsers.
 import { parseArgs } from "@pkgjs/parseargs";
 import { didYouMean } from "./closest.ts";
-import { calledAs } from "./called_as.ts";
 import {
   camel,
   type Flag,
@@ -38,6 +36,20 @@ export interface Command {
    * accepted.
    */
   readonly flags: Flags;
+  /** Typical uses, each given as the arguments after the command's name. */
+  readonly examples?: readonly string[];
+  /**
+   * The keys of the flags that `-h` lists, each with a one-line description. By
+   * default, `-h` lists all flags.
+   */
+  readonly commonFlags?: Readonly<Record<string, string>>;
+  /**
+   * The headings of `--help`, each with the keys of its flags. Flags that are
+   * in no group are listed last.
+   */
+  readonly flagGroups?: Readonly<Record<string, readonly string[]>>;
+  /** The positional arguments that shells offer. The default is file names. */
+  readonly positionalNames?: readonly string[];
   /** Flags that are accepted but not listed in the help. */
   readonly hidden?: Flags;
   /** Whether the command accepts positional arguments. @default false */
@@ -73,7 +85,10 @@ export class UnknownFlagError extends UsageError {
   }
 }
 
-const helpFlag: Flags = { help: { ...toggle("print this help"), short: "h" } };
+/** The flag that every command accepts. */
+export const helpFlag: Flags = {
+  help: { ...toggle("print help; `-h` fits on one screen"), short: "h" },
+};
 
 /**
  * Maps each accepted name, including aliases, to the flag's key in the table.
@@ -296,95 +311,9 @@ export function rejectTypographicCharacters(args: readonly string[]): void {
 }
 
 /** Formats a flag with its short form and its value: `-w, --workload NAME`. */
-const formatFlag = (name: string, { alias, short, value }: Flag<unknown>) =>
+export const formatFlag = (
+  name: string,
+  { alias, short, value }: Flag<unknown>,
+) =>
   `${short === undefined ? "" : `-${short}, `}--${alias ?? name}` +
   (value === undefined ? "" : ` ${value}`);
-
-/** Returns a flag's description, with its original name if it was renamed. */
-function helpOf(name: string, { alias, formerName, help }: Flag<unknown>) {
-  const original = alias === undefined ? formerName : name;
-  return original ? `${help}; also accepted as \`--${original}\`` : help;
-}
-
-/** Returns the default of a flag as its help shows it, or an empty string. */
-export const defaultOf = (flag: Flag<unknown>): string =>
-  flag.defaultText ??
-    (flag.value === undefined || flag.default === undefined
-      ? ""
-      : flag.write(flag.default));
-
-/** The width of the help's first column. */
-const COLUMN = 27;
-/** The width of the help. */
-const WIDTH = 80;
-
-/** Formats the help of a command. */
-export function usage(command: Command): string {
-  const { name, synopsis, description, flags } = command;
-  return [
-    `Usage: ${calledAs(name)} ${synopsis}`,
-    ...description ? ["", ...wrap(plain(description), WIDTH)] : [],
-    "",
-    ...formatFlagRows(Object.entries({ ...flags, ...helpFlag })),
-  ].join("\n");
-}
-
-/** Formats flags as rows of the help. */
-export function formatFlagRows(
-  flags: Iterable<readonly [name: string, flag: Flag<unknown>]>,
-): string[] {
-  return Array.from(flags, ([name, flag]) => {
-    const words = plain(helpOf(name, flag));
-    const value = plain(defaultOf(flag));
-    return formatHelpRow(
-      `${flag.short === undefined ? "      " : "  "}${formatFlag(name, flag)}`,
-      value === "" ? words : `${words} (default: ${value})`,
-    );
-  });
-}
-
-/** Formats a name and its description as a row of the help. */
-export function formatHelpRow(left: string, text: string): string {
-  const right = wrap(plain(text), WIDTH - COLUMN);
-  const [first, ...others] = left.length >= COLUMN ? ["", ...right] : right;
-  return [
-    `${left.padEnd(COLUMN)}${first}`.trimEnd(),
-    ...others.map((line) => " ".repeat(COLUMN) + line),
-  ].join("\n");
-}
-
-const plain = (markdown: string) => markdown.replaceAll("`", "");
-
-function wrap(text: string, width: number): string[] {
-  const lines: string[] = [];
-  for (const word of text.split(" ")) {
-    const line = lines.at(-1);
-    if (line !== undefined && line.length + 1 + word.length <= width) {
-      lines[lines.length - 1] = `${line} ${word}`;
-    } else lines.push(word);
-  }
-  return lines;
-}
-
-/** Formats flags as a Markdown list, with descriptions and defaults. */
-export function formatFlagList(flags: Flags): string {
-  return Object.entries(flags).map(([name, flag]) => {
-    const text = defaultOf(flag);
-    const isWords = flag.defaultText !== undefined || /^[\d.]*$/.test(text);
-    const see = flag.see === undefined ? "" : `; see ${flag.see}`;
-    const byDefault = text === ""
-      ? ""
-      : `. Default: ${isWords ? text : `\`${text}\``}`;
-    return `- \`${formatFlag(name, flag)}\`: ${
-      helpOf(name, flag)
-    }${see}${byDefault}`;
-  }).join("\n");
-}
-
-/** Formats a usage error, with a pointer to the help. */
-export function formatUsageError(
-  command: string,
-  { message }: UsageError,
-): string {
-  return `${command}: ${message}\nRun ${command} --help for usage.`;
-}

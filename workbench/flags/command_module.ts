@@ -4,11 +4,14 @@
  * @module
  */
 import { type Command } from "./arguments.ts";
+import { type Flags } from "./flags.ts";
 
 /** The flags, help text and implementation of a command. */
 export interface CommandModule {
   readonly syntax: Command;
-  /** Returns additional help sections, which are printed below the flags. */
+  /** The flags that depend on the workload or model, for shell completion. */
+  readonly moreFlags?: Flags;
+  /** Returns additional sections, which `--help` prints below the flags. */
   moreHelp?(args: readonly string[]): string | Promise<string>;
   /**
    * Runs the command and returns its exit code.

@@ -4,5 +4,10 @@
  * @module
  */
 export { runCommand } from "../command.ts";
-export { maintainerCommands, userCommands } from "../command_table.ts";
+export {
+  challengeCommand,
+  maintainerCommands,
+  stageCommand,
+  userCommands,
+} from "../command_table.ts";
 export { main } from "../main.ts";

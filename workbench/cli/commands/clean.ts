@@ -27,6 +27,7 @@ const flags = {
 const syntax: Command = {
   name: "clean",
   synopsis: "[--keep N]",
+  examples: ["", "--keep 3"],
   description: "Deletes old runs from `store/`, except runs in progress.",
   flags,
 };

@@ -39,6 +39,8 @@ const docFlags = {
 const syntax: Command = {
   name: "doc",
   synopsis: "[WORKLOAD ...]",
+  examples: ["broadcast", "kafka lin-kv"],
+  positionalNames: Object.keys(workloadSpecs),
   description: "Describes workloads and their messages, in Markdown.",
   flags: docFlags,
   takesPositionals: true,

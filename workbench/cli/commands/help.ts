@@ -22,6 +22,7 @@ import {
   maintainerCommands,
   otherCommands,
   stageCommand,
+  userCommands,
 } from "../command_table.ts";
 import { findProjectRoot } from "../project/find_project.ts";
 
@@ -45,6 +46,8 @@ const challenge: CommandEntry = { ...challengeCommand, name: "CHALLENGE ..." };
 const syntax: Command = {
   name: "help",
   synopsis: "[COMMAND | --all]",
+  examples: ["fuzz", "--all"],
+  positionalNames: userCommands.map(({ name }) => name),
   description: "Lists the main commands, or describes the named one.",
   flags: { "all": toggle("list every command") },
 };

@@ -26,6 +26,7 @@ import { printResult } from "../terminal/output.ts";
 const syntax: Command = {
   name: "merge",
   synopsis: "FILE OR FOLDER ...",
+  examples: ["counts/", "shard1.json shard2.json"],
   description:
     "Combines the files that `--save-counts` wrote for the shards of " +
     "one search, and prints the result of the whole search.",

@@ -14,6 +14,7 @@ import {
 const syntax: Command = {
   name: "report",
   synopsis: "[RUN FOLDER ...]",
+  examples: ["", "store/latest"],
   description:
     "Writes `report.html` into each given run folder (by default, `store/latest`).",
   flags: {},

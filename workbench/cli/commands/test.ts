@@ -34,6 +34,7 @@ import { adviseWorkload } from "../missing_workload.ts";
 import { loadCustomWorkload } from "../custom_workload.ts";
 import { printRun } from "../print_run.ts";
 import {
+  allWorkloadFlags,
   jepsenFlagReasons,
   jepsenFlags,
   workloadHelp,
@@ -46,6 +47,7 @@ import {
 import { showProgress } from "../terminal/run_progress.ts";
 import { CAN_TRACE } from "./simulate/choose_host.ts";
 import { SUGGESTED_TRACED_SEEDS } from "./simulate/options.ts";
+import { runFlagGroups } from "../run_flag_groups.ts";
 
 /** The options of `test`. */
 export interface TestOptions extends RunOptions, ReportOptions {
@@ -86,6 +88,23 @@ export const additionalFlags = { ...workbenchRunFlags, ...reportFlags };
 const syntax: Command = {
   name: "test",
   synopsis: "-w WORKLOAD --bin FILE [FLAGS] [-- NODE ARGUMENTS]",
+  examples: [
+    "-w echo --bin ./node --node-count 1 --time-limit 10",
+    "-w broadcast --bin ./node --rate 10 --nemesis partition",
+  ],
+  commonFlags: {
+    "workload": "the workload; see `doc`",
+    "bin": "the node as an executable or a script",
+    "node-count": "number of nodes",
+    "time-limit": "length of a run, in seconds",
+    "rate": "operations per second",
+    "concurrency": "number of clients",
+    "latency": "mean network latency",
+    "nemesis": "faults, as in `partition,kill`",
+    "log-stderr": "print the nodes' stderr",
+    "verbose": "print every finding with its details",
+  },
+  flagGroups: runFlagGroups,
   description: "Starts a cluster of processes, sends it requests, injects " +
     "faults and checks the replies. Accepts the flags of `maelstrom test`.",
   flags: { ...maelstromFlags, ...additionalFlags },
@@ -93,7 +112,12 @@ const syntax: Command = {
   takesNodeArguments: true,
 };
 
-export const command: CommandModule = { syntax, moreHelp: workloadHelp, run };
+export const command: CommandModule = {
+  syntax,
+  moreFlags: allWorkloadFlags,
+  moreHelp: workloadHelp,
+  run,
+};
 
 /** @throws {UsageError} */
 export function parseTestOptions(args: readonly string[]): TestOptions {

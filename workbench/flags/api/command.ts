@@ -10,15 +10,19 @@ export {
   argumentsFor,
   type Command,
   commandArgumentsOf,
+  helpFlag,
+  repairDashes,
+  UnknownFlagError,
+  wantsHelp,
+} from "../arguments.ts";
+export { callAs, calledAs } from "../called_as.ts";
+export { type CommandLoader, type CommandModule } from "../command_module.ts";
+export {
   defaultOf,
   formatFlagList,
   formatFlagRows,
   formatHelpRow,
   formatUsageError,
-  repairDashes,
-  UnknownFlagError,
+  shortUsage,
   usage,
-  wantsHelp,
-} from "../arguments.ts";
-export { callAs, calledAs } from "../called_as.ts";
-export { type CommandLoader, type CommandModule } from "../command_module.ts";
+} from "../help.ts";

@@ -42,6 +42,7 @@ interface ServerCommand extends Command {
 const labSyntax: ServerCommand = {
   name: "lab",
   synopsis: "[STORE FOLDER] [--port N] [--no-open]",
+  examples: ["", "store --port 9000 --no-open"],
   description:
     "Serves the lessons, live clusters and stored runs to a browser.",
   flags: flagsWithPort(8400),

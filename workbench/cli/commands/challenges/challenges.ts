@@ -60,6 +60,8 @@ export const beyondCommand: CommandModule = {
     ...challengeSyntax,
     name: "beyond",
     synopsis: "[WORKLOAD ...] [FLAGS] [-- NODE ARGUMENTS]",
+    examples: ["g-set", "lin-kv --bin ./node"],
+    positionalNames: beyond.map(({ id }) => id),
   },
   moreHelp: listChallenges,
   run: (args, signal) => main(["beyond", ...args], signal),

@@ -35,6 +35,13 @@ import { challengeFlags } from "./flags.ts";
 export const challengeSyntax: Command = {
   name: "",
   synopsis: "[beyond] [CHALLENGE ...] [FLAGS] [-- NODE ARGUMENTS]",
+  examples: ["3b --bin ./node", "3a 3b 3c --full"],
+  commonFlags: {
+    "bin": "test this node program instead of our solution",
+    "full": "run each challenge for its full duration",
+    "time-limit": "run each challenge for S seconds",
+    "verbose": "print every finding with its details",
+  },
   description:
     "Runs the named challenges, or all of them, and prints a table " +
     "of verdicts. `beyond` runs Maelstrom's workloads instead, under every " +

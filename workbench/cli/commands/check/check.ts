@@ -65,6 +65,7 @@ import {
   type CheckOptions,
   checkSyntax,
   loadCustomChecker,
+  modelFlags,
   parseCheckOptions,
 } from "./options.ts";
 import {
@@ -79,6 +80,7 @@ import { indent, print, say } from "@glomers/terminal";
 
 export const command: CommandModule = {
   syntax: checkSyntax,
+  moreFlags: modelFlags,
   moreHelp: usageOfModels,
   run: checkCommand,
 };
@@ -397,7 +399,7 @@ function storeChecked(
       history,
     );
   }
-  if (store.path === "") return { folder: "not stored" };
+  if (store.path === "") return {};
   const folder = relative("", store.path);
   if (noReport) return { folder };
   const { checked, failed, indeterminate } = verdict.outcomes;
@@ -408,7 +410,8 @@ function storeChecked(
 
 /** The paths of a checked history's results and report. */
 interface StoredPaths extends ReportOffer {
-  readonly folder: string;
+  /** The folder of the results, unless it could not be created. */
+  readonly folder?: string;
 }
 
 /**
@@ -418,7 +421,7 @@ interface StoredPaths extends ReportOffer {
 function formatChecked(
   { source, checker, own, verdict }: Checked,
   { asMaelstrom, verbose }: CheckOptions,
-  { folder, ...offer }: StoredPaths,
+  { folder = "not stored", ...offer }: StoredPaths,
 ): string {
   const { valid, findings, notes, outcomes, latencies } = verdict;
   const isDetailed = verbose || valid === true;
@@ -459,6 +462,6 @@ function formatLine(
         ", ",
       )
     }`,
-    ...stored === undefined ? [] : [`  ${stored.report ?? stored.folder}`],
+    ...stored?.folder === undefined ? [] : [`  ${stored.report ?? stored.folder}`],
   ].join("");
 }

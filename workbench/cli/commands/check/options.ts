@@ -58,19 +58,25 @@ const mapFlag: Flag<readonly string[]> = {
 
 /** The flags of `check`, excluding model-specific flags. */
 export const checkFlags = {
-  "workload": text({
-    short: "w",
-    value: "NAME",
-    help: "apply the checks of one of Maelstrom's workloads, or of a file " +
-      "with a custom workload",
-    see: "[extending](extending.md#a-workload)",
-  }),
-  "model": text({
-    value: "NAME",
-    help: "the model to check against, or a file with a custom model; " +
-      "inferred from the history if neither this flag nor `-w` is given",
-    see: "[models](models.md#all-models)",
-  }),
+  "workload": {
+    ...text({
+      short: "w",
+      value: "NAME",
+      help: "apply the checks of one of Maelstrom's workloads, or of a file " +
+        "with a custom workload",
+      see: "[extending](extending.md#a-workload)",
+    }),
+    names: Object.keys(workloadSpecs),
+  },
+  "model": {
+    ...text({
+      value: "NAME",
+      help: "the model to check against, or a file with a custom model; " +
+        "inferred from the history if neither this flag nor `-w` is given",
+      see: "[models](models.md#all-models)",
+    }),
+    names: modelNames(),
+  },
   "format": optional(oneOf(formatNames, {
     value: "NAME",
     help: `the file format: ${formatNames.join(", ")}; detected if omitted`,
@@ -107,6 +113,28 @@ export const checkFlags = {
 export const checkSyntax: Command = {
   name: "check",
   synopsis: "FILE OR FOLDER ... [-w WORKLOAD | --model NAME] [FLAGS]",
+  examples: ["history.jsonl", "history.edn -w lin-kv --verbose"],
+  commonFlags: {
+    "workload": "apply the checks of this workload",
+    "model": "the model to check against; inferred if omitted",
+    "map": "declare what a field means, as in `f=kind`",
+    "dry-run": "show how the file is read, without checking it",
+    "verbose": "print every finding with its details",
+    "json": "print the result as JSON",
+  },
+  flagGroups: {
+    "Checks": ["workload", "model"],
+    "Input": [
+      "format",
+      "map",
+      "convert",
+      "print-converter",
+      "merge",
+      "strict",
+      "dry-run",
+    ],
+    "Output": ["as-maelstrom", ...Object.keys(reportFlags)],
+  },
   description: "Checks recorded histories or stored runs. `-` reads stdin.",
   flags: checkFlags,
   takesPositionals: true,

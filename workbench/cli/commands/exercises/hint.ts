@@ -11,7 +11,7 @@ import {
   type CommandModule,
 } from "@glomers/flags/command";
 import { Project } from "../../project/project.ts";
-import { selectStage } from "./select_stage.ts";
+import { selectStage, stageIds } from "./select_stage.ts";
 import {
   formatSuggestions,
   formatTitle,
@@ -22,6 +22,8 @@ import {
 const syntax: Command = {
   name: "hint",
   synopsis: "[STAGE]",
+  examples: ["", "3c"],
+  positionalNames: stageIds,
   description: "Prints the next hint for a stage, below the hints that you " +
     "have already seen. The default is the current stage of your project.",
   flags: {},

@@ -26,7 +26,7 @@ export const allStages: readonly Selection[] = exercises.flatMap((exercise) =>
 export function stageNamed(name: string): Selection {
   const found = allStages.find(({ stage }) => stage.id === name.toLowerCase());
   if (found !== undefined) return found;
-  const choices = allStages.map(({ stage }) => stage.id).join(", ");
+  const choices = stageIds.join(", ");
   throw new UsageError(`unknown stage ${name}; the stages are ${choices}`);
 }
 
@@ -67,3 +67,8 @@ export function selectStage(
     ? stageNamed(words[0])
     : currentStage(openProject());
 }
+
+/** The ID of every stage, such as `3c`. */
+export const stageIds: readonly string[] = allStages.map(({ stage }) =>
+  stage.id
+);

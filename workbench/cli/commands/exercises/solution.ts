@@ -17,7 +17,7 @@ import {
 } from "@glomers/flags/command";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { Project } from "../../project/project.ts";
-import { type Selection, selectStage } from "./select_stage.ts";
+import { type Selection, selectStage, stageIds } from "./select_stage.ts";
 import { formatSuggestions, wrap } from "./stage_text.ts";
 
 const flags = {
@@ -27,6 +27,8 @@ const flags = {
 const syntax: Command = {
   name: "solution",
   synopsis: "[STAGE] [--spoil]",
+  examples: ["", "3c --spoil"],
+  positionalNames: stageIds,
   description: "Prints our TypeScript solution for a stage, and lists the " +
     "lesson that develops it. Without `--spoil`, it prints only a spoiler " +
     "warning. The default is the current stage of your project.",

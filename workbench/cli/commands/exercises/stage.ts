@@ -17,6 +17,7 @@ import { selectStage } from "./select_stage.ts";
 const syntax: Command = {
   name: "",
   synopsis: "STAGE [FLAGS]",
+  examples: ["3c", "3c --real-time --verbose"],
   description: "Builds your node for a stage of this project, such as 3c, " +
     "simulates the stage's seeds, and shrinks the first failure. With " +
     "`--bin FILE`, it runs fly.io's test of that challenge on FILE instead, " +

@@ -34,6 +34,7 @@ const flags = {
 const syntax: Command = {
   name: "status",
   synopsis: "[--check]",
+  examples: ["", "--check"],
   description: "Shows which stages of your project you have passed.",
   flags,
 };

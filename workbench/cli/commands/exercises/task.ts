@@ -11,12 +11,14 @@ import {
 } from "@glomers/flags/command";
 import { findProjectRoot } from "../../project/find_project.ts";
 import { Project } from "../../project/project.ts";
-import { selectStage } from "./select_stage.ts";
+import { selectStage, stageIds } from "./select_stage.ts";
 import { formatTask } from "./stage_text.ts";
 
 const syntax: Command = {
   name: "task",
   synopsis: "[STAGE]",
+  examples: ["", "3c"],
+  positionalNames: stageIds,
   description: "Prints the task of a stage, the requests to handle and the " +
     "pass criterion. The default is the current stage of your project.",
   flags: {},

@@ -18,7 +18,7 @@ import {
   waitForChange,
 } from "../../project/source_watcher.ts";
 import { attemptFlags, type AttemptOptions, attemptStage } from "./attempt.ts";
-import { currentStage, selectStage } from "./select_stage.ts";
+import { currentStage, selectStage, stageIds } from "./select_stage.ts";
 
 /** The line that separates two checks. */
 const RULE = "─".repeat(80);
@@ -26,6 +26,8 @@ const RULE = "─".repeat(80);
 const syntax: Command = {
   name: "watch",
   synopsis: "[STAGE] [FLAGS]",
+  examples: ["", "3c"],
+  positionalNames: stageIds,
   description: "Checks a stage now, and again whenever you save a source " +
     "file. A save cancels the check in progress. After a pass, the next " +
     "unsolved stage is checked instead. The default is the current stage of " +

@@ -9,7 +9,7 @@ import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
 import { SeedPool } from "@glomers/search/pool";
 import { type CommandModule } from "@glomers/flags/command";
 import { loadCustomWorkload } from "../../custom_workload.ts";
-import { workloadHelp } from "../../run_command_flags.ts";
+import { allWorkloadFlags, workloadHelp } from "../../run_command_flags.ts";
 import { prepareOutput } from "../../terminal/output.ts";
 import { checkFlags, chooseHost } from "../simulate/choose_host.ts";
 import { prepareProgram } from "../simulate/prepare_program.ts";
@@ -20,6 +20,7 @@ import { type SearchContext } from "./search_context.ts";
 
 export const command: CommandModule = {
   syntax: fuzzSyntax,
+  moreFlags: allWorkloadFlags,
   moreHelp: workloadHelp,
   run: fuzzCommand,
 };

@@ -24,6 +24,7 @@ import { SHRINK_RUNS, TRACED_SHRINK_RUNS } from "../../isolate_failure.ts";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { runOfProgram } from "../simulate/prepare_program.ts";
+import { runFlagGroups } from "../../run_flag_groups.ts";
 
 /** The options of `fuzz`. */
 export interface FuzzOptions extends ReportOptions {
@@ -186,6 +187,20 @@ export const fuzzSyntax: Command = {
   name: "fuzz",
   synopsis:
     "-w WORKLOAD (--bin FILE | --program FILE) [FLAGS] [-- NODE ARGUMENTS]",
+  examples: [
+    "-w broadcast --bin ./node --nemesis partition",
+    "-w lin-kv --program node.ts --nemesis kill --disk",
+  ],
+  commonFlags: {
+    "workload": "the workload; see `doc`",
+    "bin": "the node as an executable or a script",
+    "program": "the node as TypeScript, Go, Rust or C source code",
+    "nemesis": "faults that the node tolerates",
+    "p-loss": "highest tolerated rate of message loss",
+    "disk": "give each node a disk",
+    "duration": "how long to search, in seconds",
+  },
+  flagGroups: runFlagGroups,
   description:
     "Searches for a failing run under virtual time, and shrinks it. " +
     "State the faults that the node tolerates with `--nemesis` and the loss " +

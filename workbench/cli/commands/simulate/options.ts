@@ -23,6 +23,7 @@ import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { INSPECT_PORT } from "./debug.ts";
 import { runOfProgram } from "./prepare_program.ts";
+import { runFlagGroups } from "../../run_flag_groups.ts";
 
 /** The options of `simulate`. */
 export interface SimulateOptions extends SimulatedRun, ReportOptions {
@@ -110,6 +111,22 @@ export const simulateSyntax: Command = {
   name: "simulate",
   synopsis: "-w WORKLOAD (--bin FILE | --program FILE) [FLAGS] " +
     "[-- NODE ARGUMENTS]",
+  examples: [
+    "-w broadcast --bin ./node --nemesis partition",
+    "-w broadcast --program node.ts --seed 42 --shrink",
+  ],
+  commonFlags: {
+    "workload": "the workload; see `doc`",
+    "bin": "the node as an executable or a script",
+    "program": "the node as TypeScript, Go, Rust or C source code",
+    "node-count": "number of nodes",
+    "time-limit": "length of a run, in seconds",
+    "nemesis": "faults, as in `partition,kill`",
+    "seeds": "number of runs",
+    "seed": "replay the run with this seed",
+    "shrink": "reduce the failing run given by `--seed`",
+  },
+  flagGroups: runFlagGroups,
   description: "Runs a node program under virtual time, once for each seed. " +
     "A failing seed can be replayed and shrunk. Pass an executable or a " +
     "script to `--bin`, or source code to `--program`. If the file suits the " +

@@ -30,7 +30,7 @@ import { type ReportQueue } from "../../report_queue.ts";
 import { adviseWorkload } from "../../missing_workload.ts";
 import { loadCustomWorkload } from "../../custom_workload.ts";
 import { printRun, type RunAdvice } from "../../print_run.ts";
-import { workloadHelp } from "../../run_command_flags.ts";
+import { allWorkloadFlags, workloadHelp } from "../../run_command_flags.ts";
 import {
   prepareOutput,
   printResult,
@@ -52,6 +52,7 @@ import { shrink } from "./shrink.ts";
 
 export const command: CommandModule = {
   syntax: simulateSyntax,
+  moreFlags: allWorkloadFlags,
   moreHelp: workloadHelp,
   async run(args, signal) {
     let pages: ReportQueue | undefined;
