@@ -291,7 +291,7 @@ function assertShown(block: string, text: string): void {
 for (const block of blocks("docs/testing.md", "console")) {
   const [shown] = /^\$ \.\/run\.sh .*/ms.exec(block) ?? assert.fail(block);
   const [command] = shown.replaceAll(/ *\\\n */g, " ").split("\n");
-  const args = command.split(" ").slice(3);
+  const args = command.split(" ").slice(2);
   Deno.test({
     name: `docs: the testing guide quotes the output of ${args.join(" ")}`,
     ignore: args.includes("--bin") && !(CAN_TRACE && hasPython && TRIES_ALL),
@@ -339,7 +339,7 @@ for (const page of ["docs/findings.md"]) {
     const [command, ...others] = commandsOn(page);
     assert.deepEqual(others, []);
     const [block] = blocks(page, "console");
-    assertShown(block, await findingsOf(command.slice(3)));
+    assertShown(block, await findingsOf(command.slice(2)));
   });
 }
 
@@ -347,7 +347,7 @@ Deno.test("docs: the example of write skew prints the output below it", async ()
   const page = "docs/beyond.md";
   const command = commandsOn(page).find((words) => words.includes("--seed"));
   assert.ok(command);
-  assertShown(blocks(page, "console")[0], await findingsOf(command.slice(3)));
+  assertShown(blocks(page, "console")[0], await findingsOf(command.slice(2)));
 });
 
 Deno.test("docs: the lin_kv command is valid, and fails with --wipe-on-kill", async () => {
@@ -355,7 +355,7 @@ Deno.test("docs: the lin_kv command is valid, and fails with --wipe-on-kill", as
     .find((words) => words.includes("--disk"));
   assert.ok(command);
   const runs = [command, [...command, "--wipe-on-kill"]]
-    .map((words) => parseSimulateOptions(words.slice(3)));
+    .map((words) => parseSimulateOptions(words.slice(2)));
   const { default: program }: { default: Program } = await import(
     `${root}beyond/lin_kv.ts`
   );

@@ -5,30 +5,11 @@
  *
  * @module
  */
-import { type CommandLoader } from "@glomers/flags/command";
-
-/** A row of the list of commands. */
-export interface CommandEntry {
-  readonly name: string;
-  /** A one-line description for `--help`. */
-  readonly summary: string;
-}
-
-/** A command that every installation has. */
-export interface UserCommand extends CommandEntry {
-  /** Imports the command's module. */
-  readonly load: CommandLoader;
-  /**
-   * Whether the command simulates programs. That requires a sandbox, which
-   * Node.js lacks, so the npm package restarts such a command in Deno.
-   */
-  readonly simulates?: (args: readonly string[]) => boolean;
-  /**
-   * Whether a signal can safely end the command immediately. This is true only
-   * for commands that start no other processes.
-   */
-  readonly needsNoCleanup?: boolean;
-}
+import {
+  type CommandEntry,
+  type CommandTable,
+  type UserCommand,
+} from "./dispatch/command_entry.ts";
 
 const always = (): boolean => true;
 
@@ -48,7 +29,7 @@ export const stageCommand: UserCommand = {
 };
 
 /** The commands for solving the exercises. */
-export const exerciseCommands: readonly UserCommand[] = [
+const exerciseCommands: readonly UserCommand[] = [
   {
     name: "new",
     summary: "Create a project in TypeScript, Python, Go or Rust",
@@ -84,7 +65,7 @@ export const exerciseCommands: readonly UserCommand[] = [
 ];
 
 /** The commands that most users need, in any folder. */
-export const mainCommands: readonly UserCommand[] = [
+const mainCommands: readonly UserCommand[] = [
   {
     name: "test",
     summary: "Test a node program as real processes, as Maelstrom does",
@@ -138,7 +119,7 @@ export const mainCommands: readonly UserCommand[] = [
 ];
 
 /** The commands that only `help --all` lists. */
-export const otherCommands: readonly UserCommand[] = [
+const otherCommands: readonly UserCommand[] = [
   {
     name: "beyond",
     summary: "Run Maelstrom's workloads under faults",
@@ -156,7 +137,10 @@ export const otherCommands: readonly UserCommand[] = [
   {
     name: "completions",
     summary: "Print a completion script for bash, zsh or fish",
-    load: () => import("./commands/completions/completions.ts"),
+    load: async () => ({
+      command: (await import("./commands/completions/completions.ts"))
+        .commandFor(table),
+    }),
   },
   {
     name: "version",
@@ -166,7 +150,9 @@ export const otherCommands: readonly UserCommand[] = [
   {
     name: "help",
     summary: "List the commands, or describe one",
-    load: () => import("./commands/help.ts"),
+    load: async () => ({
+      command: (await import("./commands/help.ts")).commandFor(table),
+    }),
   },
 ];
 
@@ -195,3 +181,13 @@ export const maintainerCommands: readonly CommandEntry[] = [
   { name: "compile", summary: "Compile the solutions into bin/" },
   { name: "deno", summary: "Run this project's Deno" },
 ];
+
+const table: CommandTable = {
+  challengeCommand,
+  stageCommand,
+  exerciseCommands,
+  mainCommands,
+  otherCommands,
+  userCommands,
+  maintainerCommands,
+};

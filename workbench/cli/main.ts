@@ -20,7 +20,8 @@ import {
 } from "@glomers/flags/command";
 import { warn } from "@glomers/terminal";
 import { runToExit } from "./command.ts";
-import { type UserCommand, userCommands } from "./command_table.ts";
+import { userCommands } from "./command_table.ts";
+import { type UserCommand } from "./dispatch/command_entry.ts";
 import { selectCommand } from "./dispatch/select_command.ts";
 
 /** Runs the command that a command line specifies, and ends the process. */

@@ -15,55 +15,52 @@ import {
 } from "@glomers/flags/command";
 import { allStages } from "@glomers/maelstrom/exercises";
 import {
-  challengeCommand,
   type CommandEntry,
-  exerciseCommands,
-  mainCommands,
-  maintainerCommands,
-  otherCommands,
-  stageCommand,
-  userCommands,
-} from "../command_table.ts";
+  type CommandTable,
+} from "../dispatch/command_entry.ts";
 import { findProjectRoot } from "../project/find_project.ts";
 
 const COLUMNS = 80;
 
-const [create, ...projectCommands] = exerciseCommands;
-
-const inProject: readonly CommandEntry[] = [
-  { ...stageCommand, name: "STAGE" },
-  ...projectCommands,
-];
-
 /** The one row for learners that is shown outside a project. */
 const forLearners: CommandEntry = {
-  name: `${create.name} LANGUAGE DIR`,
+  name: "new LANGUAGE DIR",
   summary: "Solve the challenges in TypeScript, Python, Go or Rust",
 };
 
-const challenge: CommandEntry = { ...challengeCommand, name: "CHALLENGE ..." };
+const challengeRow = (table: CommandTable): CommandEntry => ({
+  ...table.challengeCommand,
+  name: "CHALLENGE ...",
+});
+
+const projectRows = (table: CommandTable): CommandEntry[] => [
+  { ...table.stageCommand, name: "STAGE" },
+  ...table.exerciseCommands.filter(({ name }) => name !== "new"),
+];
 
 const syntax: Command = {
   name: "help",
   synopsis: "[COMMAND | --all]",
   examples: ["fuzz", "--all"],
-  positionalNames: userCommands.map(({ name }) => name),
   description: "Lists the main commands, or describes the named one.",
   flags: { "all": toggle("list every command") },
 };
 
-export const command: CommandModule = {
-  syntax,
+export const commandFor = (table: CommandTable): CommandModule => ({
+  syntax: {
+    ...syntax,
+    positionalNames: table.userCommands.map(({ name }) => name),
+  },
   async run(args) {
     const listsAll = new Arguments(args, syntax).has("all");
-    console.log(listsAll ? await fullOverview() : shortOverview());
+    console.log(listsAll ? await fullOverview(table) : shortOverview(table));
     return 0;
   },
-};
+});
 
 /** Returns the flags of the challenge commands, and the list of challenges. */
-async function challengeHelp(): Promise<string> {
-  const { command } = await challengeCommand.load();
+async function challengeHelp(table: CommandTable): Promise<string> {
+  const { command } = await table.challengeCommand.load();
   return [usage(command.syntax), await command.moreHelp?.([])].join("\n\n");
 }
 
@@ -71,16 +68,16 @@ async function challengeHelp(): Promise<string> {
  * Lists the commands that are useful in the working directory. The program is
  * named only once, because its path can be long.
  */
-function shortOverview(): string {
+function shortOverview(table: CommandTable): string {
   const commands = findProjectRoot() === undefined
-    ? [forLearners, challenge]
-    : inProject;
+    ? [forLearners, challengeRow(table)]
+    : projectRows(table);
   const ids = challenges.flatMap((challenge) => label(challenge).split(" "));
   const isChallenge = (id: string) => ids.includes(id);
   return [
     `Usage: ${calledAs("")} COMMAND`,
     "",
-    ...formatRows([...commands, ...mainCommands]),
+    ...formatRows([...commands, ...table.mainCommands]),
     "",
     ...formatStages("Challenges:", isChallenge),
     ...formatStages("Only in a project:", (id) => !isChallenge(id)),
@@ -89,23 +86,26 @@ function shortOverview(): string {
 }
 
 /** Lists every command in full, followed by the help of the challenges. */
-async function fullOverview(): Promise<string> {
+async function fullOverview(table: CommandTable): Promise<string> {
   const section = (title: string, commands: readonly CommandEntry[]) =>
     [title, ...formatRows(commands, `${calledAs("")} `)].join("\n");
   return [
     section("Commands for solving the challenges yourself:", [
-      create,
-      ...inProject,
+      forLearners,
+      ...projectRows(table),
     ]),
     section("Commands:", [
-      challenge,
-      ...mainCommands,
-      ...otherCommands,
+      challengeRow(table),
+      ...table.mainCommands,
+      ...table.otherCommands,
     ]),
     ...IS_PACKAGE ? [] : [
-      section("Commands for maintainers of this project:", maintainerCommands),
+      section(
+        "Commands for maintainers of this project:",
+        table.maintainerCommands,
+      ),
     ],
-    await challengeHelp(),
+    await challengeHelp(table),
   ].join("\n\n");
 }
 

@@ -11,11 +11,11 @@ import {
   challengeCommand,
   maintainerCommands,
   stageCommand,
-  type UserCommand,
   userCommands,
 } from "../command_table.ts";
 import { isFile } from "@glomers/cluster/search-path";
 import { isStageCommand } from "../project/find_project.ts";
+import { type UserCommand } from "./command_entry.ts";
 import { runShPath } from "./invocation.ts";
 
 /** A command and the arguments that it receives. */

@@ -21,7 +21,6 @@ import {
   type Pace,
   select,
 } from "@glomers/cluster/workloads";
-import { maintainerCommands, userCommands } from "../../command_table.ts";
 import { findOnPath, isFile } from "@glomers/cluster/search-path";
 import { startsGlomers } from "../../dispatch/invocation.ts";
 import { givenFile, givenProgram } from "../../given_file.ts";
@@ -165,15 +164,6 @@ export function parse(
         "of the faults and checks that beyond uses",
     );
   }
-  const commands = [...userCommands, ...maintainerCommands].map(({ name }) =>
-    name
-  );
-  const command = names.find((name) => commands.includes(name));
-  if (command !== undefined) {
-    throw new UsageError(
-      `${command} is a command, so it must come first and cannot be combined with challenges`,
-    );
-  }
   try {
     return {
       isBeyond,
@@ -187,7 +177,7 @@ export function parse(
     };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw new UsageError(error.message);
+    throw new UsageError(`${error.message}. Any other command must come first`);
   }
 }
 

@@ -6,11 +6,7 @@
 import { challenges, label } from "@glomers/cluster/workloads";
 import { type Flags } from "@glomers/flags";
 import { helpFlag } from "@glomers/flags/command";
-import {
-  challengeCommand,
-  stageCommand,
-  userCommands,
-} from "../../command_table.ts";
+import { type CommandTable } from "../../dispatch/command_entry.ts";
 import { stageIds } from "../exercises/select_stage.ts";
 
 /** The programs for which completions are registered. */
@@ -32,8 +28,10 @@ export interface CommandCandidates {
   readonly flags: readonly FlagCandidates[];
 }
 
-export async function loadCandidates(): Promise<CommandCandidates[]> {
-  const named = userCommands.map(async ({ name, summary, load }) => {
+export async function loadCandidates(
+  table: CommandTable,
+): Promise<CommandCandidates[]> {
+  const named = table.userCommands.map(async ({ name, summary, load }) => {
     const { syntax, moreFlags } = (await load()).command;
     return {
       names: [name],
@@ -42,11 +40,13 @@ export async function loadCandidates(): Promise<CommandCandidates[]> {
       flags: flagCandidates({ ...moreFlags, ...syntax.flags }),
     };
   });
-  return await Promise.all([...named, numberedCandidates()]);
+  return await Promise.all([...named, numberedCandidates(table)]);
 }
 
 /** Combines challenges and stages, because the same numbers select both. */
-async function numberedCandidates(): Promise<CommandCandidates> {
+async function numberedCandidates(
+  { challengeCommand, stageCommand }: CommandTable,
+): Promise<CommandCandidates> {
   const ids = challenges.flatMap((challenge) => label(challenge).split(" "));
   return {
     names: [...new Set([...ids, ...stageIds])],

@@ -10,6 +10,7 @@ import {
   type Command,
   type CommandModule,
 } from "@glomers/flags/command";
+import { type CommandTable } from "../../dispatch/command_entry.ts";
 import { bashScript } from "./bash.ts";
 import { loadCandidates } from "./candidates.ts";
 import { fishScript } from "./fish.ts";
@@ -38,7 +39,7 @@ const syntax: Command = {
   positionalNames: [...scripts.keys()],
 };
 
-export const command: CommandModule = {
+export const commandFor = (table: CommandTable): CommandModule => ({
   syntax,
   async run(args) {
     const shell = new Arguments(args, syntax).words.join(" ");
@@ -48,7 +49,7 @@ export const command: CommandModule = {
         `the shell must be bash, zsh or fish, got "${shell}"`,
       );
     }
-    console.log(script(await loadCandidates()));
+    console.log(script(await loadCandidates(table)));
     return 0;
   },
-};
+});

@@ -32,11 +32,11 @@ Deno.test("stage: a pass is saved, and the next stage becomes current", async ()
   assert.equal(learner.project.current, "2");
 });
 
-Deno.test("stage: a program that cannot be loaded fails with 1", async () => {
+Deno.test("stage: a program that cannot be loaded fails with 2", async () => {
   using learner = new Learner("typescript");
   learner.write("echo.ts", "export default function (");
   const { code, text } = await learner.glomers("1");
-  assert.equal(code, 1, text);
+  assert.equal(code, 2, text);
   assert.match(text, /echo\.ts:1/);
   assert.deepEqual(learner.project.progressOf("1"), { failing: true });
 });
@@ -106,7 +106,7 @@ slowTest("stage: a compiler's error is shown", HAS_PYTHON, async () => {
   using learner = new Learner("python");
   learner.write("echo.py", "#!/usr/bin/env python3\ndef (");
   const { code, text } = await learner.glomers("1");
-  assert.equal(code, 1, text);
+  assert.equal(code, 2, text);
   assert.match(text, /SyntaxError/);
 });
 
