@@ -8,7 +8,12 @@ import { relative } from "node:path";
 import { calledAs } from "@glomers/flags/command";
 import { pathArgument, quoted } from "@glomers/flags";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { isLongAndValid, REPORT, type RunExtent } from "@glomers/store";
+import {
+  isLongAndValid,
+  REPORT,
+  ReportSpace,
+  type RunExtent,
+} from "@glomers/store";
 import { warn } from "@glomers/terminal";
 import { withoutSignalHandlers } from "./terminal/interruption.ts";
 import { StatusLine } from "@glomers/terminal/streams";
@@ -27,7 +32,7 @@ interface PendingReport {
  */
 const MAX_REPORTED_OPERATIONS = 500_000;
 
-/** The way to a run's report. Exactly one of the fields is set. */
+/** The way to a run's report. At most one of the fields is set. */
 export interface ReportOffer {
   /** The path to which the report will be written. */
   readonly report?: string;
@@ -44,13 +49,22 @@ export const formatOffer = (
 /** A queue of reports to write. */
 export class ReportQueue {
   #pending: PendingReport[] = [];
+  readonly #space = new ReportSpace();
 
   /**
    * Queues the report of a run. Returns the path to which the report will be
-   * written, relative to the working directory.
+   * written, relative to the working directory. If the disk has no room for the
+   * report, prints a warning and returns undefined.
    */
-  enqueue(folder: string, command?: string): string {
+  enqueue(folder: string, command?: string): string | undefined {
     const page = relative("", `${folder}/${REPORT}`);
+    try {
+      this.#space.reserve(folder);
+    } catch (error) {
+      if (this.#pending.length === 0) this.#space.release();
+      warn(`Cannot write ${page}: ${messageOf(error)}`);
+      return undefined;
+    }
     this.#pending.push({ folder, page, command });
     return page;
   }
@@ -73,6 +87,7 @@ export class ReportQueue {
    * `report` can write the report later.
    */
   async writeAll(): Promise<void> {
+    this.#space.release();
     const status = new StatusLine();
     for (const { folder, page, command } of this.#pending.splice(0)) {
       status.draw(`writing ${page}; press Ctrl-C to skip it`);

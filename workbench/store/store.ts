@@ -41,6 +41,7 @@ import { historyLines } from "./history_lines.ts";
 import { variableLines } from "./variables.ts";
 import type { Variables } from "@glomers/analysis";
 import { lockRun } from "./run_folder.ts";
+import { noteOnSize } from "./store_size.ts";
 import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
 import { warn } from "@glomers/terminal";
 
@@ -107,6 +108,10 @@ export class Store {
       const isNew = mkdirSync(store, { recursive: true }) !== undefined;
       // Keep the store out of the user's Git repository.
       if (isNew) writeFileSync(`${store}/.gitignore`, "*\n");
+      else {
+        const note = noteOnSize(store, path, target(`${store}/latest`));
+        if (note !== undefined) warn(note);
+      }
       mkdirSync(path, { recursive: true });
       pointTo(path, `${store}/latest`);
       const made = new Store(path);

@@ -1,7 +1,7 @@
 /** Tests that writing a report never delays or affects the verdict. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { formatVerdictLine } from "../terminal/summary.ts";
 import { ReportQueue } from "../report_queue.ts";
@@ -71,9 +71,10 @@ Deno.test("reports: each failed report prints one warning and does not stop the 
   console.error = (text: string) => warnings.push(text);
   try {
     const pages = new ReportQueue();
-    const missing = ["a", "b"].map((name) =>
-      pages.enqueue(`${folder}/${name}`)
-    );
+    const missing = ["a", "b"].map((name) => {
+      Deno.mkdirSync(`${folder}/${name}`);
+      return pages.enqueue(`${folder}/${name}`) ?? assert.fail(name);
+    });
     await pages.writeAll();
     await pages.writeAll();
     assert.equal(warnings.length, 2);
@@ -88,13 +89,18 @@ Deno.test("reports: each failed report prints one warning and does not stop the 
 });
 
 Deno.test("reports: only a long run is offered a command instead of a report", () => {
+  using cleanup = new DisposableStack();
+  const store = Deno.makeTempDirSync();
+  cleanup.defer(() => Deno.removeSync(store, { recursive: true }));
+  const folder = relative("", `${store}/my run`);
+  Deno.mkdirSync(folder);
   const offer = (valid: boolean, operations: number) =>
-    new ReportQueue().offer("store/my run", { valid, operations });
-  const written = { report: "store/my run/report.html" };
+    new ReportQueue().offer(folder, { valid, operations });
+  const written = { report: `${folder}/report.html` };
   assert.deepEqual(offer(true, 10_000), written);
   assert.deepEqual(offer(false, 500_000), written);
   for (const deferred of [offer(true, 10_001), offer(false, 500_001)]) {
     assert.equal(deferred.report, undefined);
-    assert.match(`${deferred.reportCommand}`, / report 'store\/my run'$/);
+    assert.ok(deferred.reportCommand?.endsWith(` report '${folder}'`));
   }
 });

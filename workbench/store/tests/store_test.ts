@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isInProgress } from "../run_folder.ts";
 import { pointTo, StoredFile } from "../store.ts";
+import { noteOnSize } from "../store_size.ts";
 import { until } from "@glomers/test-support/system";
 import { assertMentions, loadWording } from "@glomers/test-support";
 
@@ -56,7 +57,7 @@ for (const [name, command] of Object.entries(commands)) {
       assert.equal(code, 0, out + err);
       const [failure, ...others] = err.trimEnd().split("\n");
       assert.match(failure, /store\/echo\//);
-      // The report is written after the verdict.
+      assert.doesNotMatch(out, /report\.html/);
       assert.match(`${others.at(-1)}`, /store\/echo\/\S+\/report\.html/);
     }));
 
@@ -69,6 +70,62 @@ for (const [name, command] of Object.entries(commands)) {
       assert.match(err, /^.*store\/echo\/.*\n$/);
     }));
 }
+
+const CHECK = "check history.jsonl --model register --json";
+
+/** Runs a test in a folder with the history that `CHECK` reads. */
+const withHistory = (test: (folder: string) => Promise<void>) =>
+  inFolder((folder) => {
+    const lines = ["invoke", "ok"].map((type) =>
+      JSON.stringify({ process: 0, type, f: "write", value: 1 })
+    );
+    Deno.writeTextFileSync(`${folder}/history.jsonl`, lines.join("\n"));
+    return test(folder);
+  });
+
+Deno.test("store: check names a report only if the disk has room for it", () =>
+  withHistory(async (folder) => {
+    const { report } = JSON.parse((await output(CHECK, { folder })).out);
+    const { size } = Deno.statSync(`${folder}/${report}`);
+    // The results fit within this limit, and the report almost does.
+    const before = `ulimit -f ${Math.floor(size / 512) - 2}; trap '' XFSZ`;
+    const { code, out, err } = await output(CHECK, { before, folder });
+    assert.equal(code, 0, err);
+    const summary = JSON.parse(out);
+    assert.equal(summary.report, undefined);
+    assert.match(err, /report\.html/);
+    const files = [...Deno.readDirSync(`${folder}/${summary.results}`)];
+    assert.deepEqual(
+      files.map(({ name }) => name).sort(),
+      ["history.jsonl", "results.json", "test.json"],
+    );
+  }));
+
+Deno.test("store: check gives no paths if the folder cannot be created", () =>
+  withHistory(async (folder) => {
+    const { out } = await output(CHECK, { before: "echo >store", folder });
+    const { valid, results, report } = JSON.parse(out);
+    assert.deepEqual([valid, results, report], [true, undefined, undefined]);
+  }));
+
+Deno.test("store: a large store is reported once an hour, and no run is deleted", () =>
+  withHistory(async (folder) => {
+    const store = `${folder}/store`;
+    const runAt = (time: string) => `${store}/echo/2020-01-01T${time}.000Z-1`;
+    const old = runAt("100000");
+    const journal = `${old}/journal.jsonl`;
+    Deno.mkdirSync(old, { recursive: true });
+    Deno.writeTextFileSync(journal, "");
+    Deno.truncateSync(journal, 0.9e9); // The file is sparse.
+    assert.equal(noteOnSize(store, runAt("110000"), old), undefined);
+    Deno.truncateSync(journal, 1.1e9);
+    assert.equal(noteOnSize(store, runAt("105959"), old), undefined);
+    Deno.symlinkSync(old, `${store}/latest`);
+    const { code, err } = await output(`${CHECK} --no-report`, { folder });
+    assert.equal(code, 0, err);
+    assert.match(err, / clean --keep 3$/m);
+    assert.equal(Deno.statSync(journal).size, 1.1e9);
+  }));
 
 Deno.test("store: a write error is reported only once", {
   ignore: Deno.build.os !== "linux", // for /dev/full

@@ -462,6 +462,8 @@ function formatLine(
         ", ",
       )
     }`,
-    ...stored?.folder === undefined ? [] : [`  ${stored.report ?? stored.folder}`],
+    ...stored?.folder === undefined
+      ? []
+      : [`  ${stored.report ?? stored.folder}`],
   ].join("");
 }

@@ -1,0 +1,72 @@
+/**
+ * Reserves disk space for reports, whose paths are printed before they are
+ * written.
+ *
+ * @module
+ */
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  rmSync,
+  statSync,
+  writeSync,
+} from "node:fs";
+import { REVEALED_LOGS, VARIABLES } from "./stored_formats.ts";
+
+const MEBIBYTE = 1 << 20;
+
+/** An upper bound on the size of a report's code and styles. */
+const PAGE_SIZE = MEBIBYTE;
+
+/** The most space to reserve for data, which is sampled in a long run. */
+const MAX_DATA_SIZE = 64 * MEBIBYTE;
+
+/** A low estimate of the factor by which a report compresses its data. */
+const COMPRESSION = 3;
+
+const DATA_FILES = [
+  "history.jsonl",
+  "journal.jsonl",
+  "results.json",
+  REVEALED_LOGS,
+  VARIABLES,
+];
+
+/** Returns a generous estimate of the size of a run's report, in bytes. */
+function estimateReportSize(folder: string): number {
+  const stored = DATA_FILES.map((name) => `${folder}/${name}`)
+    .filter((path) => existsSync(path))
+    .reduce((sum, path) => sum + statSync(path).size, 0);
+  return PAGE_SIZE + Math.min(stored / COMPRESSION, MAX_DATA_SIZE);
+}
+
+/**
+ * Space on the store's disk. It is held by a file that is open but deleted, so
+ * the system frees it however the process ends.
+ */
+export class ReportSpace {
+  #descriptor: number | undefined;
+
+  /**
+   * Reserves additional space for the report of one run.
+   *
+   * @throws {Error} if the disk is full or the folder is not writable
+   */
+  reserve(folder: string): void {
+    if (this.#descriptor === undefined) {
+      const path = `${folder}/.reserved`;
+      this.#descriptor = openSync(path, "w");
+      rmSync(path);
+    }
+    const filler = new Uint8Array(1 << 16);
+    let remaining = estimateReportSize(folder);
+    while (remaining > 0) remaining -= writeSync(this.#descriptor, filler);
+  }
+
+  /** Frees all reserved space. */
+  release(): void {
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
+    this.#descriptor = undefined;
+  }
+}

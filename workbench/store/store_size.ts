@@ -1,0 +1,70 @@
+/**
+ * Notifies the user when the stored runs take up much space.
+ *
+ * @module
+ */
+import { readdirSync, statSync } from "node:fs";
+import { basename } from "node:path";
+import { calledAs } from "@glomers/flags/command";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { RUN } from "./run_folder.ts";
+
+/** The size above which a store is large, in GB. */
+const LARGE_STORE = 1;
+
+const hourOf = (run: string): string =>
+  basename(run).slice(0, "YYYY-MM-DDTHH".length);
+
+/**
+ * Returns a note if the store is large. Only the first run of each hour
+ * measures the store, because that visits every file.
+ *
+ * @param run the folder of the run that is starting
+ * @param previous the folder of the previous run, if it is known
+ */
+export function noteOnSize(
+  store: string,
+  run: string,
+  previous: string | undefined,
+): string | undefined {
+  if (previous !== undefined && hourOf(previous) === hourOf(run)) {
+    return undefined;
+  }
+  try {
+    if (!isLarge(store)) return undefined;
+  } catch (error) {
+    return `Cannot measure the size of store/: ${messageOf(error)}`;
+  }
+  return `Note: The runs in store/ take up more than ${LARGE_STORE} GB. To ` +
+    `delete all but the newest three, run: ${calledAs("clean")} --keep 3`;
+}
+
+/** Counts only the runs of glomers, because `clean` deletes nothing else. */
+function isLarge(store: string): boolean {
+  const runs = foldersIn(store).flatMap(foldersIn)
+    .filter((folder) => RUN.test(basename(folder)));
+  let bytes = 0;
+  for (const run of runs) {
+    bytes += sizeOf(run);
+    if (bytes > LARGE_STORE * 1e9) return true;
+  }
+  return false;
+}
+
+const foldersIn = (folder: string): string[] =>
+  readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => `${folder}/${name}`);
+
+function sizeOf(folder: string): number {
+  let bytes = 0;
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory()) bytes += sizeOf(path);
+    else if (entry.isFile()) {
+      // A concurrent run may have deleted a temporary file.
+      bytes += statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+    }
+  }
+  return bytes;
+}
