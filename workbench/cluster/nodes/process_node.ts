@@ -280,7 +280,7 @@ function explainStartError(bin: string, error: unknown): string {
   }
   if (!isFile) return "it is not a file";
   if (error instanceof Deno.errors.PermissionDenied) {
-    return `it is not executable. Run chmod +x ${bin}`;
+    return `it is not executable. Run chmod +x ${quoted([bin])}`;
   }
   if (error instanceof Deno.errors.NotFound) {
     return findShebangProblem(bin) ??

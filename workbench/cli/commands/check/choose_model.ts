@@ -12,7 +12,7 @@ import {
 import { isModulePath } from "@glomers/cluster/options";
 import { workloadNamed } from "./options.ts";
 import { type Source } from "./source.ts";
-import { checkerNamed } from "./workload_models.ts";
+import { checkerNamed, checkerOfWorkload } from "./workload_models.ts";
 
 /**
  * Infers a history's model from its run folder, its file format or its
@@ -46,7 +46,9 @@ export async function findModel(
       );
       await loadWorkload(workload);
     }
-    return workloadNamed(workload);
+    // A folder that `check` wrote may name a model instead of a workload.
+    return checkerOfWorkload(workload) ?? checkerNamed(workload) ??
+      workloadNamed(workload);
   }
   const stated = contents.format?.model ?? setup?.workload;
   const found = stated === undefined ? undefined : checkerNamed(stated);

@@ -312,6 +312,11 @@ function modelNamed(name: string): Checker {
     ? customModels.find(resolve(name))
     : checkerNamed(name);
   if (found !== undefined) return found;
+  if (modelFlags["consistency-models"].names?.includes(name)) {
+    throw new UsageError(
+      `${name} is a consistency model, so use --consistency-models ${name}`,
+    );
+  }
   throw new UsageError(
     `unknown model ${name}; use one of ${modelNames().join(", ")}, or ` +
       `a file such as mine/model.ts${didYouMean(name, modelNames())}`,

@@ -146,3 +146,17 @@ Deno.test("check: --model accepts a workload's name and rejects operations that 
   const args = [`${desk.path}/stack.jsonl`, "--model", "lin-kv"];
   assert.match(await rejection(() => checkCommand(args)), /\bpush\b/);
 });
+
+Deno.test("check: a folder that check stored can be checked again", async () => {
+  using desk = new CheckFolder().write("history.jsonl", ...register(2));
+  for (const path of ["history.jsonl", "store/latest"]) {
+    const { code, err } = await desk.check(path, "--no-report");
+    assert.equal(code, 1, err);
+  }
+});
+
+Deno.test("check: a consistency model after --model is sent to its own flag", async () => {
+  using desk = new CheckFolder();
+  const { err } = await desk.check("history.jsonl", "--model", "serializable");
+  assert.match(err, /--consistency-models serializable/);
+});
