@@ -5,8 +5,8 @@
  * @module
  */
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { writeBundle } from "@glomers/bundles";
 import { INSTALLATION } from "@glomers/bundles/installation";
+import { bundleCheckers } from "./bundle_checkers.ts";
 import { declareTypes } from "./declare_types.ts";
 import { readManifest } from "./manifest.ts";
 
@@ -19,7 +19,7 @@ import { readManifest } from "./manifest.ts";
 export function buildCheckers(folder: string): void {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  writeBundle(`${import.meta.dirname}/entry.ts`, `${folder}/bundle.js`);
+  bundleCheckers(`${folder}/bundle.js`);
   declareTypes(["checkers/mod.ts"], `${folder}/types`);
   writeFileSync(
     `${folder}/package.json`,

@@ -7,7 +7,6 @@
 import { spawnSync } from "node:child_process";
 import {
   chmodSync,
-  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -17,8 +16,9 @@ import {
 import process from "node:process";
 import ts from "typescript";
 import { RunError } from "@glomers/cluster/errors";
-import { bundle } from "@glomers/bundles";
+import { bundle, writeBundle } from "@glomers/bundles";
 import { INSTALLATION as root } from "@glomers/bundles/installation";
+import { bundleCheckers } from "./bundle_checkers.ts";
 import { declareTypes } from "./declare_types.ts";
 import { readManifest } from "./manifest.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
@@ -42,6 +42,8 @@ export function buildGlomers(): void {
     const path = `${dist}/bin/${name}`;
     writeFileSync(path, forNode(name, readFileSync(path, "utf8")));
   }
+  writeBundle(`${root}dev/package/polyfills.ts`, `${dist}/bin/polyfills.js`);
+  bundleCheckers(`${dist}/bin/checkers.js`);
   chmodSync(`${dist}/bin/glomers.js`, 0o755);
   mkdirSync(`${dist}/pages`);
   for (const page of pages) {
@@ -100,20 +102,38 @@ function forNode(name: string, code: string): string {
       target: ts.ScriptTarget.ES2022,
     },
   });
-  // The Deno shim must not import itself.
-  const isBelow = name === "deno.js" || !/\bDeno\./.test(outputText);
-  if (isBelow && !isEntry(name)) return outputText;
-  const first = name === "glomers.js" ? "#!/usr/bin/env node\n" : "";
-  return `${first}import { Deno } from "./deno.js";\n${outputText}`;
+  const body = outputText.replaceAll(
+    "globalThis.addEventListener(",
+    "globalEvents.addEventListener(",
+  );
+  const isExecutable = EXECUTABLES.includes(name);
+  const usesShim = isExecutable || /\b(Deno|globalEvents)\./.test(body);
+  const lines = name === "glomers.js" ? ["#!/usr/bin/env node"] : [];
+  lines.push('import { JSON } from "./polyfills.js";');
+  if (usesShim && name !== "deno.js") {
+    lines.push('import { Deno, globalEvents } from "./deno.js";');
+  }
+  if (name === "glomers.js" || name === "seed_worker.js") {
+    lines.push('import "./provide_libraries.js";');
+  }
+  if (name === "seed_worker.js") lines.push(SANDBOXED_LIBRARIES);
+  if (isExecutable) {
+    lines.push(
+      "globalThis.addEventListener ??= globalEvents.addEventListener;",
+    );
+  }
+  return [...lines, body].join("\n");
 }
 
 /**
- * Returns whether a file is an entry point. Entry points always import
- * `deno.js`, which loads the polyfills.
+ * Code that adds libraries to a worker's module graph without running them, so
+ * that a custom workload can import them in the sandbox.
  */
-const isEntry = (name: string) =>
-  name !== "deno.js" &&
-  existsSync(`${root}dev/package/entries/${name.replace(/js$/, "ts")}`);
+const SANDBOXED_LIBRARIES =
+  'export const loadLibraries = () => [import("./custom.js"), import("./checkers.js")];';
+
+/** The entry points that own their process, and so may define globals. */
+const EXECUTABLES = ["glomers.js", "run_program.js"];
 
 /** The modules that package.json exports. */
 const libraries = [

@@ -6,7 +6,6 @@
  *
  * @module
  */
-import "@glomers/bundles/older-engines";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import {
   accessSync,
@@ -325,25 +324,24 @@ const made = {
 /** The real `Deno` object, or a shim for the parts that the project uses. */
 export const Deno: Real = globalThis.Deno ?? made as unknown as Real;
 
-// Deno reports uncaught errors as global `error` and `unhandledrejection`
-// events. Emulate these events in Node.js.
-if (globalThis.Deno === undefined) {
-  globalThis.addEventListener ??= ((type: string, listen: EventListener) => {
-    if (type === "unhandledrejection") {
-      process.on(
-        "unhandledRejection",
-        (reason) => listen(Object.assign(new Event(type), { reason })),
-      );
-    }
-    if (type === "error") {
-      process.on(
-        "uncaughtException",
-        (error) =>
-          listen(Object.assign(new Event(type), {
-            error,
-            message: error.message,
-          })),
-      );
-    }
-  }) as typeof globalThis.addEventListener;
+/** Emulates Deno's global events for uncaught errors and an idle process. */
+function addProcessListener(type: string, listen: EventListener): void {
+  const emit = (fields: object) =>
+    listen(Object.assign(new Event(type), fields));
+  if (type === "unhandledrejection") {
+    process.on("unhandledRejection", (reason) => emit({ reason }));
+  } else if (type === "error") {
+    process.on(
+      "uncaughtException",
+      (error) => emit({ error, message: error?.message }),
+    );
+  } else if (type === "beforeunload") {
+    process.on("beforeExit", () => emit({}));
+  }
 }
+
+/** The source of global events, which in Deno is the global object. */
+export const globalEvents: { addEventListener: typeof addProcessListener } =
+  globalThis.Deno === undefined
+    ? { addEventListener: addProcessListener }
+    : globalThis;

@@ -1,5 +1,5 @@
 /**
- * Module hooks that provide the node library and load TypeScript files. Older
+ * Module hooks that provide the libraries and load TypeScript files. Older
  * versions of Node.js cannot load TypeScript at all, and Deno cannot load it
  * from `node_modules`.
  *
@@ -9,6 +9,7 @@ import { readFileSync } from "node:fs";
 import { type RegisterHooksOptions } from "node:module";
 import { fileURLToPath } from "node:url";
 import { transform } from "sucrase";
+import { libraryUrls } from "../library_urls.ts";
 
 type Next<C, R> = (specifier: string, context: C) => Promise<R>;
 
@@ -33,7 +34,8 @@ export async function resolve<C, R extends { readonly url: string }>(
   context: C,
   next: Next<C, R>,
 ): Promise<R | { readonly url: string; readonly shortCircuit: true }> {
-  if (specifier === "glomers") return own;
+  const url = libraryUrls.get(specifier);
+  if (url !== undefined) return { url, shortCircuit: true };
   const found = await next(specifier, context);
   return found.url === source ? own : found;
 }
@@ -49,7 +51,8 @@ export function load<C, R>(
 /** The same hooks in synchronous form, which Deno requires. */
 export const denoHooks: RegisterHooksOptions = {
   resolve(specifier, context, next) {
-    if (specifier === "glomers") return own;
+    const url = libraryUrls.get(specifier);
+    if (url !== undefined) return { url, shortCircuit: true };
     const found = next(specifier, context);
     return found.url === source ? own : found;
   },

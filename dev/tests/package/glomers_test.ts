@@ -4,11 +4,16 @@
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { buildGlomers } from "../../package/build_glomers.ts";
 import { readManifest } from "../../package/manifest.ts";
 import { CAN_TRACE } from "@glomers/cli/commands";
 import { pythonNode } from "@glomers/test-support/nodes";
+import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
+import { codeOf } from "@glomers/test-support/system";
+import { escapeInlineScript, runDeno } from "@glomers/bundles";
+import { linesOf } from "@glomers/checkers/util";
+import manifest from "../../../package.json" with { type: "json" };
 import { HAS_NPM } from "./npm.ts";
 import { TRIES_ALL } from "@glomers/test-support";
 
@@ -253,6 +258,119 @@ testPackage("the documented CI commands test a node", async (test) => {
     });
   }
 });
+
+testPackage("no library replaces a built-in of its host", async () => {
+  await using there = await installed();
+  await Deno.copyFile(
+    `${import.meta.dirname}/guest.mjs`,
+    `${there.folder}/guest.mjs`,
+  );
+  for (const path of Object.keys(manifest.exports)) {
+    if (path === "./package.json") continue;
+    const library = path.replace(".", "glomers");
+    const { code, out, err } = await there.run(`node guest.mjs ${library}`);
+    assert.equal(code, 0, err);
+    const { replaced, added } = JSON.parse(out);
+    assert.deepEqual(replaced, [], library);
+    // These names would mislead the host's feature detection.
+    for (const name of ["Deno", "addEventListener", "JSON.rawJSON"]) {
+      assert.ok(!added.includes(name), `${library} defines ${name}`);
+    }
+  }
+});
+
+testPackage("the archive has no script that needs a clone", async () => {
+  await using there = await installed();
+  const folder = `${there.folder}/node_modules/glomers`;
+  assert.ok(!existsSync(`${folder}/glomers.ts`));
+  const { code, err } = await there.run(`cd "${folder}" && npm run prepare`);
+  assert.equal(code, 0, err);
+  assert.ok(existsSync(`${folder}/${manifest.bin.glomers}`));
+});
+
+/** Returns an example of docs/extending.md with the package's imports. */
+function extensionExample(file: string): string {
+  const clone = pathToFileURL(root).href;
+  return codeOf("docs/extending.md", file)
+    .replace(`${clone}workbench/workloads/own.ts`, "glomers/custom")
+    .replace(`${clone}lib/maelstrom.ts`, "glomers")
+    .replace(`${clone}checkers/mod.ts`, "glomers/checkers");
+}
+
+testPackage("the documented extensions need no clone", async (test) => {
+  await using there = await installed();
+  const files = [
+    "max_register.ts",
+    "max_register_node.ts",
+    "slow_node.ts",
+    "bimodal.ts",
+    "tickets.ts",
+    "tickets.jsonl",
+  ];
+  for (const file of files) await there.write(file, extensionExample(file));
+  const flags = "-w max_register.ts --nemesis slow_node.ts --latency 5 " +
+    "--latency-dist bimodal.ts --node-count 2 --time-limit 2 --rate 20";
+  const verdicts = {
+    [`test --bin max_register_node.ts ${flags}`]: true,
+    [`simulate --program max_register_node.ts --seeds 2 ${flags}`]: true,
+    "check tickets.jsonl --model tickets.ts": false,
+  };
+  for (const [line, valid] of Object.entries(verdicts)) {
+    await test.step(line.split(" ")[0], async () => {
+      const { code, out, err } = await there.run(`npx glomers ${line} --json`);
+      assert.equal(code, valid ? 0 : 1, out + err);
+      assert.equal(JSON.parse(out).valid, valid);
+    });
+  }
+});
+
+if (HAS_NPM && TRIES_ALL) {
+  testPage("glomers: the checkers can be bundled for a browser", async () => {
+    await using there = await installed();
+    await there.write("package.json", '{"dependencies":{"glomers":"*"}}');
+    await there.write(
+      "app.js",
+      `import { check, readHistory } from "glomers/checkers";
+      readHistory(new Blob([${JSON.stringify(register)}]).stream())
+        .then((read) => document.title = check(read, "register").valid);`,
+    );
+    runDeno(
+      [
+        "bundle",
+        "--platform=browser",
+        "--format=iife",
+        "--output=page.js",
+        "app.js",
+      ],
+      { root: there.folder },
+    );
+    const script = Deno.readTextFileSync(`${there.folder}/page.js`);
+    await there.write(
+      "index.html",
+      `<meta charset="utf-8"><script>${escapeInlineScript(script)}</script>`,
+    );
+    await using shown = await show(`${there.folder}/index.html`);
+    await shown.page.waitForFunction('document.title === "false"');
+    assert.deepEqual(shown.problems, []);
+  });
+
+  testPage("glomers: the archive's lab plays a run in a browser", async () => {
+    await using there = await installed();
+    await using lab = new Deno.Command("node", {
+      args: ["node_modules/.bin/glomers", "lab", "--no-open", "--port", "0"],
+      cwd: there.folder,
+      stdin: "null",
+      stdout: "piped",
+    }).spawn();
+    const { value: line = "" } = await linesOf(lab.stdout).next();
+    const [address] = /http:\S+/.exec(line) ?? assert.fail(line);
+    await using shown = await show(
+      new URL("#play/-w+echo+--program+echo.ts+--time-limit+2", address),
+    );
+    await seeVerdict(shown.page, "valid");
+    assert.deepEqual(shown.problems, []);
+  });
+}
 
 testPackage("a dry run of deno publish succeeds", async () => {
   await packedOnce();

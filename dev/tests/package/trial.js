@@ -36,6 +36,12 @@ const checks = [
   ["large.jsonl", "set-full"],
 ];
 
+/** Describes the numbers that Node.js 20 cannot serialize exactly. */
+function describeExactNumber(_key, value) {
+  if (typeof value === "bigint") return `${value} as bigint`;
+  return value?.rawJSON === undefined ? value : `${value.rawJSON} as float`;
+}
+
 /**
  * Runs every check and reads every format.
  *
@@ -44,11 +50,7 @@ const checks = [
  * @returns one line of JSON for each check and each format
  */
 export async function trial({ check, formats, models, readHistory }, open) {
-  const written = (value) =>
-    JSON.stringify(
-      value,
-      (_, it) => typeof it === "bigint" ? `${it} as bigint` : it,
-    );
+  const written = (value) => JSON.stringify(value, describeExactNumber);
   const lines = [];
   for (const [name, model, options] of checks) {
     const read = await readHistory(await open(name));

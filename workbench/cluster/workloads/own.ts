@@ -1,5 +1,5 @@
 /**
- * The API for custom workloads. See docs/extending.md.
+ * The API for custom workloads, faults and latencies. See docs/extending.md.
  *
  * @module
  */
@@ -60,6 +60,13 @@ export {
 } from "@glomers/flags";
 export { type Random } from "../clock/random.ts";
 export { type Knowledge } from "../knowledge.ts";
+export { type LatencyDistribution } from "../latencies/latency.ts";
+export {
+  type FaultCycle,
+  type FaultOperation,
+  type Nemesis,
+  type Victim,
+} from "../nemeses/nemesis.ts";
 export { type RpcResult } from "../network/rpc_client.ts";
 export {
   type ClientContext,
