@@ -12,7 +12,7 @@ import {
   type SeedRunner,
   type Verdict,
 } from "@glomers/search";
-import { type SeedPoolOptions } from "@glomers/search/pool";
+import { type SeedPoolOptions, unknownAtLimit } from "@glomers/search/pool";
 import { Store } from "@glomers/store";
 import { adviseSaving } from "./terminal/script_advice.ts";
 
@@ -35,15 +35,28 @@ export interface StoredReplay {
   readonly advice?: string;
 }
 
-/** Replays a failure in a fresh worker, and stores it with its fault script. */
+/**
+ * Replays a failure in a fresh worker, and stores it with its fault script. An
+ * interruption does not stop the replay, because the failure would be lost.
+ */
 export async function replayIntoStore(
   failure: FailingRun,
   openPool: PoolOpener,
 ): Promise<StoredReplay> {
+  // A run without messages was aborted at a limit, and would reach it again.
+  if (failure.verdict.messages === 0) {
+    return { run: failure.run, verdict: failure.verdict };
+  }
   const store = Store.make((await loadWorkload(failure.run.workload)).name);
   const { run, advice } = saveScript(failure.run, store);
-  await using pool = openPool({ size: 1, storePath: store.path || undefined });
-  const { result, ...verdict } = await pool.run({ run, storePath: store.path });
+  await using pool = openPool({
+    size: 1,
+    storePath: store.path || undefined,
+    signal: undefined,
+  });
+  const { result, ...verdict } = await unknownAtLimit(
+    pool.run({ run, storePath: store.path }),
+  );
   const { valid, kinds: [kind] } = failure.verdict;
   const isSame = verdict.valid === valid &&
     (kind === undefined || verdict.kinds.includes(kind));

@@ -7,6 +7,12 @@ import { onOutputFailure } from "@glomers/terminal/streams";
 
 const numbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 
+/**
+ * The time after which another signal ends a command at once, in ms. Earlier
+ * ones are copies of the first, which parent processes have forwarded.
+ */
+const REPEAT_DELAY = 1000;
+
 /** The interruption state of a command. */
 export interface Interruption {
   /**
@@ -45,8 +51,13 @@ export function listenForInterruption(): Interruption {
   };
   onOutputFailure(interrupt);
   const signals = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
+  let firstAt: number | undefined;
   for (const signal of signals) {
-    const listener = () => interrupt(128 + numbers[signal]);
+    const listener = () => {
+      firstAt ??= performance.now();
+      if (performance.now() - firstAt > REPEAT_DELAY) Deno.exit(exitCode);
+      interrupt(128 + numbers[signal]);
+    };
     listeners.set(signal, listener);
     Deno.addSignalListener(signal, listener);
   }
@@ -65,5 +76,17 @@ export async function withoutSignalHandlers<T>(
     return await work();
   } finally {
     for (const entry of listeners) Deno.addSignalListener(...entry);
+  }
+}
+
+/** Yields the results of a search until a signal closes its workers. */
+export async function* untilInterrupted<T>(
+  results: AsyncIterable<T>,
+  signal: AbortSignal,
+): AsyncGenerator<T> {
+  try {
+    yield* results;
+  } catch (error) {
+    if (!signal.aborted) throw error;
   }
 }

@@ -3,11 +3,15 @@
  *
  * @module
  */
-export {
-  explainFailure,
-  type Explanation,
-} from "../explanation/explain_failure.ts";
 export { formatExplanation } from "../explanation/explanation_text.ts";
-export { ShrinkBudget } from "../shrink/budget.ts";
-export { showsSameFailure } from "../shrink/failing_run.ts";
-export { Isolator, operationsOf, runOne } from "../shrink/isolator.ts";
+export {
+  type FoundFailure,
+  isReducible,
+  type ReducedFailure,
+  reduceFailure,
+  type ReduceOptions,
+  replayable,
+  SHRINK_RUNS,
+  sizeOfFailure,
+  TRACED_SHRINK_RUNS,
+} from "../reduce_failure.ts";

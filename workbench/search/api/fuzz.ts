@@ -10,10 +10,6 @@ export {
   searchSpaceOf,
 } from "../fuzz/fuzz_flags.ts";
 export { fuzz, type FuzzResult, isFailure } from "../fuzz/fuzzer.ts";
-export { minimize, operationsIn, withScript } from "../fuzz/minimize.ts";
-export {
-  defaultSearchSpace,
-  hasFixedSettings,
-  type SearchSpace,
-} from "../fuzz/search_space.ts";
+export { withScript } from "../fuzz/minimize.ts";
+export { defaultSearchSpace, type SearchSpace } from "../fuzz/search_space.ts";
 export { type Range, Statistics, type Totals } from "../fuzz/statistics.ts";

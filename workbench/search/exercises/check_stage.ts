@@ -13,7 +13,12 @@ import { runWith, stageJob } from "./stage_jobs.ts";
 import { type RunFigures } from "../run_figures.ts";
 import { type Seeds } from "../seeds.ts";
 import { type FailingRun } from "../shrink/failing_run.ts";
-import { shrinkWithinBudget } from "./bounded_shrink.ts";
+import {
+  type FoundFailure,
+  type ReducedFailure,
+  reduceFailure,
+  type ReduceOptions,
+} from "../reduce_failure.ts";
 import { exceededLimits, worstFigures } from "./stage_figures.ts";
 import { type StageResult } from "./stage_result.ts";
 
@@ -24,6 +29,11 @@ import { type StageResult } from "./stage_result.ts";
 const MAX_PROCESSES = 36;
 /** The largest number of runs for an executable. */
 const MAX_TRACED_SEEDS = 16;
+
+/** The budget for a failure, in runs. It is small because a learner is waiting. */
+export const STAGE_SHRINK_RUNS = 800;
+/** The same budget for executables, which run much more slowly. */
+export const TRACED_STAGE_SHRINK_RUNS = 70;
 
 /** The program to check, and how to run it. */
 export interface CheckOptions {
@@ -37,6 +47,11 @@ export interface CheckOptions {
   readonly signal?: AbortSignal;
   /** Whether to skip the remaining seeds once a seed has failed. */
   readonly stopAtFirstFailure?: boolean;
+  /** Shrinks and explains a failure. @default `reduceFailure` on the runner */
+  readonly reduce?: (
+    failure: FoundFailure,
+    options: ReduceOptions,
+  ) => Promise<ReducedFailure>;
 }
 
 /** Returns the number of seeds that the check of a stage runs. */
@@ -163,10 +178,19 @@ class StageCheck {
 
   async #shrink(first: FailingRun): Promise<void> {
     this.#update({ status: "shrinking", smallest: first });
-    await shrinkWithinBudget(first, {
-      runner: this.options.runner,
-      signal: this.options.signal,
+    const { runner, signal, reduce } = this.options;
+    const options: ReduceOptions = {
+      runs: first.run.isExecutable
+        ? TRACED_STAGE_SHRINK_RUNS
+        : STAGE_SHRINK_RUNS,
+      signal,
       onSmaller: (smallest) => this.#update({ smallest }),
+    };
+    const { run, verdict, explanation } =
+      await (reduce?.(first, options) ?? reduceFailure(first, runner, options));
+    this.#update({
+      smallest: run === first.run ? first : { run, verdict },
+      explanation,
     });
     // A run without messages exceeded a limit, and would exceed it again.
     if (first.verdict.messages === 0) return;

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { type Explanation } from "@glomers/analysis/explanation";
 import { type Figures } from "@glomers/maelstrom/exercises";
 import { type FailingRun } from "../shrink/failing_run.ts";
 
@@ -16,6 +17,8 @@ export interface StageResult {
   readonly first?: FailingRun;
   /** The smallest failing run that shrinking has found so far. */
   readonly smallest?: FailingRun;
+  /** The explanation of the smallest run, once shrinking has ended. */
+  readonly explanation?: Explanation;
   /** Whether the checks of fly.io's test accept the first failing run. */
   readonly passesOnFlyIo?: boolean;
   /** The program's performance. It is measured only if every seed passed. */

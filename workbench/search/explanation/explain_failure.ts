@@ -5,6 +5,10 @@
  * @module
  */
 import { basename } from "pathe";
+import {
+  type Explanation,
+  type TimelineEntry,
+} from "@glomers/analysis/explanation";
 import { counted } from "@glomers/checkers/findings";
 import { truncate } from "@glomers/checkers/util";
 import { formatChanges, type Loss, type StateStep } from "@glomers/cluster";
@@ -14,6 +18,7 @@ import { type Seeds } from "../seeds.ts";
 import { randomChoicesOf } from "../shrink/explicit_steps.ts";
 import { type FailingRun, showsSameFailure } from "../shrink/failing_run.ts";
 import { runOne, withSteps } from "../shrink/isolator.ts";
+import { type SeedJob, type Verdict } from "../verdict.ts";
 import { decisiveMoments } from "./decisive_messages.ts";
 import { type Deviation, deviationsOf } from "./deviations.ts";
 import {
@@ -24,33 +29,6 @@ import {
 } from "./message_index.ts";
 import { FEW_FAULTS, selectMoments } from "./select_moments.ts";
 import { changesOf, firstDifference } from "./state_changes.ts";
-
-/** A line of a timeline. */
-export interface TimelineEntry {
-  /** The virtual time, in ms. */
-  readonly at: number;
-  readonly text: string;
-  /** The ID of the message in the journal, if the entry is about one. */
-  readonly message?: number;
-  /** The number of the fault that the entry begins, from 1. */
-  readonly fault?: number;
-  /** The changes of variables and the log lines that followed. */
-  readonly details?: readonly string[];
-}
-
-/** An account of one failing run. */
-export interface Explanation {
-  /** The faults of the run, described by their effects. */
-  readonly faults: readonly TimelineEntry[];
-  /** The sources of randomness that could not be turned into steps. */
-  readonly randomChoices: readonly string[];
-  /** The faults and the selected messages, in chronological order. */
-  readonly timeline: readonly TimelineEntry[];
-  /** The number of messages that the timeline omits. */
-  readonly omittedMessages: number;
-  /** The comparison with a run that lacks the last fault, if that run passes. */
-  readonly twin?: string;
-}
 
 /** The number of characters of a message's fields, a change or a log line. */
 const MAX_LENGTH = 150;
@@ -64,6 +42,13 @@ const LOSSES: Readonly<Record<Loss, string>> = {
   "undelivered": "undelivered",
 };
 
+interface ExplainOptions {
+  /** Whether each fault was shown to be necessary. @default true */
+  readonly isMinimal?: boolean;
+  /** Performs the one replay without which there is no explanation. */
+  readonly record?: (job: SeedJob) => Promise<Verdict | undefined>;
+}
+
 /**
  * Replays the result of an `Isolator` and explains it.
  *
@@ -73,12 +58,13 @@ const LOSSES: Readonly<Record<Loss, string>> = {
 export async function explainFailure(
   failure: FailingRun,
   seeds: Seeds,
+  { isMinimal = true, record = (job) => runOne(seeds, job) }: ExplainOptions =
+    {},
 ): Promise<FailingRun & { readonly explanation?: Explanation }> {
   const steps = failure.run.faultScript?.steps ?? [];
   const run = withSteps(failure.run, steps, "id");
-  const { events, ...verdict } =
-    await runOne(seeds, { run, wantsEvents: true }) ??
-      failure.verdict;
+  const { events, ...verdict } = await record({ run, wantsEvents: true }) ??
+    failure.verdict;
   if (events === undefined || !showsSameFailure(failure.verdict, verdict)) {
     return { run, verdict: failure.verdict };
   }
@@ -107,6 +93,7 @@ export async function explainFailure(
     effects.some((moment) => moments.includes(moment));
   const explanation = {
     faults,
+    isMinimal,
     randomChoices: [
       ...randomChoicesOf(run),
       ...!run.freshReads && events.messages.some(({ staleness }) => staleness)

@@ -4,22 +4,24 @@
  * @module
  */
 import { counted, type Finding } from "@glomers/checkers/findings";
-import { type Explanation, type TimelineEntry } from "./explain_failure.ts";
+import {
+  type Explanation,
+  type TimelineEntry,
+} from "@glomers/analysis/explanation";
 import { formatTime } from "./message_index.ts";
 import { FEW_FAULTS } from "./select_moments.ts";
 
 /** The circumstances that decide what the text may claim and omit. */
 export interface ExplanationContext {
   readonly finding: Finding | undefined;
-  /** Whether shrinking ended before every fault was shown to be necessary. */
-  readonly stoppedEarly: boolean;
   readonly verbose: boolean;
 }
 
 /** Returns the paragraphs that follow the findings. */
 export function formatExplanation(
-  { faults, randomChoices, timeline, omittedMessages, twin }: Explanation,
-  { finding, stoppedEarly, verbose }: ExplanationContext,
+  { faults, isMinimal, randomChoices, timeline, omittedMessages, twin }:
+    Explanation,
+  { finding, verbose }: ExplanationContext,
 ): string[] {
   // A lost message that the finding has already traced needs no second account.
   const isTraced = faults.length === 1 && randomChoices.length === 0 &&
@@ -34,7 +36,7 @@ export function formatExplanation(
     ? random === ""
       ? "The bug needs no fault."
       : `The run has ${random}, but no other fault.`
-    : stoppedEarly
+    : !isMinimal
     ? `The run has ${count}:`
     : faults.length === 1
     ? "The failure needs 1 fault:"

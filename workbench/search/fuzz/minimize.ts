@@ -23,10 +23,6 @@ const WINDOWS = [0, 1, 2, 3, 4, 6, 8, 12, 16, 24];
 /** The time for which a run continues after its phases, in time scales. */
 const TAIL = 4;
 
-/** Counts a run's main operations, or all of them if an error ended the run. */
-export const operationsIn = ({ mainOperations, operations }: Verdict): number =>
-  mainOperations > 0 ? mainOperations : operations;
-
 /**
  * Returns a run whose fault script has the steps that the adversary injected.
  */
@@ -48,6 +44,7 @@ class PlanShrinker {
     private readonly seeds: Seeds,
     private readonly attempts: number,
     public smallest: PlannedFailure,
+    private readonly onSmaller: (smaller: FailingRun) => void,
   ) {}
 
   async shrink(): Promise<void> {
@@ -96,6 +93,7 @@ class PlanShrinker {
     for await (const [job, verdict] of this.seeds.all(allowed)) {
       if (!showsSameFailure(this.smallest.verdict, verdict)) continue;
       this.smallest = { ...job, verdict };
+      this.onSmaller({ run: withScript(this.smallest), verdict });
       return;
     }
   }
@@ -163,12 +161,13 @@ export async function minimize(
   verdict: Verdict,
   seeds: Seeds,
   runs: number,
+  onSmaller: (smaller: FailingRun) => void = () => {},
 ): Promise<FailingRun> {
   const attempts = Math.ceil(runs * ATTEMPT_SHARE);
   const shrinker = new PlanShrinker(space, seeds, attempts, {
     ...job,
     verdict,
-  });
+  }, onSmaller);
   await shrinker.shrink();
   const { smallest } = shrinker;
   return { run: withScript(smallest), verdict: smallest.verdict };

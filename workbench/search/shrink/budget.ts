@@ -1,6 +1,6 @@
 /**
- * Limits the effort of shrinking. The budget counts runs and not time, so the
- * result is the same on every machine.
+ * Limits the effort of shrinking. By default, the budget counts runs and not
+ * time, so the result is the same on every machine.
  *
  * @module
  */
@@ -10,21 +10,27 @@ import { type SeedJob, type Verdict } from "../verdict.ts";
 /** The number of messages for which a long run counts as one more run. */
 const MESSAGES_PER_RUN = 2000;
 
+/** The longest delay that `setTimeout` supports, in ms. */
+const MAX_TIMER = 2 ** 31 - 1;
+
 /** A runner that yields no more verdicts once its budget is spent. */
 export class ShrinkBudget implements Seeds {
   /** The number of runs so far. */
   runs = 0;
-  /** Whether a run was refused. */
-  isExhausted = false;
+  /** The limit because of which a run was refused, if any. */
+  stoppedBy: "runs" | "time" | "signal" | undefined;
   #remaining: number;
+  readonly #deadline: number;
 
-  /** @param mayContinue an additional limit, such as a deadline */
+  /** @param signal ends the budget, and may close the runner */
   constructor(
     private readonly seeds: Seeds,
     runs: number,
-    private readonly mayContinue: () => boolean = () => true,
+    seconds: number = Infinity,
+    private readonly signal?: AbortSignal,
   ) {
     this.#remaining = runs;
+    this.#deadline = performance.now() + 1000 * seconds;
   }
 
   async *all<J extends SeedJob>(
@@ -34,13 +40,33 @@ export class ShrinkBudget implements Seeds {
     const wanted = Iterator.from(jobs);
     const limit = Math.ceil(this.#remaining);
     let count = 0;
-    for await (const result of this.seeds.all(this.#take(wanted, limit))) {
+    const results = this.seeds.all(this.#take(wanted, limit));
+    for (let result; (result = await this.#next(results));) {
       if (count++ > 0 && this.#refuses()) return;
       this.runs++;
       this.#remaining -= 1 + Math.floor(result[1].messages / MESSAGES_PER_RUN);
       yield result;
     }
-    if (count === limit && !wanted.next().done) this.isExhausted = true;
+    if (this.signal?.aborted) this.stoppedBy ??= "signal";
+    if (count === limit && !wanted.next().done) this.stoppedBy ??= "runs";
+  }
+
+  /** Waits for the next result, but not beyond the deadline or the signal. */
+  async #next<T>(results: AsyncGenerator<T>): Promise<T | undefined> {
+    const { promise: late, resolve } = Promise.withResolvers<undefined>();
+    const wait = this.#deadline - performance.now();
+    const timer = wait > MAX_TIMER ? undefined : setTimeout(() => {
+      this.stoppedBy ??= "time";
+      resolve(undefined);
+    }, wait);
+    try {
+      return (await Promise.race([results.next(), late]))?.value;
+    } catch (error) {
+      if (!this.signal?.aborted) throw error;
+      return undefined; // The signal has closed the runner.
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   /** Yields the first jobs, and leaves the others in the iterator. */
@@ -53,6 +79,9 @@ export class ShrinkBudget implements Seeds {
   }
 
   #refuses(): boolean {
-    return this.isExhausted ||= this.#remaining <= 0 || !this.mayContinue();
+    if (this.signal?.aborted) this.stoppedBy ??= "signal";
+    if (performance.now() >= this.#deadline) this.stoppedBy ??= "time";
+    if (this.#remaining <= 0) this.stoppedBy ??= "runs";
+    return this.stoppedBy !== undefined;
   }
 }

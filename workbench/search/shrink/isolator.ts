@@ -97,6 +97,7 @@ export class Isolator {
     private readonly seeds: Seeds,
     failure: FailingRun,
     private readonly isAllowed: (run: SimulatedRun) => boolean = () => true,
+    private readonly onSmaller: (smaller: FailingRun) => void = () => {},
   ) {
     this.#original = failure;
     this.#smallest = { ...failure, run: anchored(failure) };
@@ -138,7 +139,12 @@ export class Isolator {
       .filter(({ run }) => this.isAllowed(run));
     for await (const [{ run, index }, verdict] of this.seeds.all(jobs)) {
       if (!showsSameFailure(this.#original.verdict, verdict)) continue;
-      this.#smallest = { run: anchored({ run, verdict }), verdict };
+      const smaller = anchored({ run, verdict });
+      this.#smallest = { run: smaller, verdict };
+      this.onSmaller({
+        run: withSteps(smaller, stepsOf(smaller), "id"),
+        verdict,
+      });
       return index;
     }
     return undefined;

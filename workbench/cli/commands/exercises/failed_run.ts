@@ -17,6 +17,9 @@ const LOG_LINES = 8;
 /** The number of nodes whose logs are shown. */
 const LOGGED_NODES = 3;
 
+/** The reason with which `watch` aborts the check of an outdated program. */
+export const SOURCE_CHANGED: Error = new Error("the source has changed");
+
 /** The settings that simulated and real-time checks have in common. */
 export interface CheckSettings {
   /** The number of worker processes. @default one per core */

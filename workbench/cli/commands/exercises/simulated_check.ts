@@ -18,14 +18,22 @@ import {
   REPLAY_DIFFERS,
   SeedPool,
 } from "@glomers/search/pool";
-import { type FailingRun, type SeedRunner, type Seeds } from "@glomers/search";
-import { ShrinkBudget } from "@glomers/search/explain";
-import { type IsolatedFailure, isolateFailure } from "../../isolate_failure.ts";
-import { type PoolOpener, replayIntoStore } from "../../store_failure.ts";
+import { type FailingRun, type SeedRunner } from "@glomers/search";
+import { sizeOfFailure } from "@glomers/search/explain";
+import {
+  explanationText,
+  type Investigated,
+  secureFailure,
+} from "../../investigate.ts";
+import { type PoolOpener } from "../../store_failure.ts";
 import { row } from "../../terminal/summary.ts";
 import { SEED_TIMEOUT } from "../simulate/options.ts";
 import { requireTracer } from "../simulate/prepare_program.ts";
-import { type CheckSettings, printFailedRun } from "./failed_run.ts";
+import {
+  type CheckSettings,
+  printFailedRun,
+  SOURCE_CHANGED,
+} from "./failed_run.ts";
 import { StageProgress } from "./stage_progress.ts";
 import { formatFigures, wrap } from "./stage_text.ts";
 
@@ -34,11 +42,6 @@ import { formatFigures, wrap } from "./stage_text.ts";
  * benchmark. It bounds the wait for the diagnosis of a message storm.
  */
 const SMALL_RUN_TIMEOUT = 20;
-
-/** The budget for finding the necessary faults, in runs. */
-const ISOLATION_RUNS = 600;
-/** The same budget for executables, which run much more slowly. */
-const TRACED_ISOLATION_RUNS = 40;
 
 /**
  * Simulates the seeds of a stage, and returns whether the stage passed.
@@ -63,12 +66,16 @@ export async function checkBySimulation(
       ...overrides,
     });
   await using pool = openPool();
-  const result = await runSeeds(stage, program, isExecutable, pool, settings);
-  const { first, smallest = first, figures, exceeded } = result;
-  if (first !== undefined && smallest !== undefined) {
-    const isolated = await isolate(smallest, ignoringLimits(pool));
-    if (isolated.run !== first.run) say(describeSize(isolated));
-    await printFailure(isolated, openPool, settings);
+  const result = await runSeeds(
+    stage,
+    program,
+    isExecutable,
+    pool,
+    openPool,
+    settings,
+  );
+  const { first, figures, exceeded } = result;
+  if (first !== undefined) {
     if (result.passesOnFlyIo) say(`\n${wrap(describeStrictness(stage))}`);
   } else if (figures !== undefined) {
     say(`All ${counted(result.seeds.length, "run")} were valid.`);
@@ -82,8 +89,10 @@ async function runSeeds(
   program: string,
   isExecutable: boolean,
   pool: SeedRunner,
-  { signal }: CheckSettings,
+  openPool: PoolOpener,
+  settings: CheckSettings,
 ): Promise<StageResult> {
+  const { signal } = settings;
   using progress = new StageProgress();
   const shrinkingRunner = ignoringLimits(pool);
   let hasFailed = false;
@@ -94,6 +103,21 @@ async function runSeeds(
     // failure.
     runner: { all: (runs) => (hasFailed ? shrinkingRunner : pool).all(runs) },
     stopAtFirstFailure: true,
+    async reduce(found, { runs }) {
+      const occasion = `\nSeed ${found.run.seed} failed`;
+      const investigate = await secureFailure(found, occasion, {
+        pool,
+        openPool,
+        runs,
+        signal,
+      });
+      const smallest = await investigate();
+      // In `watch`, a newer version of the program has superseded this failure.
+      if (signal.reason !== SOURCE_CHANGED) {
+        await printFailure(smallest, settings);
+      }
+      return smallest;
+    },
     onProgress(state) {
       hasFailed = state.first !== undefined;
       progress.show(state);
@@ -104,45 +128,34 @@ async function runSeeds(
   return result;
 }
 
-function isolate(failure: FailingRun, seeds: Seeds): Promise<IsolatedFailure> {
-  const runs = failure.run.isExecutable
-    ? TRACED_ISOLATION_RUNS
-    : ISOLATION_RUNS;
-  return isolateFailure(failure, new ShrinkBudget(seeds, runs), seeds);
-}
-
-function describeSize({ run, operations }: IsolatedFailure): string {
+function describeSize(failure: FailingRun): string {
+  const { operations } = sizeOfFailure(failure);
   const size = new Intl.ListFormat("en").format([
-    counted(run.nodeIds.length, "node"),
+    counted(failure.run.nodeIds.length, "node"),
     // The count excludes the final operations, so 0 would be misleading.
     ...operations > 0 ? [counted(operations, "operation")] : [],
   ]);
   return `The smallest failing run has ${size}.`;
 }
 
-/** Replays a failure to diagnose and store it, and prints its cause. */
 async function printFailure(
-  failure: IsolatedFailure,
-  openPool: PoolOpener,
+  failure: Investigated,
   settings: CheckSettings,
 ): Promise<void> {
-  // A run without messages exceeded a limit, and would exceed it again.
-  const stored = failure.verdict.messages > 0
-    ? await replayIntoStore(failure, openPool)
-    : undefined;
-  const { run } = stored ?? failure;
+  if (failure.runs > 0) say(describeSize(failure));
+  const { run, result, advice } = failure.stored;
   const replay = commandFor({ ...run, logStderr: true });
-  if (stored?.result !== undefined) {
-    const { result, advice } = stored;
+  if (result !== undefined) {
     return await printFailedRun(result, replay, settings, [
-      ...failure.format(result.findings, settings.verbose),
+      ...explanationText(failure, settings.verbose),
       ...advice ? [advice] : [],
     ]);
   }
   const warning = run.isExecutable ? REPLAY_DIFFERS : NOT_DETERMINISTIC;
   const sections = [
     ...formatFindings(failure.verdict.findings, settings),
-    ...stored === undefined ? [] : [warning],
+    ...failure.verdict.messages === 0 ? [] : [warning],
+    ...row("rebuild", settings.rebuild),
     ...row("replay", replay),
   ];
   say(`\n${sections.join("\n\n")}`);

@@ -18,6 +18,7 @@ import {
   waitForChange,
 } from "../../project/source_watcher.ts";
 import { attemptFlags, type AttemptOptions, attemptStage } from "./attempt.ts";
+import { SOURCE_CHANGED } from "./failed_run.ts";
 import { currentStage, selectStage, stageIds } from "./select_stage.ts";
 
 /** The line that separates two checks. */
@@ -65,7 +66,7 @@ export async function repeatOnChange(
     const round = new AbortController();
     const signal = AbortSignal.any([stop, round.signal]);
     const changed = waitForChange(fingerprint, signal)
-      .finally(() => round.abort());
+      .finally(() => round.abort(SOURCE_CHANGED));
     const checked = check(signal).catch((error) => {
       if (!signal.aborted) throw error;
     });

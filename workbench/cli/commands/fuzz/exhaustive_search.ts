@@ -6,8 +6,10 @@
 import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { ExhaustiveSearch, type SearchSpace } from "@glomers/search/fuzz";
 import { loadWorkload } from "@glomers/cluster/user-modules";
+import { replayIntoStore } from "../../store_failure.ts";
+import { untilInterrupted } from "../../terminal/interruption.ts";
 import { type FuzzOptions } from "./options.ts";
-import { abortedFailure, storeFailure } from "./report_failure.ts";
+import { abortedFailure, storedFailure } from "./report_failure.ts";
 import { reportPass } from "./report_pass.ts";
 import { type SearchContext } from "./search_context.ts";
 import { SearchProgress } from "./search_progress.ts";
@@ -68,7 +70,9 @@ export async function searchExhaustively(
   );
   let runs = 0;
   const isStopped = () => !progress.allows(runs + 1);
-  for await (const _ of search.run(pool, isStopped)) {
+  for await (
+    const _ of untilInterrupted(search.run(pool, isStopped), context.signal)
+  ) {
     runs++;
     progress.show(
       () =>
@@ -124,8 +128,8 @@ export async function searchExhaustively(
     ...steps.map((text, i) => `${`${i + 1}`.padStart(4)}. ${text}`),
     "After these steps, timers fire and messages arrive as usual.",
   ];
-  const stored = await storeFailure(context, failure);
-  await stored.print({
+  const stored = await replayIntoStore(failure, context.openPool);
+  await storedFailure(context, failure, stored).print({
     text: lines.join("\n"),
     fields: { ...fields, schedule },
   });

@@ -20,7 +20,7 @@ import {
 import { type Bounds } from "@glomers/cluster/faults";
 import { type Shard } from "@glomers/search/shards";
 import { workloadSpecs } from "@glomers/cluster/workloads";
-import { SHRINK_RUNS, TRACED_SHRINK_RUNS } from "../../isolate_failure.ts";
+import { SHRINK_RUNS, TRACED_SHRINK_RUNS } from "@glomers/search/explain";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { runOfProgram } from "../simulate/prepare_program.ts";
@@ -70,14 +70,16 @@ const limitFlags = {
   ),
   "shrink-runs": optional(number("natural", {
     value: "N",
-    help: "largest number of runs for shrinking a failure; a long run counts " +
+    help:
+      "largest number of runs for shrinking and explaining a failure; a long run counts " +
       "as several, and 0 reports the run as it was found",
     default: SHRINK_RUNS,
     defaultText: `${SHRINK_RUNS}, or ${TRACED_SHRINK_RUNS} for an executable`,
   })),
   "shrink-time": optional(number("notNegative", {
     value: "S",
-    help: "how long to shrink a failure at most, in seconds; the result then " +
+    help:
+      "how long to shrink and explain a failure at most, in seconds; the result then " +
       "depends on the machine's speed",
     default: 40,
     defaultText: "unlimited",

@@ -11,14 +11,15 @@ import {
   Statistics,
 } from "@glomers/search/fuzz";
 import { unknownAtLimit } from "@glomers/search/pool";
-import { type SeedJob, type SeedRunner } from "@glomers/search";
+import { type SeedJob } from "@glomers/search";
+import { untilInterrupted } from "../../terminal/interruption.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { type FuzzOptions } from "./options.ts";
 import { type Discovery } from "./report_failure.ts";
 import { reportPass } from "./report_pass.ts";
 import { type SearchContext } from "./search_context.ts";
 import { SearchProgress } from "./search_progress.ts";
-import { shrinkFailure } from "./shrink_failure.ts";
+import { announceFailure, type Shrink } from "./shrink_failure.ts";
 import { countOf, formatTotals } from "./summary_text.ts";
 
 /** The failed runs that have the same main anomaly. */
@@ -26,6 +27,7 @@ interface FailureGroup {
   readonly first: FuzzResult;
   /** The time at which the first run failed, in seconds. */
   readonly seconds: number;
+  readonly shrink: Shrink;
   count: number;
 }
 
@@ -45,12 +47,19 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     run: (job: SeedJob) =>
       totals.validRuns > 0 ? unknownAtLimit(pool.run(job)) : pool.run(job),
   };
-  for await (
-    const result of fuzz(spaceOfShard(options), runner, progress.allows)
-  ) {
+  const results = fuzz(spaceOfShard(options), runner, progress.allows);
+  for await (const result of untilInterrupted(results, context.signal)) {
     statistics.add(result);
     if (isFailure(result.verdict)) {
-      addFailure(groups, result, progress);
+      const [kind] = result.verdict.kinds;
+      const group = groups.get(kind);
+      if (group !== undefined) group.count++;
+      else {
+        const { seconds } = progress;
+        progress.erase();
+        const shrink = await announceFailure(context, result, seconds, pool);
+        groups.set(kind, { first: result, seconds, shrink, count: 1 });
+      }
       if (!options.keepGoing) break;
     }
     progress.show(
@@ -69,7 +78,6 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
       context,
       [...groups.values()],
       summary,
-      pool,
       progress,
     );
     return 1;
@@ -81,27 +89,6 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
       seconds.toFixed(1)
     } s).`,
     statistics.gap,
-  );
-}
-
-/** Counts a failure, and announces it if it is the first of its kind. */
-function addFailure(
-  groups: Map<string, FailureGroup>,
-  result: FuzzResult,
-  progress: SearchProgress,
-): void {
-  const { number, verdict: { kinds } } = result;
-  const { seconds } = progress;
-  const group = groups.getOrInsert(kinds[0], {
-    first: result,
-    seconds,
-    count: 0,
-  });
-  if (++group.count > 1) return;
-  progress.say(
-    `Run ${number.toLocaleString("en")} failed after ${seconds.toFixed(1)} s: ${
-      kinds.join(", ")
-    }`,
   );
 }
 
@@ -134,13 +121,12 @@ async function reportFailures(
   context: SearchContext,
   groups: readonly FailureGroup[],
   summary: Discovery,
-  pool: SeedRunner,
   progress: SearchProgress,
 ): Promise<void> {
   const { keepGoing, json, space } = context.options;
   const reports = [];
   if (keepGoing) progress.say(summary.text);
-  for (const { first, seconds, count } of groups) {
+  for (const { first, seconds, shrink, count } of groups) {
     const [kind] = first.verdict.kinds;
     if (keepGoing) {
       progress.say(
@@ -149,12 +135,7 @@ async function reportFailures(
         }, the first being run ${first.number}`,
       );
     }
-    const { stored, text, fields } = await shrinkFailure(
-      context,
-      first,
-      pool,
-      progress,
-    );
+    const { stored, text, fields } = await shrink();
     const discovery = {
       text,
       fields: {

@@ -1,5 +1,5 @@
 /**
- * Replays, stores and prints the failure that a search has found.
+ * Prints the failure that a search has found.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { NOT_DETERMINISTIC, REPLAY_DIFFERS } from "@glomers/search/pool";
 import { type FailingRun, type Verdict } from "@glomers/search";
 import { printRun } from "../../print_run.ts";
 import { printResult } from "../../terminal/output.ts";
-import { replayIntoStore } from "../../store_failure.ts";
+import { type StoredReplay } from "../../store_failure.ts";
 import { fuzzSyntax } from "./options.ts";
 import { type SearchContext } from "./search_context.ts";
 
@@ -31,20 +31,16 @@ export interface StoredFailure {
 }
 
 /**
- * Replays a failure in a fresh worker, and stores the run with its fault
- * script.
+ * Prepares a stored failure for printing.
  *
- * @param explain returns the paragraphs to print after the findings
+ * @param explanation the paragraphs to print after the findings
  */
-export async function storeFailure(
+export function storedFailure(
   context: SearchContext,
   failure: FailingRun,
-  explain: (findings: Verdict["findings"]) => string[] = () => [],
-): Promise<StoredFailure> {
-  const { run, result, advice } = await replayIntoStore(
-    failure,
-    context.openPool,
-  );
+  { run, result, advice }: StoredReplay,
+  explanation: readonly string[] = [],
+): StoredFailure {
   const reproduced = result !== undefined;
   const replay = commandFor(run);
   const print = async ({ text, fields }: Discovery): Promise<void> => {
@@ -52,6 +48,7 @@ export async function storeFailure(
     const more = {
       ...fields,
       hint: undefined,
+      interrupted: context.signal.aborted || undefined,
       replay,
       faultScript: run.faultScript,
     };
@@ -65,13 +62,13 @@ export async function storeFailure(
     const hint = [text, advice].filter(Boolean).join("\n\n");
     const reports = printRun(result, context.options, {
       hint,
-      explanation: explain(result.findings),
+      explanation,
       replay,
       next: replay,
       reproduced,
       more,
     });
-    if (!context.signal.aborted) await reports.writeAll();
+    await reports.writeAll();
   };
   return { replay, print };
 }

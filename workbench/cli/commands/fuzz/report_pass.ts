@@ -22,13 +22,13 @@ interface Gap {
  * @param headline the last line, unless the search has a gap
  */
 export function reportPass(
-  { options }: SearchContext,
+  { options, signal }: SearchContext,
   { text, fields }: Discovery,
   headline: string,
   gap: Gap | undefined,
 ): number {
   const { seed } = options.space.base;
-  const valid = gap === undefined ? true : "unknown";
+  const valid = gap === undefined && !signal.aborted ? true : "unknown";
   const example = gap?.example;
   const paragraphs = gap === undefined ? [headline] : [
     ...example?.findings.length
@@ -42,9 +42,11 @@ export function reportPass(
       valid,
       findings: example?.explanation ?? [],
       seed,
+      interrupted: signal.aborted || undefined,
       ...fields,
     },
-    text: [text, ...paragraphs].filter(Boolean).join("\n\n"),
+    text: [text, signal.aborted && "The search was interrupted.", ...paragraphs]
+      .filter(Boolean).join("\n\n"),
     findings: example?.findings,
   });
   return exitCode({ valid });

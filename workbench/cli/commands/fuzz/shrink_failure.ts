@@ -1,119 +1,104 @@
 /**
- * Shrinks and stores a failure of the random search.
+ * Stores and shrinks a failure of the random search.
  *
  * @module
  */
+import { type FailingRun, type SeedRunner } from "@glomers/search";
+import { replayable, sizeOfFailure } from "@glomers/search/explain";
+import { type FuzzResult } from "@glomers/search/fuzz";
+import { say } from "@glomers/terminal";
 import {
-  type FuzzResult,
-  hasFixedSettings,
-  minimize,
-  operationsIn,
-} from "@glomers/search/fuzz";
-import { ignoringLimits } from "@glomers/search/pool";
-import { type SeedRunner } from "@glomers/search";
-import {
-  runOne,
-  showsSameFailure,
-  ShrinkBudget,
-} from "@glomers/search/explain";
-import { defaultShrinkRuns, isolateFailure } from "../../isolate_failure.ts";
+  explanationText,
+  formatSize,
+  type Investigated,
+  secureFailure,
+} from "../../investigate.ts";
 import {
   abortedFailure,
   type Discovery,
   type StoredFailure,
-  storeFailure,
+  storedFailure,
 } from "./report_failure.ts";
 import { type SearchContext } from "./search_context.ts";
-import { type SearchProgress } from "./search_progress.ts";
 import { countOf } from "./summary_text.ts";
 
-/** Returns the stored failure with an account of its shrinking. */
-export async function shrinkFailure(
+/** Shrinks a failure, and returns it with an account of its shrinking. */
+export type Shrink = () => Promise<
+  Discovery & { readonly stored: StoredFailure }
+>;
+
+/**
+ * Stores and announces a failure.
+ *
+ * @param seconds the time at which the search found it
+ */
+export async function announceFailure(
   context: SearchContext,
-  { job, verdict }: FuzzResult,
+  { number, job: { run, faultPlan }, verdict }: FuzzResult,
+  seconds: number,
   pool: SeedRunner,
-  progress: SearchProgress,
-): Promise<Discovery & { readonly stored: StoredFailure }> {
+): Promise<Shrink> {
+  const occasion = `Run ${number.toLocaleString("en")} failed after ${
+    seconds.toFixed(1)
+  } s`;
   if (verdict.adversary === undefined) {
-    return {
-      stored: abortedFailure(context, verdict),
-      text: "\nThe run was aborted, so it cannot be shrunk.",
-      fields: {},
-    };
+    say(`${occasion}: ${verdict.kinds.join(", ")}`);
+    const stored = abortedFailure(context, verdict);
+    const text = "\nThe run was aborted, so it cannot be shrunk.";
+    return () => Promise.resolve({ stored, text, fields: {} });
   }
-  const { space, shrinkTime, shrinkRuns, verbose } = context.options;
-  const start = progress.seconds;
-  const elapsed = () => {
-    progress.show(() => "shrinking the run");
-    return shrinkTime === 0 ? 1 : (progress.seconds - start) / shrinkTime;
+  const {
+    openPool,
+    signal,
+    options: { space, shrinkTime, shrinkRuns, verbose },
+  } = context;
+  const found = { run, verdict, fuzzed: { space, faultPlan } };
+  const means = {
+    pool,
+    openPool,
+    signal,
+    runs: shrinkRuns,
+    seconds: shrinkTime,
   };
-  const seeds = ignoringLimits(pool);
-  const runs = shrinkRuns ?? defaultShrinkRuns(job.run);
-  const budget = new ShrinkBudget(seeds, runs, () => elapsed() < 1);
-  const firstStage = new ShrinkBudget(
-    budget,
-    runs / 2,
-    () => elapsed() < 1 / 2,
-  );
-  const planned = await minimize(space, job, verdict, firstStage, runs / 2);
-  // The explanation takes further replays, which a budget of 0 also rules out.
-  const replayed = runs === 0
-    ? undefined
-    : await runOne(seeds, { run: planned.run });
-  // If the program is not deterministic, the stored replay will say so.
-  const smallest = replayed && showsSameFailure(verdict, replayed)
-    ? await isolateFailure(
-      { run: planned.run, verdict: replayed },
-      budget,
-      seeds,
-      (run) => hasFixedSettings(space, run),
-    )
-    : undefined;
-  const limit = elapsed() >= 1 ? "--shrink-time" : "--shrink-runs";
-  progress.erase();
-  if (smallest === undefined) {
+  const investigate = await secureFailure(found, occasion, means);
+  return async () => {
+    const smallest = await investigate();
+    const explanation = explanationText(smallest, verbose);
     return {
-      stored: await storeFailure(context, planned),
-      text: "",
-      fields: {},
+      stored: storedFailure(context, smallest, smallest.stored, explanation),
+      ...describeShrinking(replayable(found), smallest),
     };
-  }
-  const stoppedEarly = budget.isExhausted;
-  const steps = smallest.run.faultScript?.steps ?? [];
-  const before = {
-    operations: operationsIn(verdict),
-    steps: verdict.adversary.steps.length,
   };
-  const after = { operations: smallest.operations, steps: steps.length };
-  const size = ({ operations, steps }: typeof before) =>
-    `${countOf(operations, "operation")} and ${countOf(steps, "fault step")}`;
-  const change = size(before) === size(after)
-    ? `The run has ${size(after)}`
-    : `Shrunk from ${size(before)} to ${size(after)}`;
+}
+
+function describeShrinking(
+  original: FailingRun,
+  smallest: Investigated,
+): Discovery {
+  const { runs, stoppedBy, explanation, run } = smallest;
+  if (runs === 0 && stoppedBy === undefined) return { text: "", fields: {} };
+  const [from, to] = [original, smallest].map(formatSize);
+  const change = from === to
+    ? `The run has ${to}`
+    : `Shrunk from ${from} to ${to}`;
   const lines = [
     `\n${change} on ${
-      countOf(smallest.run.nodeIds.length, "node")
+      countOf(run.nodeIds.length, "node")
     }, not counting the final reads.`,
-    ...stoppedEarly
-      ? [
-        `Shrinking stopped early, after ${
-          countOf(budget.runs, "run")
-        }; raise ${limit} for a smaller run.`,
-      ]
-      : [],
   ];
+  if (stoppedBy === "signal") {
+    lines.push("Shrinking was interrupted, so a smaller run may fail too.");
+  } else if (stoppedBy !== undefined) {
+    lines.push(
+      `Shrinking stopped early, after ${countOf(runs, "run")}; ` +
+        `raise --shrink-${stoppedBy} for a smaller run.`,
+    );
+  }
+  const [before, after] = [original, smallest].map(sizeOfFailure)
+    .map(({ operations, steps }) => ({ operations, steps }));
+  const shrinking = { runs, stoppedEarly: stoppedBy !== undefined };
   return {
-    stored: await storeFailure(
-      context,
-      smallest,
-      (findings) => smallest.format(findings, verbose),
-    ),
     text: lines.join("\n"),
-    fields: {
-      before,
-      after,
-      shrinking: { runs: budget.runs, stoppedEarly },
-      path: smallest.explanation,
-    },
+    fields: { before, after, shrinking, path: explanation },
   };
 }

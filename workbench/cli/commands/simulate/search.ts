@@ -15,6 +15,7 @@ import { describeSeed, isRepeatable } from "@glomers/search/pool";
 import { type SeedJob, type SeedRunner, type Verdict } from "@glomers/search";
 import { originOf, type Shard, sizeOf, Tally } from "@glomers/search/shards";
 import { type WorkloadAdvice } from "../../missing_workload.ts";
+import { untilInterrupted } from "../../terminal/interruption.ts";
 import { printResult } from "../../terminal/output.ts";
 import { Progress } from "@glomers/terminal/streams";
 import { formatNotes } from "../../terminal/run_text.ts";
@@ -33,6 +34,7 @@ export async function search(
   seeds: number,
   pool: SeedRunner,
   advise: (verdict: Verdict) => WorkloadAdvice | undefined,
+  signal: AbortSignal,
 ): Promise<number> {
   const {
     keepGoing,
@@ -69,7 +71,8 @@ export async function search(
   const examples: { seed: string; findings: readonly Finding[] }[] = [];
   let advice: WorkloadAdvice | undefined;
   let hasPrintedNotes = false;
-  for await (const [job, verdict] of pool.all(jobs(run, seeds, shard))) {
+  const verdicts = untilInterrupted(pool.all(jobs(run, seeds, shard)), signal);
+  for await (const [job, verdict] of verdicts) {
     if (job.number === shard.index) {
       advice = advise(verdict);
       if (advice) {
@@ -107,19 +110,22 @@ export async function search(
     if (tally.hasFailed && !keepGoing) break;
   }
   progress.stop();
-  if (results !== undefined) tally.write(results, origin);
+  // `merge` must not mistake a part of a shard for the whole.
+  if (signal.aborted) say("The search was interrupted.");
+  else if (results !== undefined) tally.write(results, origin);
   // With --quiet, the example failures were not printed during the search, so
   // include them in the result.
   const withheld = options.quiet ? tally.examples : [];
   printResult(options, {
     title: "simulate",
     summary: {
-      valid: tally.valid,
+      valid: signal.aborted && !tally.hasFailed ? "unknown" : tally.valid,
       findings: tally.examples,
       stories: examples.flatMap(({ seed, findings }) =>
         findings.map((finding) => ({ ...findingToJson(finding), seed }))
       ),
       ...advice,
+      interrupted: signal.aborted || undefined,
       ...tally.toJSON(),
     },
     text: [...withheld, tally.summary()].join("\n").trim(),

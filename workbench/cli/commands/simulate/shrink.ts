@@ -8,7 +8,6 @@ import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import {
   describeSeed,
-  ignoringLimits,
   isRepeatable,
   REPLAY_DIFFERS,
   unknownAtLimit,
@@ -17,12 +16,15 @@ import { exitCode } from "../../exit_code.ts";
 import {
   type FailingRun,
   type SeedRunner,
-  Shrinker,
   UNKNOWN_IS_NOT_SHRUNK,
 } from "@glomers/search";
-import { ShrinkBudget } from "@glomers/search/explain";
-import { defaultShrinkRuns, isolateFailure } from "../../isolate_failure.ts";
-import { type PoolOpener, replayIntoStore } from "../../store_failure.ts";
+import { sizeOfFailure } from "@glomers/search/explain";
+import {
+  explanationText,
+  type Investigated,
+  secureFailure,
+} from "../../investigate.ts";
+import { type PoolOpener } from "../../store_failure.ts";
 import { say } from "@glomers/terminal";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";
 import { adviseSaving } from "../../terminal/script_advice.ts";
@@ -32,6 +34,7 @@ export async function shrink(
   run: SimulatedRun & OutputOptions,
   pool: SeedRunner,
   openPool: PoolOpener,
+  signal: AbortSignal,
 ): Promise<number> {
   const title = "simulate --shrink";
   const verdict = await pool.run({ run });
@@ -43,36 +46,37 @@ export async function shrink(
     });
     return 0;
   }
-  say(`Shrinking seed ${run.seed} (${verdict.kinds.join(", ")})`);
-  if (run.verbose) say((await describeSeed({ run }, verdict, pool, run)).text);
+  const means = { pool, openPool, signal };
+  const investigate = await secureFailure(
+    { run, verdict },
+    `Seed ${run.seed} failed`,
+    means,
+  );
+  // The result is printed even after an interruption, which closes `pool`.
+  await using spare = openPool({ size: 1, signal: undefined });
+  if (run.verbose) say((await describeSeed({ run }, verdict, spare, run)).text);
   const isOriginalRepeatable = !run.isExecutable ||
-    await isRepeatable(run, verdict, pool);
-  const seeds = ignoringLimits(pool);
-  const shrinker = new Shrinker(seeds, { run, verdict });
-  await shrinker.shrink();
-  const budget = new ShrinkBudget(seeds, defaultShrinkRuns(run));
-  const isolated = await isolateFailure(shrinker.smallest, budget, seeds);
-  const { smallest, advice } = await saveScript(isolated, run, openPool);
+    await isRepeatable(run, verdict, spare);
+  const isolated = await investigate();
+  const { smallest, advice } = nameScript(isolated, run);
   const { findings, replay, text, isReproduced } = await describeSeed(
     smallest,
     smallest.verdict,
-    pool,
+    spare,
     run,
-    (findings) => isolated.format(findings, run.verbose),
+    () => explanationText(isolated, run.verbose),
   );
   const { trace } = run.verbose || isolated.explanation === undefined
-    ? await unknownAtLimit(pool.run({ run: smallest.run, want: "trace" }))
+    ? await unknownAtLimit(spare.run({ run: smallest.run, want: "trace" }))
     : { trace: undefined };
   const script = smallest.run.faultScript;
   const newScript = script?.file === run.faultScript?.file ? undefined : script;
   const before = { operations: verdict.mainOperations, faults: verdict.faults };
-  const after = {
-    operations: isolated.operations,
-    faults: shrinker.kept.faults,
-  };
+  const { operations, faults } = sizeOfFailure(isolated);
+  const after = { operations, faults };
   const outcome = verdict.valid === "unknown"
     ? UNKNOWN_IS_NOT_SHRUNK
-    : `Shrunk in ${counted(shrinker.runs + budget.runs, "run")}, from ${
+    : `Shrunk in ${counted(isolated.runs, "run")}, from ${
       counted(before.operations, "operation")
     } to ${after.operations}.`;
   printResult(run, {
@@ -112,15 +116,13 @@ export async function shrink(
  * Gives the shrunk run's fault script a file. A script that derives from the
  * user's own is named after it and printed, and any other script is stored.
  */
-async function saveScript(
-  { run, verdict }: FailingRun,
+function nameScript(
+  { run, verdict, stored }: Investigated,
   { faultScript: original }: SimulatedRun,
-  openPool: PoolOpener,
-): Promise<{ smallest: FailingRun; advice?: string }> {
+): { smallest: FailingRun; advice?: string } {
   const script = run.faultScript;
   if (script === undefined) return { smallest: { run, verdict } };
   if (original === undefined) {
-    const stored = await replayIntoStore({ run, verdict }, openPool);
     return { smallest: { run: stored.run, verdict }, advice: stored.advice };
   }
   if (formatFaultScript(script.steps) === formatFaultScript(original.steps)) {

@@ -162,10 +162,11 @@ async function runSeeds(
         { ...options, journalHash: undefined },
         pool,
         (overrides) => openPool({ ...settings, ...overrides }),
+        signal,
       );
     }
     if (options.seeds !== undefined) {
-      return await search(options, options.seeds, pool, advise);
+      return await search(options, options.seeds, pool, advise, signal);
     }
     const { journalHash } = options;
     const { result, ...verdict } = await pool.run({

@@ -3,17 +3,15 @@ import assert from "node:assert/strict";
 import { type Stage } from "@glomers/maelstrom/exercises";
 import { type Program } from "@glomers/maelstrom";
 import {
-  SHRINK_BUDGET,
-  TRACED_SHRINK_BUDGET,
-} from "../../exercises/bounded_shrink.ts";
-import {
   type CheckOptions,
   checkStage,
   seedCount,
+  STAGE_SHRINK_RUNS,
+  TRACED_STAGE_SHRINK_RUNS,
 } from "../../exercises/check_stage.ts";
 import { type StageResult } from "../../exercises/stage_result.ts";
 import { inOrder, type Seeds } from "../../seeds.ts";
-import { abortedVerdict, type Verdict } from "../../verdict.ts";
+import { abortedVerdict, type SeedJob, type Verdict } from "../../verdict.ts";
 import { floodGrid } from "./answers/broadcast.ts";
 import { programAt, runnerOf, stageNamed } from "./runner.ts";
 
@@ -104,18 +102,27 @@ Deno.test("checkStage: seeds and shrinking have budgets", async () => {
   const success: Verdict = { ...failure, valid: true, kinds: [] };
   async function countRuns(isExecutable: boolean): Promise<number> {
     let runs = 0;
-    // Only the first run fails, so the shrinker tries every candidate.
-    const run = () => Promise.resolve(++runs === 1 ? failure : success);
+    // Only the original run fails, so shrinking tries every candidate.
+    let original: string | undefined;
+    const run = (job: SeedJob) => {
+      runs++;
+      const text = JSON.stringify(job.run);
+      return Promise.resolve(text === (original ??= text) ? failure : success);
+    };
     const runner: Seeds = { all: (jobs) => inOrder(jobs, run, 1) };
     await checkStage(stage, { program: "node", isExecutable, runner });
     return runs;
   }
-  // The last run applies the checks of fly.io's test.
-  assert.equal(await countRuns(false), stage.seeds + SHRINK_BUDGET.runs + 1);
-  assert.equal(
-    await countRuns(true),
-    seedCount(stage, true) + TRACED_SHRINK_BUDGET.runs + 1,
-  );
+  for (
+    const [isExecutable, budget] of [[false, STAGE_SHRINK_RUNS], [
+      true,
+      TRACED_STAGE_SHRINK_RUNS,
+    ]] as const
+  ) {
+    const spent = await countRuns(isExecutable) -
+      seedCount(stage, isExecutable);
+    assert.ok(budget / 2 < spent && spent <= budget, `${spent} of ${budget}`);
+  }
 });
 
 Deno.test("checkStage: an aborted check rejects", async () => {

@@ -174,7 +174,7 @@ async function shrunkRace(runs: number) {
 
 Deno.test("fuzzer: a failure shrinks to necessary steps and keeps the fixed settings", async () => {
   const { run, runner, budget, explanation } = await shrunkRace(3000);
-  assert.ok(!budget.isExhausted);
+  assert.ok(!(budget.stoppedBy !== undefined));
   assert.deepEqual([run.nodeIds.length, run.diskLatency], [2, 0.3]);
   assert.deepEqual((await runner.run({ run })).kinds, ["duplicated"]);
   const steps = run.faultScript?.steps ?? [];
@@ -195,7 +195,7 @@ Deno.test("fuzzer: a failure shrinks to necessary steps and keeps the fixed sett
 
 Deno.test("fuzzer: shrinking stops at its budget of runs, and says so", async () => {
   const { run, runner, budget } = await shrunkRace(6);
-  assert.ok(budget.isExhausted && budget.runs <= 6);
+  assert.ok((budget.stoppedBy !== undefined) && budget.runs <= 6);
   assert.deepEqual((await runner.run({ run })).kinds, ["duplicated"]);
 });
 

@@ -1,0 +1,34 @@
+/**
+ * The explanation of a failure, as the data that is stored with its run.
+ *
+ * @module
+ */
+
+/** A line of a timeline. */
+export interface TimelineEntry {
+  /** The virtual time, in ms. */
+  readonly at: number;
+  readonly text: string;
+  /** The ID of the message in the journal, if the entry is about one. */
+  readonly message?: number;
+  /** The number of the fault that the entry begins, from 1. */
+  readonly fault?: number;
+  /** The changes of variables and the log lines that followed. */
+  readonly details?: readonly string[];
+}
+
+/** An account of one failing run. */
+export interface Explanation {
+  /** The faults of the run, described by their effects. */
+  readonly faults: readonly TimelineEntry[];
+  /** Whether shrinking showed that the failure needs each of the faults. */
+  readonly isMinimal: boolean;
+  /** The sources of randomness that could not be turned into steps. */
+  readonly randomChoices: readonly string[];
+  /** The faults and the selected messages, in chronological order. */
+  readonly timeline: readonly TimelineEntry[];
+  /** The number of messages that the timeline omits. */
+  readonly omittedMessages: number;
+  /** The comparison with a run that lacks the last fault, if that run passes. */
+  readonly twin?: string;
+}
