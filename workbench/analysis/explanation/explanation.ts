@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { type SourceLocation } from "@glomers/checkers/findings";
 
 /** A line of a timeline. */
 export interface TimelineEntry {
@@ -15,6 +16,26 @@ export interface TimelineEntry {
   readonly fault?: number;
   /** The changes of variables and the log lines that followed. */
   readonly details?: readonly string[];
+  /** The node, service or client at which it happened. */
+  readonly node?: string;
+  /** The sender of the message. */
+  readonly from?: string;
+  /** The recipients of the message and of its copies on the same line. */
+  readonly to?: readonly string[];
+  /** The virtual time at which the message was sent, in ms. */
+  readonly sentAt?: number;
+  /** The type of the message. */
+  readonly type?: string;
+  /** Whether the message was lost instead of arriving. */
+  readonly isLost?: boolean;
+  /** The nodes that the fault affected. */
+  readonly nodes?: readonly string[];
+  /** The virtual time at which a kill, pause or partition ended, in ms. */
+  readonly until?: number;
+  /** The first source line that the details name. */
+  readonly location?: SourceLocation;
+  /** Whether the entry is shown only on request, as with `--verbose`. */
+  readonly isMinor?: boolean;
 }
 
 /** An account of one failing run. */

@@ -3,13 +3,13 @@
  *
  * @module
  */
+import { formatTime } from "@glomers/analysis/explanation";
 import { counted } from "@glomers/checkers/findings";
 import { isClient, NEMESIS } from "@glomers/checkers/history";
 import { describeStep, type FaultStep } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type RecordedMessage } from "../run_events.ts";
 import {
-  formatTime,
   type MessageIndex,
   type Moment,
   nameOf,

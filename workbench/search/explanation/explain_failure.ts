@@ -7,6 +7,7 @@
 import { basename } from "pathe";
 import {
   type Explanation,
+  formatTime,
   type TimelineEntry,
 } from "@glomers/analysis/explanation";
 import { counted } from "@glomers/checkers/findings";
@@ -21,12 +22,7 @@ import { runOne, withSteps } from "../shrink/isolator.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 import { decisiveMoments } from "./decisive_messages.ts";
 import { type Deviation, deviationsOf } from "./deviations.ts";
-import {
-  formatTime,
-  MessageIndex,
-  type Moment,
-  partyOf,
-} from "./message_index.ts";
+import { MessageIndex, type Moment, partyOf } from "./message_index.ts";
 import { FEW_FAULTS, selectMoments } from "./select_moments.ts";
 import { changesOf, firstDifference } from "./state_changes.ts";
 
@@ -70,10 +66,12 @@ export async function explainFailure(
   }
   const index = new MessageIndex(events);
   const deviations = deviationsOf(steps, run, index);
-  const faults = deviations.map(({ at, text }, i) => ({
+  const faults = deviations.map(({ at, text, recovery, effects }, i) => ({
     at,
     text,
     fault: i + 1,
+    nodes: [...new Set(recovery?.nodes ?? effects.map(({ node }) => node))],
+    ...recovery && { until: recovery.at },
   }));
   // A sync takes up to one and a half times the mean.
   const waitingTime = (run.disk ? 1.5 * run.diskLatency : 0) + 1;
@@ -128,8 +126,10 @@ function entryOf(
     ),
     ...omitted > 0 ? [`log: (${counted(omitted, "more line")})`] : [],
   ];
+  const location = steps.find((step) => changesOf(step).length > 0)?.location;
+  const common = { at, node, details, ...location && { location } };
   if (message === undefined) {
-    return { at, text: `on ${node}`, details };
+    return { ...common, text: `on ${node}` };
   }
   const sentAt = index.sentAt(message);
   const isLate = at - sentAt > 1.01 * latency + 0.01;
@@ -147,7 +147,16 @@ function entryOf(
     marks.length > 0 ? `(${marks.join(", ")})` : "",
     index.fieldsOf(message, MAX_LENGTH),
   ].filter(Boolean).join(" ");
-  return { at, text, message: message.id, details };
+  return {
+    ...common,
+    text,
+    message: message.id,
+    from: message.src,
+    to: copies.map(({ node }) => node),
+    sentAt,
+    type: message.type,
+    isLost: loss !== undefined,
+  };
 }
 
 /** Describes a step as in `raft.ts:112: commit 2 → 3`. */

@@ -3,12 +3,16 @@
  *
  * @module
  */
-import { counted, type Finding } from "@glomers/checkers/findings";
+import { type Finding } from "@glomers/checkers/findings";
 import {
   type Explanation,
+  faultsHeading,
+  formatTime,
+  pathHeading,
+  randomChoicesNote,
+  shownEntries,
   type TimelineEntry,
 } from "@glomers/analysis/explanation";
-import { formatTime } from "./message_index.ts";
 import { FEW_FAULTS } from "./select_moments.ts";
 
 /** The circumstances that decide what the text may claim and omit. */
@@ -19,10 +23,10 @@ export interface ExplanationContext {
 
 /** Returns the paragraphs that follow the findings. */
 export function formatExplanation(
-  { faults, isMinimal, randomChoices, timeline, omittedMessages, twin }:
-    Explanation,
+  explanation: Explanation,
   { finding, verbose }: ExplanationContext,
 ): string[] {
+  const { faults, randomChoices, twin } = explanation;
   // A lost message that the finding has already traced needs no second account.
   const isTraced = faults.length === 1 && randomChoices.length === 0 &&
     finding?.cause !== undefined &&
@@ -30,20 +34,11 @@ export function formatExplanation(
       facts?.some(({ kind }) => kind === "dropped")
     );
   if (isTraced && !verbose) return [];
-  const random = new Intl.ListFormat("en").format(randomChoices);
-  const count = counted(faults.length, "fault");
-  const heading = faults.length === 0
-    ? random === ""
-      ? "The bug needs no fault."
-      : `The run has ${random}, but no other fault.`
-    : !isMinimal
-    ? `The run has ${count}:`
-    : faults.length === 1
-    ? "The failure needs 1 fault:"
-    : `The failure needs all of these ${count}:`;
+  const timeline = shownEntries(explanation, verbose);
+  const note = randomChoicesNote(explanation);
   const listed = verbose || faults.length <= FEW_FAULTS ? faults : [];
   const lines = [
-    heading,
+    faultsHeading(explanation),
     ...listed.map(({ at, fault, text }) =>
       `  ${fault}. At ${formatTime(at)}: ${text}`
     ),
@@ -52,18 +47,13 @@ export function formatExplanation(
         "  (--verbose lists them all; the path has those that affect its messages)",
       ]
       : [],
-    ...faults.length > 0 && random !== ""
-      ? [`The run also has ${random}.`]
-      : [],
+    ...note ? [note] : [],
   ];
-  const omitted = omittedMessages > 0
-    ? ` (${counted(omittedMessages, "other message")} omitted)`
-    : "";
   return [
     lines.join("\n"),
     ...timeline.length > 0
       ? [
-        [`The path to the failure${omitted}:`, ...formatTimeline(timeline)]
+        [pathHeading(explanation, verbose), ...formatTimeline(timeline)]
           .join("\n"),
       ]
       : [],

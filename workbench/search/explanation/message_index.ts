@@ -199,7 +199,3 @@ export const nameOf = ({ type, id }: RecordedMessage): string =>
 
 /** Names the sender or the recipient of a message. */
 export const partyOf = (id: string): string => isClient(id) ? "client" : id;
-
-/** Formats a virtual time that is given in ms. */
-export const formatTime = (time: number): string =>
-  `${(time / 1000).toFixed(3)} s`;

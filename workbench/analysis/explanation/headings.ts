@@ -1,0 +1,61 @@
+/**
+ * The wording of an explanation that the terminal, the report and the lab share.
+ *
+ * @module
+ */
+import { counted } from "@glomers/checkers/findings";
+import { type Explanation, type TimelineEntry } from "./explanation.ts";
+
+const list = (items: readonly string[]): string =>
+  new Intl.ListFormat("en").format(items);
+
+/** Returns the sentence that introduces the faults, or says that there is none. */
+export function faultsHeading(
+  { faults, isMinimal, randomChoices }: Explanation,
+): string {
+  if (faults.length === 0) {
+    return randomChoices.length === 0
+      ? "The bug needs no fault."
+      : `The run has ${list(randomChoices)}, but no other fault.`;
+  }
+  const count = counted(faults.length, "fault");
+  if (!isMinimal) return `The run has ${count}:`;
+  return faults.length === 1
+    ? "The failure needs 1 fault:"
+    : `The failure needs all of these ${count}:`;
+}
+
+/** Returns the sentence that follows the faults if the run has random ones too. */
+export function randomChoicesNote(
+  { faults, randomChoices }: Explanation,
+): string | undefined {
+  return faults.length > 0 && randomChoices.length > 0
+    ? `The run also has ${list(randomChoices)}.`
+    : undefined;
+}
+
+/** Returns the entries of the timeline that a view shows. */
+export function shownEntries(
+  { timeline }: Explanation,
+  verbose = false,
+): TimelineEntry[] {
+  return timeline.filter(({ isMinor }) => verbose || !isMinor);
+}
+
+/** Returns the sentence that introduces {@linkcode shownEntries}. */
+export function pathHeading(
+  { timeline, omittedMessages }: Explanation,
+  verbose = false,
+): string {
+  const hidden = timeline.filter(({ isMinor }) => isMinor && !verbose)
+    .flatMap(({ to = [] }) => to);
+  const count = omittedMessages + hidden.length;
+  const omitted = count > 0
+    ? ` (${counted(count, "other message")} omitted)`
+    : "";
+  return `The path to the failure${omitted}:`;
+}
+
+/** Formats a virtual time that is given in ms. */
+export const formatTime = (time: number): string =>
+  `${(time / 1000).toFixed(3)} s`;
