@@ -47,9 +47,9 @@ const TABLE: readonly (readonly [string, number, RegExp])[] = [
   ["glomers 9z", 2, /[^]*unknown challenge[^]*/],
   ["glomers test --shrink", 2, /[^]*glomers test --help[^]*/],
   ["glomers 1 --maelstrom ../bin", 2, /starts glomers[^]*/],
-  // A link to itself cannot be searched, even by root.
+  // A file stands in for an unreadable folder, because root can read any folder.
   [
-    `PATH=$PWD/loop:$PATH glomers simulate ${ECHO} --program echo.ts --seed a`,
+    `PATH=$PWD/echo.ts:$PATH glomers simulate ${ECHO} --program echo.ts --seed a`,
     0,
     /^Valid.*/m,
   ],
@@ -74,7 +74,6 @@ const PREPARE = `mkdir bin work && cd work
   echo 'export default () => {};' >mute.ts
   echo 'setTimeout(() => { throw new Error("stray"); });' >throws.mjs
   echo 'await new Promise(() => {});' >>throws.mjs
-  ln -s loop loop
   ln -s glomers ../bin/maelstrom`;
 
 function shell(folder: string, script: string) {
