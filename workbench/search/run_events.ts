@@ -4,8 +4,13 @@
  *
  * @module
  */
-import { type History } from "@glomers/checkers/history";
-import { type Loss, type StateStep } from "@glomers/cluster";
+import { type History, isClient } from "@glomers/checkers/history";
+import {
+  type Activation,
+  type Loss,
+  type Packet,
+  type StateStep,
+} from "@glomers/cluster";
 import { type SimulationSettings } from "@glomers/cluster/simulation";
 
 /** A message of a run. Its ID is its position in the list of messages. */
@@ -16,6 +21,8 @@ export interface RecordedMessage {
   readonly type: string;
   /** The body as JSON. */
   readonly text: string;
+  /** The node that passed on the request of a client in that client's name. */
+  readonly forwarder?: string;
   /** For a request to seq-kv, the number of newer values that it missed. */
   staleness?: number;
 }
@@ -28,6 +35,7 @@ export type RunEvent =
     | { readonly kind: "drop"; readonly message: number; readonly why: Loss }
     | { readonly kind: "log"; readonly node: string; readonly text: string }
     | { readonly kind: "state"; readonly step: StateStep }
+    | { readonly kind: "activation"; readonly activation: Activation }
   );
 
 /** The complete record of a run. */
@@ -46,6 +54,9 @@ const MAX_TEXT = 4000;
 export class EventRecorder {
   readonly #messages: RecordedMessage[] = [];
   readonly #events: RunEvent[] = [];
+  /** The latest recipient of each request of a client. */
+  readonly #recipients = new Map<string, string>();
+  #activations = 0;
 
   /** The callbacks through which a simulation reports its events. */
   readonly settings = {
@@ -61,6 +72,7 @@ export class EventRecorder {
           dest,
           type: `${packet.body.type}`,
           text,
+          ...this.#forwarderOf(packet),
         });
       }
       this.#events.push(
@@ -77,6 +89,7 @@ export class EventRecorder {
         text: `${text}`.slice(0, MAX_TEXT),
       }),
     onStateStep: (step) => this.#add({ kind: "state", time: step.time, step }),
+    onActivation: (activation) => this.#activate(activation),
     onStaleRead: (request, age) => {
       if (!this.#isFull) this.#messages[request].staleness = age;
     },
@@ -89,7 +102,35 @@ export class EventRecorder {
   }
 
   get #isFull(): boolean {
-    return this.#events.length >= MAX_EVENTS;
+    return this.#events.length - this.#activations >= MAX_EVENTS;
+  }
+
+  /** A client sends each request once, so a second copy is from its recipient. */
+  #forwarderOf(
+    { src, dest, body }: Packet,
+  ): Pick<RecordedMessage, "forwarder"> {
+    if (!isClient(src)) return {};
+    const request = `${src} ${body.msg_id}`;
+    const forwarder = this.#recipients.get(request);
+    this.#recipients.set(request, dest);
+    return forwarder === undefined || forwarder === dest ? {} : { forwarder };
+  }
+
+  #activate(activation: Activation): void {
+    if (this.#isFull) return;
+    const last = this.#events.at(-1);
+    // A timer that had no effect needs no record.
+    if (
+      last?.kind === "activation" && last.activation.trigger !== "message" &&
+      last.time < activation.time
+    ) {
+      this.#events.pop();
+    } else this.#activations++;
+    this.#events.push({
+      kind: "activation",
+      time: activation.time,
+      activation,
+    });
   }
 
   #add(event: RunEvent): void {

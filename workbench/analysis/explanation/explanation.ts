@@ -16,6 +16,13 @@ export interface TimelineEntry {
   readonly fault?: number;
   /** The changes of variables and the log lines that followed. */
   readonly details?: readonly string[];
+  /** The details for a verbose view, if `details` leaves some out. */
+  readonly allDetails?: readonly string[];
+  /**
+   * The request's ID and the text without the parties, if the message is a prompt
+   * reply without details. Such a reply may be shown on the line of its request.
+   */
+  readonly plainReply?: { readonly request: number; readonly label: string };
   /** The node, service or client at which it happened. */
   readonly node?: string;
   /** The sender of the message. */
@@ -32,7 +39,7 @@ export interface TimelineEntry {
   readonly nodes?: readonly string[];
   /** The virtual time at which a kill, pause or partition ended, in ms. */
   readonly until?: number;
-  /** The first source line that the details name. */
+  /** The line at which the handler began or resumed, or the timer was set. */
   readonly location?: SourceLocation;
   /** Whether the entry is shown only on request, as with `--verbose`. */
   readonly isMinor?: boolean;

@@ -39,7 +39,11 @@ export function shownEntries(
   { timeline }: Explanation,
   verbose = false,
 ): TimelineEntry[] {
-  return timeline.filter(({ isMinor }) => verbose || !isMinor);
+  return verbose
+    ? timeline.map((entry) =>
+      entry.allDetails ? { ...entry, details: entry.allDetails } : entry
+    )
+    : timeline.filter(({ isMinor }) => !isMinor);
 }
 
 /** Returns the sentence that introduces {@linkcode shownEntries}. */

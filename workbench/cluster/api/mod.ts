@@ -15,8 +15,13 @@ export {
   Packet,
 } from "../network/journal.ts";
 export { formatChanges } from "../nodes/format_changes.ts";
-export { stateAt } from "../nodes/state_changes.ts";
-export { type StateStep, type VariableChange } from "../nodes/state_steps.ts";
+export { changesBetween, stateAt } from "../nodes/state_changes.ts";
+export { reportsAssertion } from "../nodes/assertions.ts";
+export {
+  type Activation,
+  type StateStep,
+  type VariableChange,
+} from "../nodes/state_steps.ts";
 export { abbreviate } from "../revealed_logs/abbreviate.ts";
 export {
   describeLogStop,

@@ -208,13 +208,17 @@ export class SimulatedNode implements NodeHost {
     const { sentCopy } = this.events;
     const isAlive = () => this.#incarnation === incarnation && !!this.#node;
     const recorder = this.#recorder;
-    const after = (ms: number, callback: () => void) => {
+    const after = (
+      ms: number,
+      callback: () => void,
+      trigger: "timer" | "disk" = "timer",
+    ) => {
       const origin = recorder?.origin();
       return scheduler.after(ms, () => {
         if (!isAlive()) return;
         this.#unlessFrozen(() => {
           if (!isAlive()) return;
-          recorder?.beginTimer(origin);
+          recorder?.beginTimer(trigger, origin);
           callback();
         });
       });
@@ -253,7 +257,10 @@ export class SimulatedNode implements NodeHost {
       reveal: (kind, state) => {
         if (isAlive()) this.options.observer?.revealed(kind, state);
       },
-      openDisk: () => this.#disk.open({ after }),
+      openDisk: () =>
+        this.#disk.open({
+          after: (ms, callback) => after(ms, callback, "disk"),
+        }),
       stop: (why) => {
         if (!isAlive()) return;
         this.#die();

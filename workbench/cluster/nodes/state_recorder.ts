@@ -10,7 +10,7 @@ import { HandlerLocations } from "./handler_locations.ts";
 import { ProgramVariables } from "./program_variables.ts";
 import { type Fields } from "./snapshots.ts";
 import { changesBetween } from "./state_changes.ts";
-import { type StateStep } from "./state_steps.ts";
+import { type Activation, type StateStep } from "./state_steps.ts";
 
 /** The limits of a run, beyond which its recording stops. */
 const MAX_VALUES_READ = 50_000_000;
@@ -33,6 +33,7 @@ export class StateRecorder {
     readonly now: () => number,
     readonly mapPaths: (trace: string) => string,
     private readonly onStep: (step: StateStep) => void,
+    readonly onActivation?: (activation: Activation) => void,
   ) {}
 
   get isFull(): boolean {
@@ -89,10 +90,19 @@ export class IncarnationRecorder {
   beginMessage(message: number, body: Body): void {
     const location = this.#locations.take(body);
     this.#begin({ event: "message", message, ...location && { location } });
+    this.#announce({ trigger: "message", message, location });
   }
 
-  beginTimer(location?: SourceLocation): void {
+  beginTimer(
+    trigger: Activation["trigger"] = "continuation",
+    location?: SourceLocation,
+  ): void {
     this.#begin({ event: "timer", ...location && { location } });
+    this.#announce({ trigger, location });
+  }
+
+  #announce(cause: Omit<Activation, "time" | "node">): void {
+    this.run.onActivation?.({ time: this.run.now(), node: this.id, ...cause });
   }
 
   #begin(cause: Cause): void {

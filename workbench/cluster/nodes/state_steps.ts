@@ -24,7 +24,17 @@ export interface StateStep {
   readonly event: "start" | "message" | "timer";
   /** The journal ID of the message that was handled. */
   readonly message?: number;
-  /** The source line of the handler or of the timer's callback. */
+  /**
+   * The source line at which the handler began or resumed, or at which the timer
+   * was set. The changes may have been made on other lines.
+   */
   readonly location?: SourceLocation;
   readonly changes: readonly VariableChange[];
+}
+
+/** The beginning of a node's work on an event, even if it changes nothing. */
+export interface Activation
+  extends Pick<StateStep, "time" | "node" | "message" | "location"> {
+  /** The event. A `continuation` runs promise jobs that have no single cause. */
+  readonly trigger: "message" | "timer" | "disk" | "continuation";
 }

@@ -20,7 +20,7 @@ import {
   type SimulatedOptions,
 } from "../nodes/simulated_node.ts";
 import { IncarnationRecorder, StateRecorder } from "../nodes/state_recorder.ts";
-import { type StateStep } from "../nodes/state_steps.ts";
+import { type Activation, type StateStep } from "../nodes/state_steps.ts";
 import { executeRun, type Outcome, type RunSize } from "./lifecycle.ts";
 import { Invariants } from "../invariants/invariants.ts";
 import {
@@ -98,6 +98,8 @@ export interface SimulationSettings {
    * so set this only for a run that will be displayed.
    */
   readonly onStateStep?: (step: StateStep) => void;
+  /** Called before such a node handles an event. It requires `onStateStep`. */
+  readonly onActivation?: (activation: Activation) => void;
   /**
    * Called with the node's ID, the text and the virtual time in ms whenever a
    * node writes to its log.
@@ -211,6 +213,7 @@ async function runCluster(
       () => scheduler.now(),
       mapPaths,
       onStateStep,
+      settings.onActivation,
     )
     : undefined;
   scheduler.betweenEvents = settings.betweenEvents ?? scheduler.betweenEvents;

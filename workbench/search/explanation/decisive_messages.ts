@@ -1,6 +1,6 @@
 /**
- * Finds the messages that a failure depends on. A message is decisive if the
- * same failure does not occur when that message is lost, which one replay shows.
+ * Finds a message that a failure depends on, by bisection. This takes replays,
+ * so it is only for a run that has no fault or variable to follow.
  *
  * @module
  */
@@ -8,47 +8,49 @@ import { isClient } from "@glomers/checkers/history";
 import { type FaultStep, justBefore } from "@glomers/cluster/faults";
 import { type Seeds } from "../seeds.ts";
 import { type FailingRun, showsSameFailure } from "../shrink/failing_run.ts";
-import { withSteps } from "../shrink/isolator.ts";
-import { type MessageIndex, type Moment } from "./message_index.ts";
+import { runOne, withSteps } from "../shrink/isolator.ts";
+import { type Moment } from "./moments.ts";
+import { type FailureFacts } from "./scores.ts";
 
-/** The number of replays to spend. */
-const MAX_REPLAYS = 300;
-/** The same number for executables, which run much more slowly. */
-const MAX_TRACED_REPLAYS = 20;
+/** The number of messages up to which the path has room for most of them. */
+const FEW_MESSAGES = 20;
 
 /**
- * Returns the arrivals of decisive messages between servers.
- *
- * @param failure a run whose steps have anchors
- * @param candidates the moments to try, in order of preference
+ * Drops the first messages to the node that failed, and returns the arrival of
+ * the last one that must be dropped to prevent the failure.
  */
 export async function decisiveMoments(
   { run, verdict }: FailingRun,
-  candidates: readonly Moment[],
-  index: MessageIndex,
+  { index, symptom, deviations }: FailureFacts,
   seeds: Seeds,
 ): Promise<Moment[]> {
-  const steps = run.faultScript?.steps ?? [];
-  const jobs = candidates.flatMap((moment) => {
-    const { message, loss } = moment;
-    if (message === undefined || loss !== undefined) return [];
-    if (isClient(message.src) || isClient(message.dest)) return [];
-    const drop: FaultStep = {
-      at: justBefore(index.sentAt(message)),
-      do: "drop",
-      message: message.id,
-    };
-    const others = steps.filter((step) =>
-      !("message" in step) || step.message !== message.id
-    );
-    const script = [...others, drop].toSorted((a, b) => a.at - b.at);
-    return [{ position: moment.index, run: withSteps(run, script, "time") }];
-  }).slice(0, run.isExecutable ? MAX_TRACED_REPLAYS : MAX_REPLAYS);
-  const decisive: Moment[] = [];
-  for await (const [{ position }, other] of seeds.all(jobs)) {
-    if (!showsSameFailure(verdict, other)) {
-      decisive.push(index.moments[position]);
-    }
+  const hasClues = deviations.length > 0 || index.nodesWithVariables.size > 0 ||
+    symptom.isStall || symptom.triggers.length > 0;
+  if (hasClues) return [];
+  const node = symptom.exchanges.findLast(({ node }) => !isClient(node))?.node;
+  const messages = index.record.messages.filter((message) =>
+    message.dest === node && run.nodeIds.includes(message.src) &&
+    index.arrivalsOf(message.id).some((moment) =>
+      moment.time <= symptom.end && index.isNotable(moment)
+    )
+  );
+  if (messages.length <= FEW_MESSAGES) return [];
+  const drops = messages.map((message): FaultStep => ({
+    at: justBefore(index.sentAt(message)),
+    do: "drop",
+    message: message.id,
+  }));
+  let [failing, passing] = [0, drops.length + 1];
+  while (passing - failing > 1) {
+    const count = Math.floor((failing + passing) / 2);
+    const other = await runOne(seeds, {
+      run: withSteps(run, drops.slice(0, count), "time"),
+    });
+    if (other === undefined) return [];
+    if (showsSameFailure(verdict, other)) failing = count;
+    else passing = count;
   }
-  return decisive;
+  return messages.slice(failing, passing).flatMap(({ id }) =>
+    index.arrivalsOf(id)
+  );
 }

@@ -5,16 +5,14 @@
  */
 import { formatTime } from "@glomers/analysis/explanation";
 import { counted } from "@glomers/checkers/findings";
-import { isClient, NEMESIS } from "@glomers/checkers/history";
+import { NEMESIS } from "@glomers/checkers/history";
+import { stringifyJson } from "@glomers/checkers/util";
 import { describeStep, type FaultStep } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
+import { type DataFlow } from "./data_flow.ts";
 import { type RecordedMessage } from "../run_events.ts";
-import {
-  type MessageIndex,
-  type Moment,
-  nameOf,
-  partyOf,
-} from "./message_index.ts";
+import { type MessageIndex, nameOf, partyOf } from "./message_index.ts";
+import { type Moment } from "./moments.ts";
 
 /** A fault, which may consist of several steps, such as a cut and its end. */
 export interface Deviation {
@@ -42,12 +40,15 @@ const formatDuration = (ms: number): string =>
 
 /** The longest fault that counts as instantaneous, in ms. */
 const INSTANT = 0.01;
+/** The similarity that two messages have merely by being of the same type. */
+const SAME_TYPE = 0.2;
 
 /** Describes the faults of a run in chronological order. */
 export function deviationsOf(
   steps: readonly FaultStep[],
   { nodeIds, disk }: SimulatedRun,
   index: MessageIndex,
+  flow: DataFlow,
 ): Deviation[] {
   const cuts = steps.flatMap((step) =>
     step.do === "cut"
@@ -59,7 +60,7 @@ export function deviationsOf(
     ...[...partitions.values()].map((group) =>
       describePartition(group, nodeIds, index)
     ),
-    ...steps.flatMap((step) => describeOther(step, disk, index) ?? []),
+    ...steps.flatMap((step) => describeOther(step, disk, index, flow) ?? []),
   ].toSorted((a, b) => a.at - b.at);
 }
 
@@ -119,6 +120,7 @@ function describeOther(
   step: FaultStep,
   hasDisks: boolean,
   index: MessageIndex,
+  flow: DataFlow,
 ): Deviation | undefined {
   const common = { at: step.at, steps: [step], effects: [] };
   switch (step.do) {
@@ -162,7 +164,7 @@ function describeOther(
       const message = index.record.messages.at(step.message);
       return message === undefined
         ? { ...common, text: `${describeStep(step)}.` }
-        : { ...common, ...describeMessageFault(step.do, message, index) };
+        : { ...common, ...describeMessageFault(step.do, message, index, flow) };
     }
   }
 }
@@ -171,6 +173,7 @@ function describeMessageFault(
   action: "drop" | "delay" | "duplicate" | "stale-read",
   message: RecordedMessage,
   index: MessageIndex,
+  flow: DataFlow,
 ): Pick<Deviation, "at" | "text" | "effects"> {
   const [src, dest] = [partyOf(message.src), partyOf(message.dest)];
   const name = nameOf(message);
@@ -203,8 +206,10 @@ function describeMessageFault(
       : `${dest} received ${name} from ${src} twice${again}.`;
     return { at: first.time, text, effects };
   }
-  const took = `took ${formatDuration(first.time - sentAt)}`;
-  const overtaker = overtakerOf(message, first, index);
+  const took = `took ${
+    formatDuration((first.arrivedAt ?? first.time) - sentAt)
+  }`;
+  const overtaker = overtakerOf(message, first, index, flow);
   if (overtaker?.message === undefined) {
     return {
       at: sentAt,
@@ -224,21 +229,29 @@ function describeMessageFault(
   };
 }
 
-/** Finds the most similar message that was sent later but arrived earlier. */
+/**
+ * Finds the message that was sent later but arrived earlier, and that has most
+ * in common with the delayed one. A message about other data is of no interest.
+ */
 function overtakerOf(
   message: RecordedMessage,
   arrival: Moment,
   index: MessageIndex,
+  flow: DataFlow,
 ): Moment | undefined {
-  const similarity = ({ message: other }: Moment) =>
-    other === undefined || isClient(other.src)
-      ? 0
-      : 1 + Number(other.src === message.src) +
-        2 * Number(other.type === message.type);
-  return index.moments.slice(0, arrival.index)
+  const terms = flow.termsOf(arrival);
+  const similarity = (other: Moment) =>
+    flow.similarity(other, terms) +
+    (other.message?.type === message.type ? SAME_TYPE : 0);
+  const keyOf = (other: RecordedMessage) => index.bodyOf(other).key;
+  const hasOtherKey = (other: RecordedMessage) =>
+    keyOf(other) !== undefined && keyOf(message) !== undefined &&
+    stringifyJson(keyOf(other)) !== stringifyJson(keyOf(message));
+  return index.moments.slice(index.originOf(message)?.index, arrival.index)
     .filter(({ node, loss, message: other }) =>
       node === message.dest && loss === undefined && other !== undefined &&
-      other.id > message.id && other.type !== "init"
+      other.id > message.id && !hasOtherKey(other)
     )
+    .filter((other) => similarity(other) > 0)
     .toSorted((a, b) => similarity(b) - similarity(a)).at(0);
 }

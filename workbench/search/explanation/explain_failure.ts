@@ -4,15 +4,7 @@
  *
  * @module
  */
-import { basename } from "pathe";
-import {
-  type Explanation,
-  formatTime,
-  type TimelineEntry,
-} from "@glomers/analysis/explanation";
-import { counted } from "@glomers/checkers/findings";
-import { truncate } from "@glomers/checkers/util";
-import { formatChanges, type Loss, type StateStep } from "@glomers/cluster";
+import { type Explanation, formatTime } from "@glomers/analysis/explanation";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type RunEvents } from "../run_events.ts";
 import { type Seeds } from "../seeds.ts";
@@ -20,23 +12,18 @@ import { randomChoicesOf } from "../shrink/explicit_steps.ts";
 import { type FailingRun, showsSameFailure } from "../shrink/failing_run.ts";
 import { runOne, withSteps } from "../shrink/isolator.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
+import { DataFlow } from "./data_flow.ts";
 import { decisiveMoments } from "./decisive_messages.ts";
+import { describeChanges, VERBOSE } from "./details.ts";
 import { type Deviation, deviationsOf } from "./deviations.ts";
-import { MessageIndex, type Moment, partyOf } from "./message_index.ts";
-import { FEW_FAULTS, selectMoments } from "./select_moments.ts";
-import { changesOf, firstDifference } from "./state_changes.ts";
+import { MessageIndex, partyOf } from "./message_index.ts";
+import { selectMoments } from "./select_moments.ts";
+import { firstDifference } from "./state_changes.ts";
+import { symptomOf } from "./symptom.ts";
+import { faultEntry, timelineOf } from "./timeline.ts";
 
-/** The number of characters of a message's fields, a change or a log line. */
-const MAX_LENGTH = 150;
-/** The number of log lines to show for one moment. */
-const MAX_LOG_LINES = 3;
-
-const LOSSES: Readonly<Record<Loss, string>> = {
-  "lost": "lost",
-  "dropped by hand": "lost",
-  "cut off": "cut off",
-  "undelivered": "undelivered",
-};
+/** The number of faults above which the last one says little about the failure. */
+const MAX_TWIN_FAULTS = 8;
 
 interface ExplainOptions {
   /** Whether each fault was shown to be necessary. @default true */
@@ -64,33 +51,22 @@ export async function explainFailure(
   if (events === undefined || !showsSameFailure(failure.verdict, verdict)) {
     return { run, verdict: failure.verdict };
   }
-  const index = new MessageIndex(events);
-  const deviations = deviationsOf(steps, run, index);
-  const faults = deviations.map(({ at, text, recovery, effects }, i) => ({
-    at,
-    text,
-    fault: i + 1,
-    nodes: [...new Set(recovery?.nodes ?? effects.map(({ node }) => node))],
-    ...recovery && { until: recovery.at },
-  }));
   // A sync takes up to one and a half times the mean.
   const waitingTime = (run.disk ? 1.5 * run.diskLatency : 0) + 1;
-  const moments = await selectMoments(
-    index,
-    verdict.findings[0],
-    deviations,
-    waitingTime,
-    (candidates) => decisiveMoments(failure, candidates, index, seeds),
+  const index = new MessageIndex(events, { latency: run.latency, waitingTime });
+  const flow = new DataFlow(index);
+  const deviations = deviationsOf(steps, run, index, flow);
+  const symptom = symptomOf(verdict.findings[0], index);
+  const facts = { index, flow, deviations, symptom };
+  const selection = selectMoments(
+    facts,
+    await decisiveMoments(failure, facts, seeds),
   );
-  const shown = new Set(moments.flatMap(({ message }) => message ?? []));
-  const entries = index.lines(moments)
-    .map((copies) => entryOf(copies, index, run.latency));
-  // Of many faults, the timeline has only those that affect its messages.
-  const isRelevant = ({ effects }: Deviation) =>
-    deviations.length <= FEW_FAULTS ||
-    effects.some((moment) => moments.includes(moment));
+  const shown = new Set(
+    [...selection.all].flatMap(({ message }) => message ?? []),
+  );
   const explanation = {
-    faults,
+    faults: deviations.map(faultEntry),
     isMinimal,
     randomChoices: [
       ...randomChoicesOf(run),
@@ -98,76 +74,11 @@ export async function explainFailure(
         ? ["stale reads of seq-kv"]
         : [],
     ],
-    timeline: [
-      ...faults.filter((_, i) => isRelevant(deviations[i])),
-      ...entries,
-    ]
-      .toSorted((a, b) => a.at - b.at),
+    timeline: timelineOf(facts, selection, isMinimal),
     omittedMessages: events.messages.length - shown.size,
     twin: await compareWithTwin(failure.run, events, deviations, seeds),
   };
   return { run, verdict, explanation };
-}
-
-/** @param copies the moments of one line */
-function entryOf(
-  copies: readonly Moment[],
-  index: MessageIndex,
-  latency: number,
-): TimelineEntry {
-  const [moment] = copies;
-  const { time: at, node, message, loss, logs, steps } = moment;
-  const lines = logs.flatMap((text) => text.trimEnd().split("\n"));
-  const omitted = lines.length - MAX_LOG_LINES;
-  const details = [
-    ...steps.flatMap((step) => describeChanges(step) ?? []),
-    ...lines.slice(0, MAX_LOG_LINES).map((line) =>
-      `log: ${truncate(line, MAX_LENGTH)}`
-    ),
-    ...omitted > 0 ? [`log: (${counted(omitted, "more line")})`] : [],
-  ];
-  const location = steps.find((step) => changesOf(step).length > 0)?.location;
-  const common = { at, node, details, ...location && { location } };
-  if (message === undefined) {
-    return { ...common, text: `on ${node}` };
-  }
-  const sentAt = index.sentAt(message);
-  const isLate = at - sentAt > 1.01 * latency + 0.01;
-  const isCopy = loss === undefined &&
-    index.arrivalsOf(message.id)[0] !== moment;
-  const marks = [
-    ...loss ? [LOSSES[loss]] : [],
-    ...isCopy ? ["duplicate"] : [],
-    ...isLate ? [`sent at ${formatTime(sentAt)}`] : [],
-  ];
-  const recipients = copies.map(({ node }) => partyOf(node)).join(", ");
-  const ids = copies.map(({ message }) => `#${message?.id}`).join(", ");
-  const text = [
-    `${partyOf(message.src)} → ${recipients} ${message.type} ${ids}`,
-    marks.length > 0 ? `(${marks.join(", ")})` : "",
-    index.fieldsOf(message, MAX_LENGTH),
-  ].filter(Boolean).join(" ");
-  return {
-    ...common,
-    text,
-    message: message.id,
-    from: message.src,
-    to: copies.map(({ node }) => node),
-    sentAt,
-    type: message.type,
-    isLost: loss !== undefined,
-  };
-}
-
-/** Describes a step as in `raft.ts:112: commit 2 → 3`. */
-function describeChanges(step: StateStep): string | undefined {
-  const changes = changesOf(step);
-  if (changes.length === 0) return undefined;
-  const { location } = step;
-  const prefix = location
-    ? `${basename(location.file)}:${location.line}: `
-    : "";
-  return `${prefix}${formatChanges(changes, 2 * MAX_LENGTH)}`;
 }
 
 /** Runs the failing run without its last fault, and compares the variables. */
@@ -177,8 +88,9 @@ async function compareWithTwin(
   deviations: readonly Deviation[],
   seeds: Seeds,
 ): Promise<string | undefined> {
-  // The output does not list many faults, so it cannot refer to the last one.
-  const last = deviations.length <= FEW_FAULTS ? deviations.at(-1) : undefined;
+  const last = deviations.length <= MAX_TWIN_FAULTS
+    ? deviations.at(-1)
+    : undefined;
   if (
     last === undefined || !events.events.some(({ kind }) => kind === "state")
   ) {
@@ -205,5 +117,5 @@ async function compareWithTwin(
   return `Without fault ${deviations.length}, the run has no failure. The variables ` +
     `first differ at ${formatTime(step.time)}, ${event} in the ${
       isInFailingRun ? "failing" : "passing"
-    } run:\n  ${describeChanges(step)}`;
+    } run:\n  ${describeChanges(step.changes, [], VERBOSE)}`;
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Finding } from "@glomers/checkers/findings";
+import { counted, type Finding } from "@glomers/checkers/findings";
 import {
   type Explanation,
   faultsHeading,
@@ -13,7 +13,6 @@ import {
   shownEntries,
   type TimelineEntry,
 } from "@glomers/analysis/explanation";
-import { FEW_FAULTS } from "./select_moments.ts";
 
 /** The circumstances that decide what the text may claim and omit. */
 export interface ExplanationContext {
@@ -36,29 +35,58 @@ export function formatExplanation(
   if (isTraced && !verbose) return [];
   const timeline = shownEntries(explanation, verbose);
   const note = randomChoicesNote(explanation);
-  const listed = verbose || faults.length <= FEW_FAULTS ? faults : [];
+  const list = faults.map(({ at, fault, text }) =>
+    `  ${fault}. At ${formatTime(at)}: ${text}`
+  );
   const lines = [
-    faultsHeading(explanation),
-    ...listed.map(({ at, fault, text }) =>
-      `  ${fault}. At ${formatTime(at)}: ${text}`
-    ),
-    ...listed.length < faults.length
-      ? [
-        "  (--verbose lists them all; the path has those that affect its messages)",
-      ]
-      : [],
+    ...verbose || faults.length === 0
+      ? [faultsHeading(explanation), ...list]
+      : [faultsSummary(explanation, timeline)],
     ...note ? [note] : [],
-  ];
-  return [
-    lines.join("\n"),
     ...timeline.length > 0
       ? [
-        [pathHeading(explanation, verbose), ...formatTimeline(timeline)]
-          .join("\n"),
+        pathHeading(explanation, verbose),
+        ...formatTimeline(verbose ? timeline : withRepliesInline(timeline)),
       ]
       : [],
-    ...twin ? [twin] : [],
   ];
+  return [lines.join("\n"), ...twin && verbose ? [twin] : []];
+}
+
+/** Counts the faults instead of listing them, because the timeline has them. */
+function faultsSummary(
+  { faults, isMinimal }: Explanation,
+  timeline: readonly TimelineEntry[],
+): string {
+  const marked = timeline.filter(({ fault }) => fault !== undefined).length;
+  const count = `${isMinimal ? "The failure needs" : "The run has"} ${
+    counted(faults.length, "fault")
+  }`;
+  if (marked === faults.length) return `${count}, marked ** below.`;
+  return `${count}, which --verbose lists.${
+    marked > 0 ? ` The path marks ${marked} of them with **.` : ""
+  }`;
+}
+
+/** Moves each plain reply to the line of its request, unless a fault intervenes. */
+function withRepliesInline(
+  timeline: readonly TimelineEntry[],
+): TimelineEntry[] {
+  const entries: TimelineEntry[] = [];
+  for (const entry of timeline) {
+    const { plainReply } = entry;
+    const position = entries.findLastIndex(({ message, until }) =>
+      until !== undefined || message === plainReply?.request
+    );
+    const request: TimelineEntry | undefined = entries[position];
+    if (plainReply && request?.to?.length === 1) {
+      entries[position] = {
+        ...request,
+        text: `${request.text} ⇒ ${plainReply.label}`,
+      };
+    } else entries.push(entry);
+  }
+  return entries;
 }
 
 function formatTimeline(timeline: readonly TimelineEntry[]): string[] {

@@ -6,96 +6,184 @@
 import { isClient } from "@glomers/checkers/history";
 import { parseJson, stringifyJson, truncate } from "@glomers/checkers/util";
 import { isObject } from "@glomers/maelstrom/basics";
-import { type Loss, type StateStep } from "@glomers/cluster";
+import { type VariableChange } from "@glomers/cluster";
 import { type RecordedMessage, type RunEvents } from "../run_events.ts";
-import { changesOf } from "./state_changes.ts";
-
-/** Something that happened at one node, with everything that it led to there. */
-export interface Moment {
-  /** The position among all moments. */
-  readonly index: number;
-  /** The virtual time, in ms. */
-  readonly time: number;
-  /** The node, service or client. */
-  readonly node: string;
-  /** The message that arrived or was lost. A timer has none. */
-  readonly message?: RecordedMessage;
-  readonly loss?: Loss;
-  /** The messages that the node sent before anything else happened to it. */
-  readonly sent: RecordedMessage[];
-  readonly logs: string[];
-  readonly steps: StateStep[];
-}
+import { type Moment, momentsOf } from "./moments.ts";
+import { type ChangeFilter, changeFilterOf } from "./state_changes.ts";
 
 /** The fields that only connect a reply to its request. */
-const ENVELOPE = ["type", "msg_id", "in_reply_to"];
+export const ENVELOPE = ["type", "msg_id", "in_reply_to"];
+/** The difference between a time in the history and in the journal, in ms. */
+export const ROUNDING = 1e-5;
+/** The types of the messages that set a node up. */
+const SETUP = ["init", "init_ok", "topology", "topology_ok"];
+/** The number of identical messages that a run can have without a routine. */
+const MAX_COINCIDENCES = 4;
+/** The number of recent messages that may have triggered a node's activity. */
+const MAX_RECENT = 3;
+
+export const isSetup = ({ message }: Moment): boolean =>
+  message !== undefined && SETUP.includes(message.type) &&
+  (isClient(message.src) || isClient(message.dest));
+
+/** The normal delays of a run, in ms. */
+interface Delays {
+  readonly latency: number;
+  /** The time for which a handler may wait for its disk. */
+  readonly waitingTime: number;
+}
 
 export class MessageIndex {
-  readonly moments: Moment[] = [];
-  readonly #sentAt = new Map<number, number>();
+  readonly moments: readonly Moment[];
+  readonly nodesWithVariables: Set<string> = new Set();
+  readonly changesOf: ChangeFilter;
   /** The moment in which each message was sent. */
   readonly #origins = new Map<number, Moment>();
   /** The moments in which each message arrived or was lost. */
   readonly #ends = new Map<number, Moment[]>();
+  /** The arrival of the request of each reply. */
+  readonly #requests = new Map<number, Moment>();
+  readonly #replies = new Map<Moment, RecordedMessage>();
+  /** The last arrivals at the node of each moment that has no message. */
+  readonly #recent = new Map<Moment, Moment[]>();
+  /** The moments whose content is not a routine repetition. */
+  readonly #novel: ReadonlySet<Moment>;
   readonly #bodies = new Map<number, Readonly<Record<string, unknown>>>();
+  readonly #payloads = new Map<number, string>();
+  readonly #changes = new Map<Moment, VariableChange[]>();
 
-  constructor(readonly record: RunEvents) {
-    const latest = new Map<string, Moment>();
-    const begin = (
-      time: number,
-      node: string,
-      more?: Partial<Moment>,
-    ): Moment => {
-      const index = this.moments.length;
-      const moment = {
-        index,
-        time,
-        node,
-        sent: [],
-        logs: [],
-        steps: [],
-        ...more,
-      };
-      this.moments.push(moment);
-      if (more?.loss === undefined) latest.set(node, moment);
-      return moment;
-    };
-    const current = (time: number, node: string): Moment => {
-      const moment = latest.get(node);
-      return moment?.time === time ? moment : begin(time, node);
-    };
-    for (const event of record.events) {
-      const { time } = event;
-      if (event.kind === "log") current(time, event.node).logs.push(event.text);
-      else if (event.kind === "state") {
-        const { node, message } = event.step;
-        const moment = message === undefined
-          ? undefined
-          : this.arrivalsOf(message).at(-1);
-        if (moment !== undefined) moment.steps.push(event.step);
-        else {
-          // A timer in the instant of a message is not part of its handler.
-          const last = current(time, node);
-          (last.message ? begin(time, node) : last).steps.push(event.step);
+  constructor(readonly record: RunEvents, private readonly delays: Delays) {
+    this.moments = momentsOf(record);
+    this.changesOf = changeFilterOf(record);
+    this.#linkMoments();
+    const groups = Map.groupBy(
+      this.moments,
+      (moment) => this.contentOf(moment),
+    );
+    this.#novel = new Set(
+      groups.values().flatMap((group) =>
+        group.length <= MAX_COINCIDENCES ? group : group.slice(0, 1)
+      ),
+    );
+  }
+
+  #linkMoments(): void {
+    const requests = new Map<string, Moment>();
+    const arrivals = new Map<string, Moment[]>();
+    for (const moment of this.moments) {
+      const { message, node, loss } = moment;
+      if (moment.steps.length > 0) this.nodesWithVariables.add(node);
+      const earlier = arrivals.getOrInsert(node, []);
+      if (message === undefined) {
+        this.#recent.set(moment, earlier.slice(-MAX_RECENT));
+      } else this.#ends.getOrInsert(message.id, []).push(moment);
+      if (message !== undefined && loss === undefined) {
+        earlier.push(moment);
+        const id = this.bodyOf(message).msg_id;
+        if (id !== undefined) {
+          requests.set(`${message.src} ${node} ${id}`, moment);
         }
-      } else {
-        const message = record.messages[event.message];
-        if (event.kind === "send") {
-          const origin = current(time, message.src);
-          origin.sent.push(message);
-          this.#origins.set(message.id, origin);
-          this.#sentAt.set(message.id, time);
-        } else {
-          const loss = event.kind === "drop" ? event.why : undefined;
-          this.#ends.getOrInsert(message.id, [])
-            .push(begin(time, message.dest, { message, loss }));
-        }
+      }
+      for (const sent of moment.sent) {
+        this.#origins.set(sent.id, moment);
+        const request = requests.get(
+          `${sent.dest} ${node} ${this.bodyOf(sent).in_reply_to}`,
+        );
+        if (request === undefined) continue;
+        this.#requests.set(sent.id, request);
+        this.#replies.getOrInsert(request, sent);
       }
     }
   }
 
+  /** Returns the telling changes of variables. */
+  changesIn(moment: Moment): VariableChange[] {
+    return this.#changes.getOrInsertComputed(
+      moment,
+      () => moment.steps.flatMap(this.changesOf),
+    );
+  }
+
+  /** Returns all fields of a moment's message as text. */
+  payloadOf({ message }: Moment): string {
+    return message === undefined
+      ? ""
+      : this.#payloads.getOrInsertComputed(message.id, () =>
+        this.fieldsOf(message, Infinity));
+  }
+
+  /** Returns a text that is equal for a moment and its repetitions. */
+  contentOf(moment: Moment): string {
+    const { node, message, loss, logs } = moment;
+    // Heartbeats and log lines often differ only in a timestamp.
+    return [
+      node,
+      message?.src,
+      message?.type,
+      loss,
+      this.payloadOf(moment),
+      ...logs,
+    ]
+      .join().replaceAll(/\d+(?:[.:]\d+)+/g, "");
+  }
+
+  /** Returns whether a moment is more than set-up or a repetition. */
+  isNotable(moment: Moment): boolean {
+    if (isSetup(moment)) return false;
+    const hasContent = moment.message !== undefined || moment.logs.length > 0;
+    return hasContent && this.#novel.has(moment) ||
+      this.changesIn(moment).length > 0;
+  }
+
+  /** Returns whether a moment's message took longer than usual. */
+  isLate({ message, time }: Moment): boolean {
+    return message !== undefined &&
+      time - this.sentAt(message) > 1.01 * this.delays.latency + 0.01;
+  }
+
+  /** Returns whether a reply was prompt, arrived once and changed no variable. */
+  isPlainReply(moment: Moment): boolean {
+    const { message, loss, logs } = moment;
+    const request = message && this.requestOf(message);
+    if (message === undefined || request === undefined) return false;
+    const origin = this.originOf(message);
+    const isPrompt = origin === request || origin?.message === undefined &&
+        this.sentAt(message) - request.time <= this.delays.waitingTime;
+    return isPrompt && loss === undefined && !this.isLate(moment) &&
+      this.endsOf(message.id).length === 1 && logs.length === 0 &&
+      this.changesIn(moment).length === 0;
+  }
+
+  /** Returns the moments that most likely made a moment happen. */
+  triggersOf(moment: Moment): Moment[] {
+    const { message, trigger, time } = moment;
+    if (message === undefined) {
+      return trigger === "timer" ? [] : (this.#recent.get(moment) ?? [])
+        .filter((arrival) => time - arrival.time <= this.delays.waitingTime);
+    }
+    if (isClient(message.forwarder ?? message.src)) return [];
+    return [this.originOf(message), this.requestOf(message)].filter((earlier) =>
+      earlier !== undefined
+    );
+  }
+
+  /** Returns a moment with the request or the reply that belongs to it. */
+  exchangeOf(moment: Moment): Moment[] {
+    const request = moment.message && this.requestOf(moment.message);
+    if (request !== undefined) return [request, moment];
+    const reply = this.#replies.get(moment);
+    return [moment, ...reply ? this.endsOf(reply.id).slice(0, 1) : []];
+  }
+
+  /** Returns a moment with the others that fit on its line. */
+  copiesOf(moment: Moment): Moment[] {
+    const sent = moment.message && this.originOf(moment.message)?.sent;
+    const ends = sent?.flatMap(({ id }) => this.endsOf(id)) ?? [];
+    return this.lines(ends).find((line) => line.includes(moment)) ?? [moment];
+  }
+
   sentAt({ id }: RecordedMessage): number {
-    return this.#sentAt.get(id) ?? 0;
+    return this.#origins.get(id)?.time ?? 0;
   }
 
   originOf({ id }: RecordedMessage): Moment | undefined {
@@ -126,13 +214,7 @@ export class MessageIndex {
 
   /** Returns the arrival of the request that a message replies to. */
   requestOf(reply: RecordedMessage): Moment | undefined {
-    const id = this.bodyOf(reply).in_reply_to;
-    if (id === undefined) return undefined;
-    const sentAt = this.sentAt(reply);
-    return this.moments.findLast(({ time, message, loss }) =>
-      time <= sentAt && loss === undefined && message?.src === reply.dest &&
-      message.dest === reply.src && this.bodyOf(message).msg_id === id
-    );
+    return this.#requests.get(reply.id);
   }
 
   /**
@@ -141,17 +223,19 @@ export class MessageIndex {
    */
   lines(moments: readonly Moment[]): Moment[][] {
     const groups = Map.groupBy(moments, (moment) => {
-      const { message, time, loss, logs, steps, index } = moment;
-      if (message === undefined || isClient(message.dest)) return index;
+      const { message, time, loss, logs, index } = moment;
+      if (
+        message === undefined || isClient(message.dest) || isClient(message.src)
+      ) return index;
       return stringifyJson([
         this.originOf(message)?.index ?? null,
         message.type,
-        this.fieldsOf(message, Infinity),
+        this.payloadOf(moment),
         this.endsOf(message.id).indexOf(moment),
         time,
         loss ?? null,
         logs,
-        steps.map(changesOf),
+        this.changesIn(moment),
       ]);
     });
     return [...groups.values()];
@@ -188,9 +272,13 @@ function formatValue(value: unknown): string {
     );
     return `{${fields.join(", ")}}`;
   }
-  const isLongFraction = typeof value === "number" && Math.abs(value) > 10 &&
-    !Number.isInteger(value);
-  return isLongFraction ? value.toFixed(1) : stringifyJson(value);
+  return stringifyJson(typeof value === "number" ? shortNumber(value) : value);
+}
+
+/** Rounds a long decimal, which is usually a time or a random number. */
+export function shortNumber(value: number): number {
+  if (Number.isInteger(value)) return value;
+  return Number(Math.abs(value) > 10 ? value.toFixed(1) : value.toPrecision(4));
 }
 
 /** Names a message by its type and its ID in the journal: `append #112`. */

@@ -1,25 +1,69 @@
 /**
- * Separates the telling changes of variables from those of clocks and deadlines.
+ * Separates the telling changes of variables from those of clocks and counters.
  *
  * @module
  */
 import { type StateStep, type VariableChange } from "@glomers/cluster";
 import { type RunEvents } from "../run_events.ts";
 
-function stateStepsOf({ events }: RunEvents): StateStep[] {
+/** The number of ticks from which a variable counts as a clock or a counter. */
+const MIN_TICKS = 12;
+/** The smallest number that looks like a date in ms. */
+const MIN_DATE = 1e11;
+
+export function stateStepsOf({ events }: RunEvents): StateStep[] {
   return events.flatMap((event) => event.kind === "state" ? [event.step] : []);
 }
 
 const isFraction = (value: unknown): boolean =>
   typeof value === "number" && !Number.isInteger(value);
 
-/** Returns whether a change is more than that of a timestamp or a callback. */
-const isTelling = ({ before, after }: VariableChange): boolean =>
-  !isFraction(after ?? before) && (after ?? before) !== "<function>";
+const isEmpty = (value: unknown): boolean =>
+  value === undefined || value === "<function>" ||
+  typeof value === "object" && value !== null &&
+    Object.values(value).every(isEmpty);
 
-/** Returns the telling changes of a step. A node's first state has none. */
-export const changesOf = ({ event, changes }: StateStep): VariableChange[] =>
-  event === "start" ? [] : changes.filter(isTelling);
+/** Excludes the changes of timestamps, callbacks and empty containers. */
+const isTelling = ({ before, after }: VariableChange): boolean =>
+  !isFraction(after ?? before) && !(isEmpty(before) && isEmpty(after));
+
+/** Returns whether a change removes data or sets a number back. */
+export const isDestructive = ({ before, after }: VariableChange): boolean =>
+  after === undefined || after === null && before !== undefined ||
+  typeof before === "number" && typeof after === "number" && after < before;
+
+/** Names the changed variable and its fields, without indices and node IDs. */
+export const shapeOf = ({ path }: VariableChange): string =>
+  path.join(".").replaceAll(/\d+/g, "*");
+
+/** Returns whether a timer counted by one, or a variable took the time. */
+function isTick({ before, after }: VariableChange, step: StateStep): boolean {
+  if (typeof before !== "number" || typeof after !== "number") return false;
+  return step.event === "timer" && Math.abs(after - before) === 1 ||
+    Math.abs(after - step.time) <= 1 || after > MIN_DATE;
+}
+
+/** Selects the telling changes of a step. A node's first state has none. */
+export type ChangeFilter = (step: StateStep) => VariableChange[];
+
+/** Creates the filter for a run, which shows what changes all the time. */
+export function changeFilterOf(record: RunEvents): ChangeFilter {
+  const keyOf = ({ node }: StateStep, { path }: VariableChange) =>
+    `${node} ${path}`;
+  const ticks = new Map<string, number>();
+  for (const step of stateStepsOf(record)) {
+    for (const change of step.changes) {
+      const key = keyOf(step, change);
+      if (isTick(change, step)) ticks.set(key, (ticks.get(key) ?? 0) + 1);
+    }
+  }
+  return (step) =>
+    step.event === "start"
+      ? []
+      : step.changes.filter((change) =>
+        isTelling(change) && (ticks.get(keyOf(step, change)) ?? 0) < MIN_TICKS
+      );
+}
 
 /** The first step in which two runs differ. */
 export interface Difference {
@@ -33,6 +77,7 @@ export function firstDifference(
   failing: RunEvents,
   passing: RunEvents,
 ): Difference | undefined {
+  const changesOf = changeFilterOf(failing);
   const [ours, theirs] = [failing, passing].map((record) =>
     stateStepsOf(record).filter((step) => changesOf(step).length > 0)
   );
@@ -42,7 +87,8 @@ export function firstDifference(
     if (textOf(ours.at(i)) === textOf(theirs.at(i))) continue;
     const isInFailingRun =
       (ours.at(i)?.time ?? Infinity) <= (theirs.at(i)?.time ?? Infinity);
-    return { step: isInFailingRun ? ours[i] : theirs[i], isInFailingRun };
+    const step = isInFailingRun ? ours[i] : theirs[i];
+    return { step: { ...step, changes: changesOf(step) }, isInFailingRun };
   }
   return undefined;
 }

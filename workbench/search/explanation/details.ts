@@ -1,0 +1,148 @@
+/**
+ * Describes what a moment or a restart did to a node's variables and log.
+ *
+ * @module
+ */
+import { basename } from "pathe";
+import { formatTime } from "@glomers/analysis/explanation";
+import { counted, type SourceLocation } from "@glomers/checkers/findings";
+import { truncate } from "@glomers/checkers/util";
+import { isObject } from "@glomers/maelstrom/basics";
+import {
+  changesBetween,
+  formatChanges,
+  stateAt,
+  type VariableChange,
+} from "@glomers/cluster";
+import { type Deviation } from "./deviations.ts";
+import { type MessageIndex, ROUNDING, shortNumber } from "./message_index.ts";
+import { type Moment } from "./moments.ts";
+import { isDestructive, stateStepsOf } from "./state_changes.ts";
+import { contains } from "./symptom.ts";
+
+/** The number of characters of one change or log line. */
+const MAX_LENGTH = 150;
+
+/** The number of characters for changes, and the number of log lines. */
+interface Room {
+  readonly characters: number;
+  readonly logLines: number;
+}
+
+export const BRIEF: Room = { characters: 170, logLines: 2 };
+export const VERBOSE: Room = { characters: 600, logLines: 8 };
+
+export const formatLocation = ({ file, line }: SourceLocation): string =>
+  `${basename(file)}:${line}`;
+
+function withShortNumbers(value: unknown): unknown {
+  if (typeof value === "number") return shortNumber(value);
+  if (Array.isArray(value)) return value.map(withShortNumbers);
+  if (!isObject(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [key, withShortNumbers(item)]),
+  );
+}
+
+/** Lists changes, beginning with those of the affected values and with losses. */
+export function describeChanges(
+  changes: readonly VariableChange[],
+  values: readonly RegExp[],
+  { characters }: Room,
+): string {
+  const rank = (change: VariableChange) =>
+    2 *
+      Number(values.some((value) =>
+        contains(change.before, value) || contains(change.after, value)
+      )) +
+    Number(isDestructive(change));
+  // The variables take turns, so that one long list cannot hide the others.
+  const ranked = changes.toSorted((a, b) => rank(b) - rank(a));
+  const inTurns = [...Map.groupBy(ranked, ({ path }) => path[0]).values()]
+    .flatMap((group) => group.map((change, turn) => ({ change, turn })))
+    .toSorted((a, b) => Math.floor(a.turn / 2) - Math.floor(b.turn / 2));
+  const parts: string[] = [];
+  for (const { change: { path, before, after } } of inTurns) {
+    if (parts.join("; ").length > characters) {
+      return `${parts.join("; ")}; and ${changes.length - parts.length} more`;
+    }
+    const short = {
+      path,
+      before: withShortNumbers(before),
+      after: withShortNumbers(after),
+    };
+    parts.push(formatChanges([short], MAX_LENGTH));
+  }
+  return parts.join("; ");
+}
+
+/** Returns the lines that follow the entry of a moment. */
+export function detailsOf(
+  moment: Moment,
+  index: MessageIndex,
+  values: readonly RegExp[],
+  room: Room,
+): string[] {
+  const { message, logs, location } = moment;
+  const changes = index.changesIn(moment);
+  // The recorder knows where the code began to run, but not which line wrote.
+  const isReply = message && index.bodyOf(message).in_reply_to !== undefined;
+  const place = message && location
+    ? ` (handler ${isReply ? "resumed" : "begins"} at ${
+      formatLocation(location)
+    })`
+    : "";
+  const omitted = logs.length - room.logLines;
+  // A stack trace has its error either in the first line or in the last.
+  const shown = omitted <= 1 ? logs : logs.toSpliced(
+    room.logLines - 1,
+    omitted,
+    `(${counted(omitted, "more line")})`,
+  );
+  return [
+    ...changes.length > 0
+      ? [describeChanges(changes, values, room) + place]
+      : [],
+    ...shown.map((line) => `log: ${truncate(line, MAX_LENGTH)}`),
+  ];
+}
+
+/** Compares a node's variables before a kill with those after its start-up. */
+export function describeRestart(
+  { steps: [fault], recovery }: Deviation,
+  index: MessageIndex,
+  values: readonly RegExp[],
+  room: Room,
+): string[] {
+  if (fault.do !== "kill" || recovery === undefined) return [];
+  const { node } = fault;
+  const steps = stateStepsOf(index.record).filter((step) => step.node === node);
+  const start = steps.findIndex(({ event, time }) =>
+    event === "start" && Math.abs(time - recovery.at) < ROUNDING
+  );
+  const ready = index.moments.find((moment) =>
+    moment.node === node && moment.time >= recovery.at - ROUNDING &&
+    moment.sent.some(({ type }) => type === "init_ok")
+  );
+  if (start <= 0 || ready === undefined) return [];
+  const later = new Set(
+    index.moments.slice(ready.index + 1).flatMap(({ steps }) => steps),
+  );
+  const count = steps.findLastIndex((step) => !later.has(step)) + 1;
+  const startUp = steps.slice(start + 1, count);
+  if (startUp.some(({ event }) => event === "start")) return [];
+  const changes = index.changesOf({
+    node,
+    time: ready.time,
+    event: "message",
+    changes: changesBetween(
+      stateAt(steps, node, start),
+      stateAt(steps, node, count),
+    ),
+  });
+  return changes.length === 0 ? [] : [
+    `from before the fault to init_ok at ${formatTime(ready.time)}: ${
+      describeChanges(changes, values, room)
+    }`,
+  ];
+}

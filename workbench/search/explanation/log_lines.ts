@@ -1,0 +1,22 @@
+/**
+ * Removes the log lines that only repeat a message, as many libraries write them.
+ *
+ * @module
+ */
+
+/** A message's body or envelope, in JSON or in a language's own notation. */
+const MESSAGE = /\{.*\btype\b.*\}/i;
+/** The words that say no more than that a message was received or sent. */
+const ROUTINE_WORD =
+  /^(?:receiv(?:e|ed|ing)|recv|got|sen(?:d|t|ding)|reply(?:ing)?|in|out|from|to|message|msg|node|info|debug|trace)$/i;
+
+function repeatsMessage(line: string): boolean {
+  if (!MESSAGE.test(line)) return false;
+  const words = line.replace(MESSAGE, " ").match(/\p{L}{2,}/gu) ?? [];
+  return words.every((word) => ROUTINE_WORD.test(word));
+}
+
+/** Returns the lines of a logged text that add to the timeline. */
+export const tellingLines = (text: string): string[] =>
+  text.split("\n").map((line) => line.trimEnd())
+    .filter((line) => line !== "" && !repeatsMessage(line));

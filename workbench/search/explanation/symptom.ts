@@ -1,0 +1,227 @@
+/**
+ * Locates a finding in the recorded run.
+ *
+ * @module
+ */
+import { type Finding, plain } from "@glomers/checkers/findings";
+import { isClient, type Op, pairs } from "@glomers/checkers/history";
+import { stringifyJson } from "@glomers/checkers/util";
+import { reportsAssertion } from "@glomers/cluster";
+import { FIRST_PROBE_VALUE } from "@glomers/cluster/workloads";
+import { type RecordedMessage } from "../run_events.ts";
+import { isSetup, type MessageIndex, ROUNDING } from "./message_index.ts";
+import { type Moment } from "./moments.ts";
+import { MIN_REPETITIONS } from "./stall.ts";
+
+/** The types of finding that are about requests that do not succeed. */
+const STALLS = [
+  "stuck",
+  "late-recovery",
+  "unavailable",
+  "never-ok",
+  "nothing-succeeded",
+];
+/** The largest number of operations and of values to follow. */
+const MAX_OPERATIONS = 5;
+/** The largest number of simultaneous events that may have triggered a crash. */
+const MAX_TRIGGERS = 3;
+/** A line of the report of an exception, in the common languages. */
+const EXCEPTION = /(?:Error|Exception):|^Traceback|\bpanic(?::|ked)/;
+
+/** The moments in which a failure became visible. */
+export interface Symptom {
+  /** The requests and replies of the finding's operations. */
+  readonly exchanges: readonly Moment[];
+  /** The requests and replies of the last other operations before the end. */
+  readonly otherExchanges: readonly Moment[];
+  /** The events at which a node crashed, threw or violated an assertion. */
+  readonly triggers: readonly Moment[];
+  /** A pattern for each affected value that is easy to recognize. */
+  readonly values: readonly RegExp[];
+  /** Whether the failure is that requests do not succeed. */
+  readonly isStall: boolean;
+  /** The time after which nothing contributed to the failure, in ms. */
+  readonly end: number;
+}
+
+interface Operation {
+  readonly invoke: Op;
+  readonly complete?: Op;
+}
+
+export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
+  const operations: Operation[] = pairs(index.record.history)
+    .filter(({ invoke }) => invoke.node !== undefined);
+  const triggers = triggersOf(finding, index);
+  const cited = triggers.length > 0 ? [] : citedBy(finding, operations);
+  const text = [finding.headline, ...finding.steps.map(({ text }) => text)].map(
+    (sentence) => plain(sentence),
+  ).join(" ");
+  const unserved = triggers.length > 0 ? undefined : firstUnserved(operations);
+  const isStall = triggers.length === 0 &&
+    (STALLS.includes(finding.type) ||
+      cited.every(({ complete }) => complete?.type !== "ok"));
+  // A finding that cites only a write is about what did not happen afterward.
+  const values = isStall ? [] : valuesOf(finding, text, cited);
+  const isOpenEnded = isStall ||
+    cited.length === 1 && finding.subject !== undefined &&
+      values.some((value) => contains(cited[0].invoke.value, value));
+  const witness = isOpenEnded && !isStall
+    ? unserved ?? operations.findLast(({ invoke }) => invoke.final)
+    : undefined;
+  const exchanges = [...cited, ...witness ? [witness] : []].flatMap((
+    operation,
+  ) => exchangesOf(operation, text, index));
+  const times = [...exchanges, ...triggers].map(({ time }) => time);
+  const end = isOpenEnded || times.length === 0 ? Infinity : Math.max(...times);
+  const others = operations.filter((operation) =>
+    !operation.invoke.final && !cited.includes(operation) &&
+    operation.invoke.time / 1e6 <= end
+  );
+  return {
+    exchanges,
+    otherExchanges: others.slice(-MAX_OPERATIONS)
+      .flatMap((operation) => exchangesOf(operation, text, index)),
+    triggers: [...triggers, ...firstException(index, end)],
+    values,
+    isStall: isStall || isOpenEnded && unserved !== undefined,
+    end,
+  };
+}
+
+/** Returns the first of the operations at the end of a run that all failed. */
+function firstUnserved(
+  operations: readonly Operation[],
+): Operation | undefined {
+  // Some operations succeed without a request, so each type is judged by itself.
+  return Map.groupBy(operations, ({ invoke }) => invoke.f).values()
+    .map((group) =>
+      group.slice(
+        group.findLastIndex(({ complete }) => complete?.type === "ok") + 1,
+      )
+    )
+    .find((failed) => failed.length >= MIN_REPETITIONS)?.at(0);
+}
+
+/** Returns the operations of a finding's steps, and then its other ones. */
+function citedBy(
+  finding: Finding,
+  operations: readonly Operation[],
+): Operation[] {
+  const withIndices = (indices: readonly (number | undefined)[]) =>
+    operations.filter(({ invoke, complete }) =>
+      indices.includes(invoke.index) || indices.includes(complete?.index ?? -1)
+    );
+  const told = withIndices(finding.steps.map(({ operation }) => operation));
+  const others = withIndices(finding.operations).filter((
+    { invoke, complete },
+  ) => told.length === 0 || !invoke.final && complete?.type === "ok");
+  return [...new Set([...told.slice(-MAX_OPERATIONS), ...others])].slice(
+    0,
+    MAX_OPERATIONS,
+  );
+}
+
+/** Returns the arrivals of an operation's requests and of their replies. */
+function exchangesOf(
+  { invoke, complete }: Operation,
+  findingText: string,
+  index: MessageIndex,
+): Moment[] {
+  const isAt = ({ message }: Moment, time: number) =>
+    message !== undefined &&
+    Math.abs(index.sentAt(message) - time / 1e6) < ROUNDING;
+  const simultaneous = index.moments.filter((moment) =>
+    moment.node === invoke.node && isAt(moment, invoke.time) && !isSetup(moment)
+  ).flatMap(({ message }) =>
+    message && isClient(message.forwarder ?? message.src) ? [message] : []
+  );
+  // Clients that begin together send their requests in the order of the history.
+  const position = index.record.history.filter(({ type, node, time }) =>
+    type === "invoke" && node === invoke.node && time === invoke.time
+  ).findIndex((other) => other.index === invoke.index);
+  const request = simultaneous.toSorted((a, b) => a.id - b.id).at(position) ??
+    simultaneous.at(0);
+  if (request === undefined) return [];
+  // An operation may consist of several requests, such as a poll and a commit.
+  const end = (complete?.time ?? Infinity) / 1e6 - ROUNDING;
+  const isPart = (message: RecordedMessage) =>
+    index.bodyOf(message).msg_id === index.bodyOf(request).msg_id ||
+    index.sentAt(message) < end &&
+      findingText.includes(message.type.split("_")[0]);
+  return index.moments.filter(({ message }) =>
+    message?.src === request.src && message.id >= request.id && isPart(message)
+  ).flatMap((moment) => index.exchangeOf(moment));
+}
+
+/** Returns the last events of the node whose own behavior is the failure. */
+function triggersOf(finding: Finding, index: MessageIndex): Moment[] {
+  const { type, called = type, headline, operations } = finding;
+  const isAboutNode = /^(?:assertion|crash|invariant)/.test(called);
+  if (!isAboutNode && operations.length > 0) return [];
+  const named: readonly string[] = plain(headline).match(/\bn\d+\b/g) ?? [];
+  if (!isAboutNode && named.length === 0) return [];
+  const end = timeOf(finding);
+  const handled = index.moments.filter(({ node, loss }) =>
+    loss === undefined &&
+    (named.length > 0 ? named.includes(node) : !isClient(node))
+  );
+  const last =
+    handled.find(({ logs }) =>
+      type.startsWith("assertion") && logs.some(reportsAssertion)
+    ) ??
+      handled.findLast(({ time }) => time <= end);
+  if (last === undefined) return [];
+  const simultaneous = handled.filter(({ node, time, index }) =>
+    node === last.node && time === last.time && index <= last.index
+  ).slice(-MAX_TRIGGERS);
+  return [...last.message ? [] : index.triggersOf(last), ...simultaneous];
+}
+
+/** Returns the first moment in which a node logged an exception, with its trigger. */
+function firstException(index: MessageIndex, end: number): Moment[] {
+  const first = index.moments.find(({ time, logs }) =>
+    time <= end && logs.some((line) => EXCEPTION.test(line))
+  );
+  if (first === undefined) return [];
+  return first.message ? [first] : [...index.triggersOf(first), first];
+}
+
+/** Returns the time at which a finding about a node arose, in ms. */
+function timeOf({ called, steps, details }: Finding): number {
+  // A node does nothing after its crash.
+  if (called === "crash") return Infinity;
+  const [, seconds] = /^At ([\d.]+) s/.exec(details[0] ?? "") ?? [];
+  // The text has the time rounded to whole ms.
+  return (seconds ? 1000 * Number(seconds) : steps.at(-1)?.at ?? Infinity) +
+    0.5;
+}
+
+/** Of the values that a finding names, follows those that the fewest reads saw. */
+function valuesOf(
+  { subject }: Finding,
+  findingText: string,
+  operations: readonly Operation[],
+): RegExp[] {
+  const numbersIn = (value: unknown): string[] =>
+    stringifyJson(value ?? null).match(/(?<![\d.])\d+/g)?.filter((text) =>
+      Number(text) >= FIRST_PROBE_VALUE
+    ) ?? [];
+  const readsOf = (number: string) =>
+    operations.filter(({ invoke, complete }) =>
+      numbersIn(complete?.value).includes(number) &&
+      !numbersIn(invoke.value).includes(number)
+    ).length;
+  const named = numbersIn(findingText);
+  const fewest = Math.min(...named.map(readsOf));
+  const texts = [
+    ...subject ? [stringifyJson(subject.value)] : [],
+    ...named.filter((number) => readsOf(number) === fewest),
+  ];
+  return [...new Set(texts)].slice(0, MAX_OPERATIONS)
+    .map((text) => new RegExp(`(?<![\\w.])${RegExp.escape(text)}(?![\\w.])`));
+}
+
+/** Returns whether data contains a value of {@linkcode Symptom.values}. */
+export const contains = (data: unknown, value: RegExp): boolean =>
+  data !== undefined && value.test(stringifyJson(data));

@@ -1,0 +1,187 @@
+/**
+ * Turns the faults and the selected moments into the entries of a timeline.
+ *
+ * @module
+ */
+import { formatTime, type TimelineEntry } from "@glomers/analysis/explanation";
+import { type Loss } from "@glomers/cluster";
+import {
+  BRIEF,
+  describeRestart,
+  detailsOf,
+  formatLocation,
+  VERBOSE,
+} from "./details.ts";
+import { type Deviation } from "./deviations.ts";
+import { type MessageIndex, partyOf } from "./message_index.ts";
+import { type Moment } from "./moments.ts";
+import { type FailureFacts } from "./scores.ts";
+import { FEW_FAULTS, type Selection } from "./select_moments.ts";
+import { MIN_REPETITIONS } from "./stall.ts";
+
+/** The number of characters of a message's fields. */
+const MAX_FIELDS = 150;
+/** The number of faults of nodes and links to show if some may be unnecessary. */
+const MAX_UNPROVEN_FAULTS = 12;
+
+const LOSSES: Readonly<Record<Loss, string>> = {
+  "lost": "lost",
+  "dropped by hand": "lost",
+  "cut off": "cut off",
+  "undelivered": "undelivered",
+};
+
+/** @param position the position among all faults, from 0 */
+export function faultEntry(
+  { at, text, recovery, effects, steps }: Deviation,
+  position: number,
+): TimelineEntry {
+  const nodes = recovery?.nodes ??
+    [...effects, ...steps].flatMap((part) => "node" in part ? [part.node] : []);
+  return {
+    at,
+    text,
+    fault: position + 1,
+    nodes: [...new Set(nodes)],
+    ...recovery && { until: recovery.at },
+  };
+}
+
+/** @param isMinimal whether each fault was shown to be necessary */
+export function timelineOf(
+  facts: FailureFacts,
+  selection: Selection,
+  isMinimal: boolean,
+): TimelineEntry[] {
+  const { all, major } = selection;
+  const moments = [...all].toSorted((a, b) => a.index - b.index);
+  const entries = facts.index.lines(moments).map((copies) => ({
+    ...momentEntry(copies, facts, selection),
+    ...!copies.some((moment) => major.has(moment)) && { isMinor: true },
+  }));
+  return [...faultsOnPath(facts, selection, isMinimal), ...entries].toSorted((
+    a,
+    b,
+  ) => a.at - b.at);
+}
+
+/** Of many faults of messages, the path has only those of its own messages. */
+function faultsOnPath(
+  { deviations, index, symptom: { end, values } }: FailureFacts,
+  { all }: Selection,
+  isMinimal: boolean,
+): TimelineEntry[] {
+  const outages = deviations.filter(({ steps }) => !("message" in steps[0]));
+  const isKill = ({ steps }: Deviation) => Number(steps[0].do === "kill");
+  const shown = deviations.length <= FEW_FAULTS
+    ? deviations
+    : isMinimal
+    ? outages
+    : outages.filter(({ at }) => at <= end).toSorted((a, b) =>
+      isKill(a) - isKill(b)
+    ).slice(-MAX_UNPROVEN_FAULTS);
+  return deviations.flatMap((deviation, position): TimelineEntry[] => {
+    const entry = faultEntry(deviation, position);
+    if (shown.includes(deviation)) {
+      const [brief, verbose] = [BRIEF, VERBOSE].map((room) =>
+        describeRestart(deviation, index, values, room)
+      );
+      return [{ ...entry, ...detailFields(brief, verbose) }];
+    }
+    // The entry of a message already says that it was lost, late or duplicated.
+    const isOnPath = deviation.effects.some((moment) => all.has(moment));
+    return isOnPath ? [{ ...entry, isMinor: true }] : [];
+  });
+}
+
+const detailFields = (
+  details: string[],
+  allDetails: string[],
+): Partial<TimelineEntry> =>
+  details.join() === allDetails.join() ? { details } : { details, allDetails };
+
+/** @param copies the moments of one line */
+function momentEntry(
+  copies: readonly Moment[],
+  { index, symptom }: FailureFacts,
+  { stall }: Selection,
+): TimelineEntry {
+  const [moment] = copies;
+  const { time: at, node, message, loss, location } = moment;
+  const [brief, verbose] = [BRIEF, VERBOSE].map((room) =>
+    detailsOf(moment, index, symptom.values, room)
+  );
+  const common = {
+    at,
+    node,
+    ...detailFields(brief, verbose),
+    ...location && { location },
+  };
+  if (message === undefined) {
+    return { ...common, text: describeLocalEvent(moment) };
+  }
+  const sentAt = index.sentAt(message);
+  const isCopy = loss === undefined &&
+    index.arrivalsOf(message.id)[0] !== moment;
+  const repeating = copies.find((copy) => stall?.repeating.includes(copy));
+  const marks = [
+    ...loss ? [LOSSES[loss]] : [],
+    ...message.forwarder ? ["forwarded"] : [],
+    ...isCopy ? ["duplicate"] : [],
+    ...index.isLate(moment) ? [`sent at ${formatTime(sentAt)}`] : [],
+    ...message.staleness ? ["answered from an outdated state"] : [],
+    ...repeating ? describeRepetition(repeating, index) : [],
+  ];
+  const to = copies.map(({ node }) => node);
+  const ids = copies.map(({ message }) => `#${message?.id}`).join(", ");
+  const label = [
+    `${message.type} ${ids}`,
+    marks.length > 0 ? `(${marks.join(", ")})` : "",
+    index.fieldsOf(message, MAX_FIELDS),
+  ].filter(Boolean).join(" ");
+  const request = copies.length === 1 && index.isPlainReply(moment)
+    ? index.requestOf(message)?.message
+    : undefined;
+  return {
+    ...common,
+    text: `${partyOf(message.src)} → ${to.map(partyOf).join(", ")} ${label}`,
+    message: message.id,
+    from: message.src,
+    to,
+    sentAt,
+    type: message.type,
+    isLost: loss !== undefined,
+    ...request && { plainReply: { request: request.id, label } },
+  };
+}
+
+function describeLocalEvent({ node, trigger, location }: Moment): string {
+  if (trigger === "disk") return `on ${node}, a disk operation completes`;
+  if (trigger !== "timer") return `on ${node}`;
+  const origin = location ? ` (set from ${formatLocation(location)})` : "";
+  return `on ${node}, a timer fires${origin}`;
+}
+
+/** Counts the later messages of the same type on the same link. */
+function describeRepetition(first: Moment, index: MessageIndex): string[] {
+  const similar = index.moments.slice(first.index + 1).filter((
+    { node, message },
+  ) =>
+    node === first.node && message?.src === first.message?.src &&
+    message?.type === first.message?.type
+  );
+  const same = similar.filter((moment) =>
+    index.payloadOf(moment) === index.payloadOf(first)
+  );
+  const [later, noun] = same.length >= MIN_REPETITIONS
+    ? [same, "identical"]
+    : [similar, "of this type"];
+  const last = later.at(-1);
+  return last
+    ? [
+      `repeats: ${later.length} more ${noun} to ${first.node} until ${
+        formatTime(last.time)
+      }`,
+    ]
+    : [];
+}
