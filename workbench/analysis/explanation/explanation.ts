@@ -23,6 +23,8 @@ export interface TimelineEntry {
    * reply without details. Such a reply may be shown on the line of its request.
    */
   readonly plainReply?: { readonly request: number; readonly label: string };
+  /** Whether a variable lost data or a number decreased. */
+  readonly losesData?: boolean;
   /** The node, service or client at which it happened. */
   readonly node?: string;
   /** The sender of the message. */

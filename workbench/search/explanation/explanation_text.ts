@@ -27,7 +27,11 @@ export function formatExplanation(
 ): string[] {
   const { faults, randomChoices, twin } = explanation;
   // A lost message that the finding has already traced needs no second account.
-  const isTraced = faults.length === 1 && randomChoices.length === 0 &&
+  // It knows no variables, so it cannot show that a node also discarded data.
+  const isTraced =
+    !explanation.timeline.some(({ isMinor, losesData }) =>
+      losesData && !isMinor
+    ) && faults.length === 1 && randomChoices.length === 0 &&
     finding?.cause !== undefined &&
     finding.steps.some(({ facts }) =>
       facts?.some(({ kind }) => kind === "dropped")

@@ -21,6 +21,8 @@ const SETUP = ["init", "init_ok", "topology", "topology_ok"];
 const MAX_COINCIDENCES = 4;
 /** The number of recent messages that may have triggered a node's activity. */
 const MAX_RECENT = 3;
+/** The time by which the threads of an executable may lag behind a message, in ms. */
+const THREAD_DELAY = 20;
 
 export const isSetup = ({ message }: Moment): boolean =>
   message !== undefined && SETUP.includes(message.type) &&
@@ -158,8 +160,9 @@ export class MessageIndex {
   triggersOf(moment: Moment): Moment[] {
     const { message, trigger, time } = moment;
     if (message === undefined) {
+      const wait = this.delays.waitingTime + (trigger ? 0 : THREAD_DELAY);
       return trigger === "timer" ? [] : (this.#recent.get(moment) ?? [])
-        .filter((arrival) => time - arrival.time <= this.delays.waitingTime);
+        .filter((arrival) => time - arrival.time <= wait);
     }
     if (isClient(message.forwarder ?? message.src)) return [];
     return [this.originOf(message), this.requestOf(message)].filter((earlier) =>
@@ -225,7 +228,8 @@ export class MessageIndex {
     const groups = Map.groupBy(moments, (moment) => {
       const { message, time, loss, logs, index } = moment;
       if (
-        message === undefined || isClient(message.dest) || isClient(message.src)
+        message === undefined || isClient(message.dest) ||
+        isClient(message.src) || this.isPlainReply(moment)
       ) return index;
       return stringifyJson([
         this.originOf(message)?.index ?? null,

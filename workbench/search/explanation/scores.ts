@@ -162,9 +162,13 @@ export function scoresOf(
     symptom: { end, exchanges, otherExchanges },
     deviations,
   } = facts;
+  const triggers = new Set(
+    essential.flatMap((moment) => index.triggersOf(moment)),
+  );
   const candidates = index.moments.filter((moment) =>
     moment.time <= end && !isSetup(moment) &&
-    (moment.message !== undefined || index.isNotable(moment))
+    (moment.message !== undefined || index.isNotable(moment) ||
+      moment.trigger === "timer" && triggers.has(moment))
   );
   const bonuses = valueBonuses(candidates, facts);
   const backward = spreadBackward(
@@ -188,7 +192,7 @@ export function scoresOf(
   const isUnrelatedClient = (moment: Moment) =>
     (isClient(moment.node) ||
       isClient(moment.message?.src ?? "") && !bonuses.has(moment)) &&
-    !otherExchanges.includes(moment);
+    !otherExchanges.includes(moment) && !triggers.has(moment);
   const scores = new Map<Moment, number>();
   for (
     const group of Map.groupBy(candidates, (moment) => kindOf(moment, index))
@@ -208,7 +212,7 @@ export function scoresOf(
       if (!hasEffect) score *= PENALTY.changesNothing;
       if (
         !index.isNotable(moment) &&
-        !essential.some((shown) => index.triggersOf(shown).includes(moment))
+        !triggers.has(moment)
       ) score *= PENALTY.repetition;
       if (startUp.has(moment)) score *= PENALTY.startUp;
       if (isUnrelatedClient(moment)) score *= PENALTY.unrelatedClient;

@@ -13,7 +13,7 @@ import { type Stall, stallOf } from "./stall.ts";
 import { contains } from "./symptom.ts";
 
 /** The number of lines for moments, and the number that each fault adds. */
-const BASE_LINES = 22;
+const BASE_LINES = 20;
 const LINES_PER_FAULT = 2;
 /** The number of lines that include the minor moments. */
 const VERBOSE_LINES = 80;

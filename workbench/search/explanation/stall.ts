@@ -41,6 +41,12 @@ export function stallOf(index: MessageIndex, since: number): Stall {
     );
   const lastChanges = [...Map.groupBy(lasting, ({ node }) => node).values()]
     .map(([last]) => last);
+  const survives = ({ node, index: position }: Moment) =>
+    !index.moments.slice(position + 1)
+      .some((later) =>
+        later.node === node &&
+        later.steps.some(({ event }) => event === "start")
+      );
 
   const requests = index.moments.filter(({ message }) =>
     message && !isClient(message.src) && !isClient(message.dest) &&
@@ -63,7 +69,7 @@ export function stallOf(index: MessageIndex, since: number): Stall {
       return (identical ?? late)[0];
     });
   return {
-    lastChanges: lastChanges.slice(0, MAX_SHOWN),
+    lastChanges: lastChanges.filter(survives).slice(0, MAX_SHOWN),
     repeating: repeating.slice(0, MAX_SHOWN),
   };
 }

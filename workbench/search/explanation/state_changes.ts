@@ -36,25 +36,43 @@ export const isDestructive = ({ before, after }: VariableChange): boolean =>
 export const shapeOf = ({ path }: VariableChange): string =>
   path.join(".").replaceAll(/\d+/g, "*");
 
-/** Returns whether a timer counted by one, or a variable took the time. */
-function isTick({ before, after }: VariableChange, step: StateStep): boolean {
-  if (typeof before !== "number" || typeof after !== "number") return false;
-  return step.event === "timer" && Math.abs(after - before) === 1 ||
-    Math.abs(after - step.time) <= 1 || after > MIN_DATE;
+const isCount = ({ before, after }: VariableChange): boolean =>
+  typeof before === "number" && typeof after === "number" &&
+  Math.abs(after - before) === 1;
+
+/** Returns the changes that took the time, or all of a timer that only counted. */
+function ticksOf(
+  { changes, time }: StateStep,
+  isTimer: boolean,
+): readonly VariableChange[] {
+  const isClock = ({ after }: VariableChange) =>
+    typeof after === "number" &&
+    (Math.abs(after - time) <= 1 || after > MIN_DATE);
+  const onlyCounts = isTimer &&
+    changes.every((change) =>
+      isCount(change) || isClock(change) || !isTelling(change)
+    );
+  return onlyCounts ? changes : changes.filter(isClock);
 }
 
 /** Selects the telling changes of a step. A node's first state has none. */
 export type ChangeFilter = (step: StateStep) => VariableChange[];
 
-/** Creates the filter for a run, which shows what changes all the time. */
+/** Creates the filter for a run, whose clocks and tick counters it leaves out. */
 export function changeFilterOf(record: RunEvents): ChangeFilter {
   const keyOf = ({ node }: StateStep, { path }: VariableChange) =>
     `${node} ${path}`;
   const ticks = new Map<string, number>();
-  for (const step of stateStepsOf(record)) {
-    for (const change of step.changes) {
+  const triggers = new Map<string, string>();
+  for (const event of record.events) {
+    if (event.kind === "activation") {
+      triggers.set(event.activation.node, event.activation.trigger);
+    }
+    if (event.kind !== "state") continue;
+    const { step } = event;
+    for (const change of ticksOf(step, triggers.get(step.node) === "timer")) {
       const key = keyOf(step, change);
-      if (isTick(change, step)) ticks.set(key, (ticks.get(key) ?? 0) + 1);
+      ticks.set(key, (ticks.get(key) ?? 0) + 1);
     }
   }
   return (step) =>

@@ -76,11 +76,11 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
   const end = isOpenEnded || times.length === 0 ? Infinity : Math.max(...times);
   const others = operations.filter((operation) =>
     !operation.invoke.final && !cited.includes(operation) &&
-    operation.invoke.time / 1e6 <= end
+    operation.invoke.time / 1e6 <= end + ROUNDING
   );
   return {
     exchanges,
-    otherExchanges: others.slice(-MAX_OPERATIONS)
+    otherExchanges: others.slice(-2 * MAX_OPERATIONS)
       .flatMap((operation) => exchangesOf(operation, text, index)),
     triggers: [...triggers, ...firstException(index, end)],
     values,

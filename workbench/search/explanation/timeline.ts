@@ -18,6 +18,7 @@ import { type Moment } from "./moments.ts";
 import { type FailureFacts } from "./scores.ts";
 import { FEW_FAULTS, type Selection } from "./select_moments.ts";
 import { MIN_REPETITIONS } from "./stall.ts";
+import { isDestructive } from "./state_changes.ts";
 
 /** The number of characters of a message's fields. */
 const MAX_FIELDS = 150;
@@ -111,14 +112,21 @@ function momentEntry(
   const [brief, verbose] = [BRIEF, VERBOSE].map((room) =>
     detailsOf(moment, index, symptom.values, room)
   );
+  const isLastChange = copies.every((copy) =>
+    stall?.lastChanges.includes(copy)
+  );
+  const remark = isLastChange
+    ? ` [last change on ${node}, apart from recurring ones]`
+    : "";
   const common = {
     at,
     node,
     ...detailFields(brief, verbose),
+    ...index.changesIn(moment).some(isDestructive) && { losesData: true },
     ...location && { location },
   };
   if (message === undefined) {
-    return { ...common, text: describeLocalEvent(moment) };
+    return { ...common, text: describeLocalEvent(moment) + remark };
   }
   const sentAt = index.sentAt(message);
   const isCopy = loss === undefined &&
@@ -144,7 +152,9 @@ function momentEntry(
     : undefined;
   return {
     ...common,
-    text: `${partyOf(message.src)} → ${to.map(partyOf).join(", ")} ${label}`,
+    text: `${partyOf(message.src)} → ${
+      to.map(partyOf).join(", ")
+    } ${label}${remark}`,
     message: message.id,
     from: message.src,
     to,
