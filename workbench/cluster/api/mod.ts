@@ -16,6 +16,7 @@ export {
 } from "../network/journal.ts";
 export { formatChanges } from "../nodes/format_changes.ts";
 export { changesBetween, stateAt } from "../nodes/state_changes.ts";
+export { tellingLines } from "../nodes/message_logs.ts";
 export { reportsAssertion } from "../nodes/assertions.ts";
 export {
   type Activation,

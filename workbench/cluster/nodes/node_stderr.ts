@@ -6,6 +6,7 @@
 import { truncate } from "@glomers/checkers/util";
 import { LogLines } from "./log_lines.ts";
 import { MAX_QUOTED_LINE } from "./node_stdout.ts";
+import { repeatsMessage } from "./message_logs.ts";
 
 /** The number of lines that are shown when the node fails. */
 const TAIL = 12;
@@ -25,11 +26,18 @@ export class NodeStderr {
 
   /** The tail and any unterminated line, formatted to follow an error message. */
   get evidence(): string {
-    const lines = [...this.#tail, this.#lines.rest].filter(Boolean)
+    const tail = [...this.#tail, this.#lines.rest].filter(Boolean);
+    // The last line shows how far the node got, even if it only repeats a message.
+    const lines = tail.filter((line, i) =>
+      i === tail.length - 1 || !repeatsMessage(line)
+    )
       .map((line) => `\n    ${truncate(line, MAX_QUOTED_LINE)}`);
+    const omission = lines.length < tail.length
+      ? ", without logged messages"
+      : "";
     return lines.length === 0
       ? ""
-      : `\n  The end of its stderr:${lines.join("")}`;
+      : `\n  The end of its stderr${omission}:${lines.join("")}`;
   }
 
   add(bytes: Uint8Array): void {

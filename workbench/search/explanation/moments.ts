@@ -4,9 +4,13 @@
  * @module
  */
 import { type SourceLocation } from "@glomers/checkers/findings";
-import { type Activation, type Loss, type StateStep } from "@glomers/cluster";
+import {
+  type Activation,
+  type Loss,
+  type StateStep,
+  tellingLines,
+} from "@glomers/cluster";
 import { type RecordedMessage, type RunEvents } from "../run_events.ts";
-import { tellingLines } from "./log_lines.ts";
 
 /** Something that happened at one node, with everything that it led to there. */
 export interface Moment {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { type Explanation, shownEntries } from "@glomers/analysis/explanation";
+import { tellingLines } from "@glomers/cluster";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
 import { assertMentions } from "@glomers/test-support";
 import { explainFailure } from "../explanation/explain_failure.ts";
-import { tellingLines } from "../explanation/log_lines.ts";
 import { SeedPool } from "../seed_pool.ts";
 import { ShrinkBudget } from "../shrink/budget.ts";
 

@@ -10,13 +10,13 @@ const MESSAGE = /\{.*\btype\b.*\}/i;
 const ROUTINE_WORD =
   /^(?:receiv(?:e|ed|ing)|recv|got|sen(?:d|t|ding)|reply(?:ing)?|in|out|from|to|message|msg|node|info|debug|trace)$/i;
 
-function repeatsMessage(line: string): boolean {
+export function repeatsMessage(line: string): boolean {
   if (!MESSAGE.test(line)) return false;
   const words = line.replace(MESSAGE, " ").match(/\p{L}{2,}/gu) ?? [];
   return words.every((word) => ROUTINE_WORD.test(word));
 }
 
-/** Returns the lines of a logged text that add to the timeline. */
+/** Returns the lines of a logged text that add to the journal. */
 export const tellingLines = (text: string): string[] =>
   text.split("\n").map((line) => line.trimEnd())
     .filter((line) => line !== "" && !repeatsMessage(line));
