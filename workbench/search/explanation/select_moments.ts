@@ -57,6 +57,7 @@ export function selectMoments(
       MAX_LOSSES,
     ),
     ...stall ? [...stall.lastChanges, ...stall.repeating] : [],
+    ...dropsOf(facts),
     ...decisive,
   ];
   const effects = deviations.length <= FEW_FAULTS
@@ -129,6 +130,19 @@ function lineCount(moments: ReadonlySet<Moment>, index: MessageIndex): number {
   );
 }
 
+/** Returns the first and the last lost message that carried an affected value. */
+function dropsOf({ index, symptom: { values, end } }: FailureFacts): Moment[] {
+  return firstAndLast(
+    index.moments.filter((moment) =>
+      moment.loss !== undefined && moment.time <= end &&
+      values.some((value) => value.test(index.payloadOf(moment)))
+    ),
+  );
+}
+
+const firstAndLast = (moments: readonly Moment[]): Moment[] =>
+  moments.filter((_, i) => i === 0 || i === moments.length - 1);
+
 /** Returns the first and the last moment that removed a value from the variables. */
 function lossesOf(value: RegExp, { index, symptom }: FailureFacts): Moment[] {
   const losses = index.moments.filter((moment) => {
@@ -136,5 +150,5 @@ function lossesOf(value: RegExp, { index, symptom }: FailureFacts): Moment[] {
     return changes.some(({ before }) => contains(before, value)) &&
       !changes.some(({ after }) => contains(after, value));
   });
-  return [...losses.slice(0, 1), ...losses.slice(1).slice(-1)];
+  return firstAndLast(losses);
 }
