@@ -1,8 +1,10 @@
 /**
- * Stores a failing run together with the fault script that shrinking made for it.
+ * Stores a failing run together with the fault script and the explanation that
+ * shrinking made for it.
  *
  * @module
  */
+import { type Explanation } from "@glomers/analysis/explanation";
 import { type TestResult } from "@glomers/cluster";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
@@ -40,7 +42,7 @@ export interface StoredReplay {
  * interruption does not stop the replay, because the failure would be lost.
  */
 export async function replayIntoStore(
-  failure: FailingRun,
+  failure: FailingRun & { readonly explanation?: Explanation },
   openPool: PoolOpener,
 ): Promise<StoredReplay> {
   // A run without messages was aborted at a limit, and would reach it again.
@@ -60,6 +62,9 @@ export async function replayIntoStore(
   const { valid, kinds: [kind] } = failure.verdict;
   const isSame = verdict.valid === valid &&
     (kind === undefined || verdict.kinds.includes(kind));
+  if (isSame && failure.explanation !== undefined) {
+    store.writeExplanation(failure.explanation);
+  }
   return { run, verdict, advice, result: isSame ? result : undefined };
 }
 

@@ -28,6 +28,7 @@ import {
   type History,
   toStoredResult,
 } from "@glomers/checkers/history";
+import { type Explanation } from "@glomers/analysis/explanation";
 import { toEdn } from "./edn.ts";
 import {
   journalLine,
@@ -36,7 +37,12 @@ import {
   type TestResult,
 } from "@glomers/cluster";
 import { stringifyJson } from "@glomers/checkers/util";
-import { FORMAT, REVEALED_LOGS, VARIABLES } from "./stored_formats.ts";
+import {
+  EXPLANATION,
+  FORMAT,
+  REVEALED_LOGS,
+  VARIABLES,
+} from "./stored_formats.ts";
 import { historyLines } from "./history_lines.ts";
 import { variableLines } from "./variables.ts";
 import type { Variables } from "@glomers/analysis";
@@ -44,6 +50,7 @@ import { lockRun } from "./run_folder.ts";
 import { noteOnSize } from "./store_size.ts";
 import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
 import { warn } from "@glomers/terminal";
+import { stringifyExplanation } from "./explanation.ts";
 
 /** The size of the write buffer, in characters. */
 const BUFFER = 1 << 16;
@@ -158,6 +165,10 @@ export class Store {
   /** Writes the recording of the nodes' variables. */
   writeVariables(variables: Variables): void {
     this.#write(VARIABLES, variableLines(variables));
+  }
+
+  writeExplanation(explanation: Explanation): void {
+    this.#write(EXPLANATION, [`${stringifyExplanation(explanation)}\n`]);
   }
 
   /** Closes the journal and writes the remaining files. */

@@ -8,8 +8,9 @@
  * | 3 | current | `test.json` and `results.json` have a `format` field |
  *
  * One format number covers all files of a run, including its journal and
- * history. A run of any format may lack the files of revealed logs and of
- * variables, and releases that do not know these files ignore them.
+ * history. A run of any format may lack the files of revealed logs, of
+ * variables and of the explanation, and releases that do not know these files
+ * ignore them.
  *
  * @module
  */
@@ -24,6 +25,9 @@ export const REVEALED_LOGS = "revealed-logs.jsonl";
 
 /** The name of the file that records the changes of the nodes' variables. */
 export const VARIABLES = "variables.jsonl";
+
+/** The name of the file that explains a shrunk failure. */
+export const EXPLANATION = "explanation.json";
 
 /** The parsed contents of a stored JSON file. */
 export type Stored = Readonly<Record<string, unknown>>;

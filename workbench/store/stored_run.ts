@@ -30,6 +30,7 @@ import {
 import { eachLineIn } from "./file_lines.ts";
 import {
   describeTruncation,
+  EXPLANATION,
   REVEALED_LOGS,
   type Stored,
   storedOptions,
@@ -42,6 +43,7 @@ import { parseVariables } from "./variables.ts";
 import { readJepsenRun } from "./jepsen_run.ts";
 import { excusedLossesIn, figuresOf } from "./figures.ts";
 import { measured, parseOp, parseStored, settingsOf } from "./live_document.ts";
+import { parseExplanation } from "./explanation.ts";
 
 /**
  * The line length, in characters, above which an operation in the history is
@@ -158,7 +160,27 @@ async function readRun(
     logs,
     end: recording.end,
   });
-  return variables === undefined ? run : { ...run, variables };
+  return {
+    ...run,
+    ...variables && { variables },
+    ...readExplanation(`${folder}/${EXPLANATION}`),
+  };
+}
+
+/** Reads the explanation, if any. The rest of a report does not depend on it. */
+function readExplanation(
+  path: string,
+): Pick<RunDocument, "explanation" | "explanationNote"> {
+  if (!existsSync(path)) return {};
+  try {
+    return { explanation: parseExplanation(readFileSync(path, "utf8")) };
+  } catch (error) {
+    return {
+      explanationNote: "The path to the failure is not shown, because " +
+        `${EXPLANATION} cannot be read (${messageOf(error)}). Replay the ` +
+        "run with --shrink to explain it again.",
+    };
+  }
 }
 
 async function readVariables(path: string): Promise<Variables | undefined> {

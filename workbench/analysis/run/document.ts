@@ -15,6 +15,7 @@ import {
   type ReplicaRecord,
   type StateStep,
 } from "@glomers/cluster";
+import { type Explanation } from "../explanation/explanation.ts";
 
 /** All the data that a report shows about a run. */
 export interface RunDocument {
@@ -65,6 +66,10 @@ export interface RunDocument {
   readonly replicas?: readonly ReplicaRecord[];
   /** The nodes' variables. Present only for a failed simulated TypeScript run. */
   readonly variables?: Variables;
+  /** The faults and the path to the first finding, if the run was shrunk. */
+  readonly explanation?: Explanation;
+  /** A sentence that says why the run's explanation cannot be shown. */
+  readonly explanationNote?: string;
   /** The other files in the run's folder, as relative paths. */
   readonly files?: readonly string[];
   /**
