@@ -40,7 +40,7 @@ export function findClashes(sightings: readonly Sighting[]): Clash[] {
 
 export function describeClash(
   { type, earlier, later }: Clash,
-  { offsetAt }: KeyCopies,
+  { offsetAt, isRevealed }: KeyCopies,
 ): Callout {
   const { node, position, entry } = later;
   const offset = offsetAt(position);
@@ -56,16 +56,18 @@ export function describeClash(
     };
   }
   const isSameNode = earlier.node === node;
+  const [has, had] = isRevealed ? ["has", "had"] : ["reported", "reported"];
+  const disagreement = isRevealed ? "The logs diverge" : "The replies disagree";
   return {
     type,
     node,
     position,
     title: isSameNode
       ? `Offset ${offset} was reused`
-      : `The logs diverge at offset ${offset}`,
+      : `${disagreement} at offset ${offset}`,
     text: isSameNode
-      ? `${node} first had message ${earlier.entry.label} there, and later message ${entry.label}.`
-      : `${node} has message ${entry.label} there, but ${earlier.node} has message ${earlier.entry.label}.`,
+      ? `${node} first ${had} message ${earlier.entry.label} there, and later message ${entry.label}.`
+      : `${node} ${has} message ${entry.label} there, but ${earlier.node} ${has} message ${earlier.entry.label}.`,
   };
 }
 

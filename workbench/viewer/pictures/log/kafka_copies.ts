@@ -15,7 +15,7 @@ import { type RunDocument } from "@glomers/analysis";
 import { type KeyLog, type Offset } from "../../workloads/kafka.ts";
 import { LogTimeline } from "./timeline.ts";
 
-/** A message that a node held at a position, from the given time on. */
+/** A message that a node held or reported at a position, from the given time on. */
 export interface Sighting {
   readonly node: string;
   readonly position: number;
@@ -24,6 +24,11 @@ export interface Sighting {
 }
 
 export interface KeyCopies {
+  /**
+   * Whether the nodes revealed their logs. A reply does not show what a node
+   * stores, because the node may have forwarded the request.
+   */
+  readonly isRevealed: boolean;
   /** Returns the sightings at a time, oldest first. */
   at(time: number): Sighting[];
   offsetAt(position: number): Offset | undefined;
@@ -60,6 +65,7 @@ export function revealedCopies(changes: readonly LogChange[]): KeyCopies {
     }
   }
   return {
+    isRevealed: true,
     at: (time) => [...sightingsAt(time)].sort(byTime),
     offsetAt: (position) => position,
     positionOf: Number,
@@ -87,6 +93,7 @@ export function observedCopies(run: RunDocument, { rows }: KeyLog): KeyCopies {
     ));
   }).sort(byTime);
   return {
+    isRevealed: false,
     at: (time) => sightings.filter((sighting) => sighting.time <= time),
     offsetAt: (position) => offsets[position],
     positionOf,

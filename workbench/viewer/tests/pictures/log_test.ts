@@ -218,6 +218,11 @@ for (const [program, name, flags, expected] of kafkaCases) {
     assert.equal(logsAt(run, 0).callout, undefined);
     const { callout } = logsAt(run);
     assert.deepEqual([callout?.type, callout?.position], expected);
+    // A node may only have forwarded the reply.
+    assert.doesNotMatch(
+      `${callout?.title} ${callout?.text}`,
+      /\b(has|had|logs)\b/,
+    );
   });
 }
 

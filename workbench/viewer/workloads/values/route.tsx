@@ -202,7 +202,7 @@ export function RouteDiagram({ way, player, height, choose }: {
                 />
               ))}
               <text class="end" x={right + 12} y={yAt(i) + 4.5}>
-                {lacks ? "lacks it" : "has it"}
+                {lacks ? "missing" : "seen"}
               </text>
             </g>
           ))}
@@ -272,6 +272,6 @@ function summaryOf({ value, lanes, source, start }: Route): string {
       ),
     );
   return `Route of ${value}: sent to ${source} at ${moment(start)}. ` +
-    `At the end, it is on ${names(false) || "no node"}` +
-    (names(true) ? ` but not on ${names(true)}.` : ".");
+    `At the end, it had been seen at ${names(false) || "no node"}` +
+    (names(true) ? ` but was missing from ${names(true)}.` : ".");
 }

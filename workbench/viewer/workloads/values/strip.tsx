@@ -64,7 +64,7 @@ export function Strip({ values, nodes, ages, first, size, go }: {
         <canvas
           ref={ref}
           role="img"
-          aria-label="An overview with one line per value. A stronger color means that more nodes have the value. The table below lists the same data."
+          aria-label="An overview with one line per value. A stronger color means that the value reached more nodes. The table below lists the same data."
           onPointerDown={choose}
           onPointerMove={choose}
         />
@@ -79,8 +79,8 @@ export function Strip({ values, nodes, ages, first, size, go }: {
         />
       </div>
       <p class="small grey">
-        Each line is one value. A stronger color means that more nodes have it.
-        The frame marks the values listed below; click to move it.
+        Each line is one value. A stronger color means that it reached more
+        nodes. The frame marks the values listed below; click to move it.
       </p>
     </div>
   );

@@ -155,7 +155,7 @@ export function Values({ run, view, actions }: TabProps) {
       </div>
       <p class="small grey legend">
         <span class="key tick" />{" "}
-        reached a node (the height shows how many nodes have the value){" "}
+        reached a node (the height shows how many nodes it has reached){" "}
         <span class="key tick read" />{" "}
         first read on a node (it may have arrived earlier){" "}
         <span class="key stale" /> acknowledged but still missing from reads
@@ -365,15 +365,13 @@ function describeOutcome(
   const { status, lackedBy, had, staleFor, onlyRead } = value;
   const lacking = lackedBy.map((i) => nodes[i]);
   const list = lacking.length === nodes.length && nodes.length > 1
-    ? "all nodes lack it at the end"
+    ? "all nodes"
     : lacking.length > 3
-    ? `${lacking.length} of ${nodes.length} nodes lack it at the end`
-    : `${lacking.join(", ")} ${
-      lacking.length === 1 ? "lacks" : "lack"
-    } it at the end`;
+    ? `${lacking.length} of ${nodes.length} nodes`
+    : lacking.join(", ");
   if (status === "lost" || status === "missing") {
     const how = isWrong(value, { valid }) ? "lost" : "lost (excused)";
-    return lacking.length > 0 ? `${how}: ${list}` : how;
+    return lacking.length > 0 ? `${how}: not in the last read on ${list}` : how;
   }
   if (status === "refused") return "rejected by its node and never read";
   if (nodes.length === 0) { // The history does not name the nodes.
