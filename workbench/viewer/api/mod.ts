@@ -3,6 +3,11 @@
  *
  * @module
  */
+export {
+  ExplanationView,
+  type FailureView,
+  FailureViewChoice,
+} from "../explanation/explanation_view.tsx";
 export { Picture } from "../pictures/picture.tsx";
 export { PlaybackControls } from "../playback/controls.tsx";
 export { Player } from "../playback/player.ts";

@@ -1,6 +1,6 @@
 /**
- * The first screen of a report. It shows the finding on the left and the
- * cluster on the right, with the playback controls below the cluster.
+ * The first screen of a report. It shows the finding on the left. On the right
+ * is the explanation of a shrunk failure, or the playback of the cluster.
  *
  * @module
  */
@@ -53,6 +53,11 @@ import { requestsOf } from "../workloads/requests.ts";
 import { Requests } from "../workloads/requests.tsx";
 import { unbroken } from "../ui/number_format.ts";
 import { verdictAttributes } from "./verdict_attributes.ts";
+import {
+  ExplanationView,
+  type FailureView,
+  FailureViewChoice,
+} from "../explanation/explanation_view.tsx";
 
 /**
  * The minimum height, in pixels, of the diagram that shows a value's route
@@ -107,12 +112,12 @@ export function RunScreen(props: RunScreenProps) {
     );
     scrollToPart("messages");
   };
-  const explanation = explanationOf(run);
+  const workloadPicture = workloadPictureOf(run);
   const requests = useMemo(
     () => pictureExplains(run) ? [] : requestsOf(run, at),
     [run, at],
   );
-  const isBrief = run.nodes.length === 0 && !route && !explanation &&
+  const isBrief = run.nodes.length === 0 && !route && !workloadPicture &&
     requests.length === 0;
   const view = useMemo(() => whole(run.duration), [run]);
   const choose = (value: string | number) => {
@@ -124,6 +129,59 @@ export function RunScreen(props: RunScreenProps) {
     follow(value);
     player.show(momentOf(run, findingAbout(run, value)));
   };
+  // The explanation is about the first finding only.
+  const explanation = at === 0 && about === undefined
+    ? run.explanation
+    : undefined;
+  const [failureView, setFailureView] = useState<FailureView>("path");
+  const showsPath = explanation !== undefined && failureView === "path";
+  const showMessage = (id: number) => {
+    const at = messagePosition(run, id);
+    if (at !== undefined) show({ kind: "message", at });
+  };
+  const playback = (
+    <>
+      {run.nodes.length > 0 && (
+        <Picture
+          run={run}
+          player={player}
+          finding={finding}
+          subject={subject}
+          act={act}
+          describeClick={describeClick}
+          label={`${run.nodes.length} nodes and the messages between them. The timeline beside this diagram describes the same events.`}
+          mood={shape.mood}
+        />
+      )}
+      {route
+        ? (
+          <RouteDiagram
+            way={route}
+            player={player}
+            height={ROUTE_HEIGHT}
+            choose={(at) => show({ kind: "message", at })}
+          />
+        )
+        : workloadPicture
+        ? (
+          <section class="explains" aria-labelledby="explains">
+            <h2 id="explains">{workloadPicture.title}</h2>
+            <workloadPicture.Picture run={run} view={view} actions={actions} />
+          </section>
+        )
+        : requests.length > 0 && !hasLogPicture(run) && (
+          <section class="explains" aria-labelledby="explains">
+            <h2 id="explains">Requests involved in this finding</h2>
+            <Requests run={run} requests={requests} show={show} />
+          </section>
+        )}
+      <PlaybackControls
+        shape={shape}
+        player={player}
+        step={(time, direction) => step(moments, time, direction)}
+      />
+    </>
+  );
   return (
     <div class={isBrief ? "run brief" : "run"}>
       <section class="narrative" aria-labelledby="headline">
@@ -144,10 +202,14 @@ export function RunScreen(props: RunScreenProps) {
             actions={actions}
             finding={story}
             choose={choose}
+            onStep={() => setFailureView("playback")}
             isInLab={props.isInLab}
             isFinding={finding !== undefined}
             about={subjectOf(story)}
           />
+        )}
+        {run.explanationNote && (
+          <p class="cause" role="alert">{run.explanationNote}</p>
         )}
         <Facts run={run} />
         {run.findings.length > 1 && (
@@ -161,49 +223,21 @@ export function RunScreen(props: RunScreenProps) {
         aria-label="The cluster"
       >
         <Verdict run={run} />
-        {run.nodes.length > 0 && (
-          <Picture
-            run={run}
-            player={player}
-            finding={finding}
-            subject={subject}
-            act={act}
-            describeClick={describeClick}
-            label={`${run.nodes.length} nodes and the messages between them. The timeline beside this diagram describes the same events.`}
-            mood={shape.mood}
-          />
+        {explanation && (
+          <FailureViewChoice view={failureView} choose={setFailureView} />
         )}
-        {route
+        {showsPath
           ? (
-            <RouteDiagram
-              way={route}
-              player={player}
-              height={ROUTE_HEIGHT}
-              choose={(at) => show({ kind: "message", at })}
+            <ExplanationView
+              explanation={explanation}
+              showMessage={showMessage}
             />
           )
-          : explanation
-          ? (
-            <section class="explains" aria-labelledby="explains">
-              <h2 id="explains">{explanation.title}</h2>
-              <explanation.Picture run={run} view={view} actions={actions} />
-            </section>
-          )
-          : requests.length > 0 && !hasLogPicture(run) && (
-            <section class="explains" aria-labelledby="explains">
-              <h2 id="explains">Requests involved in this finding</h2>
-              <Requests run={run} requests={requests} show={show} />
-            </section>
-          )}
-        <PlaybackControls
-          shape={shape}
-          player={player}
-          step={(time, direction) => step(moments, time, direction)}
-        />
+          : playback}
         <div class="terms">
           <span>{unbroken(describeConditions(run))}</span>
           <span>
-            {story?.subject && route && (
+            {story?.subject && route && !showsPath && (
               <button
                 type="button"
                 class="inline-control"
@@ -237,7 +271,9 @@ export function RunScreen(props: RunScreenProps) {
  * undefined if there is none, or if the routes of values or the run's picture
  * take its place.
  */
-export function explanationOf(run: RunDocument): WorkloadPicture | undefined {
+export function workloadPictureOf(
+  run: RunDocument,
+): WorkloadPicture | undefined {
   if (hasLogPicture(run) || pictureExplains(run)) return undefined;
   const hasRoutes = run.nodes.length > 0 && ValuesNow.of(run) !== undefined;
   return !hasRoutes && Object.hasOwn(pictures, run.workload)
@@ -320,17 +356,20 @@ function Facts({ run }: { readonly run: RunDocument }) {
 }
 
 function FindingStory(
-  { run, player, actions, finding, isFinding, isInLab, about, choose }: {
-    readonly run: RunDocument;
-    readonly player: Player;
-    readonly actions: Actions;
-    readonly finding: Finding;
-    readonly isFinding: boolean;
-    readonly isInLab: boolean;
-    /** The value that the finding is about, if any. */
-    readonly about: unknown;
-    readonly choose: (value: string | number) => void;
-  },
+  { run, player, actions, finding, isFinding, isInLab, about, choose, onStep }:
+    {
+      readonly run: RunDocument;
+      readonly player: Player;
+      readonly actions: Actions;
+      readonly finding: Finding;
+      readonly isFinding: boolean;
+      readonly isInLab: boolean;
+      /** The value that the finding is about, if any. */
+      readonly about: unknown;
+      readonly choose: (value: string | number) => void;
+      /** Called when a click on a step has moved the playhead. */
+      readonly onStep: () => void;
+    },
 ) {
   const { steps, cause, remarks = [], meaning } = finding;
   const others = useMemo(
@@ -352,6 +391,7 @@ function FindingStory(
         steps={shown}
         player={player}
         choose={(step) => {
+          onStep();
           const message = messagePosition(run, step.message);
           const operation = operationPosition(run, step.operation);
           const fault = faultPosition(run, step.operation);

@@ -9,4 +9,5 @@ export const VIEWER_STYLE_SHEETS: readonly string[] = [
   "workbench/viewer/pictures/counter/counter.css",
   "workbench/viewer/pictures/txn/txn.css",
   "workbench/viewer/variables/variables.css",
+  "workbench/viewer/explanation/explanation.css",
 ];

@@ -31,7 +31,7 @@ import { Minimap } from "../diagram/minimap.tsx";
 import { OneOf } from "../ui/choice.tsx";
 import { Panel } from "../diagram/panel.tsx";
 import { type Actions } from "./actions.ts";
-import { explanationOf, openingOf, RunScreen } from "./run_screen.tsx";
+import { openingOf, RunScreen, workloadPictureOf } from "./run_screen.tsx";
 import { Player } from "../playback/player.ts";
 import { Pace } from "../playback/pace.ts";
 import { shapeOf } from "../playback/shape.ts";
@@ -226,7 +226,7 @@ export function Report({ run, host }: {
         run={run}
         view={settled}
         actions={actions}
-        first={isHost || explanationOf(run) === undefined ? 0 : 1}
+        first={isHost || workloadPictureOf(run) === undefined ? 0 : 1}
       />
     ),
     [run, settled, actions, isHost],

@@ -1,0 +1,126 @@
+/**
+ * Shows the explanation of a failure in the report and in the lab. Its
+ * sentences and steps are those that the terminal prints.
+ *
+ * @module
+ */
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import {
+  type Explanation,
+  faultsHeading,
+  formatTime,
+  pathHeading,
+  randomChoicesNote,
+  shownEntries,
+  type TimelineEntry,
+} from "@glomers/analysis/explanation";
+import { counted } from "@glomers/checkers/findings";
+import { useSize } from "../ui/canvas.ts";
+import { OneOf } from "../ui/choice.tsx";
+import { PathDiagram } from "./path_diagram.tsx";
+import { layOutPath } from "./path_layout.ts";
+import { PathStep, type StepLinks } from "./path_step.tsx";
+
+/** The two ways to look at a run that has an explanation. */
+export type FailureView = "path" | "playback";
+
+export function FailureViewChoice({ view, choose }: {
+  readonly view: FailureView;
+  readonly choose: (view: FailureView) => void;
+}) {
+  return (
+    <OneOf<FailureView>
+      label="View of the failure"
+      all={[["path", "Path"], ["playback", "Playback"]]}
+      now={view}
+      choose={choose}
+    />
+  );
+}
+
+interface Props extends StepLinks {
+  readonly explanation: Explanation;
+  /** Whether the list of faults begins folded, to leave the room to the path. */
+  readonly foldsFaults?: boolean;
+}
+
+export function ExplanationView({ explanation, foldsFaults, ...links }: Props) {
+  const { faults, timeline, twin } = explanation;
+  const [isVerbose, setVerbose] = useState(false);
+  const entries = useMemo(
+    () => shownEntries(explanation, isVerbose),
+    [explanation, isVerbose],
+  );
+  const minorSteps = timeline.length - shownEntries(explanation).length;
+  const note = randomChoicesNote(explanation);
+  return (
+    <section class="explanation" aria-label="Explanation" tabIndex={0}>
+      {faults.length === 0
+        ? <p class="path-heading">{faultsHeading(explanation)}</p>
+        : (
+          <details open={!foldsFaults}>
+            <summary class="path-heading">{faultsHeading(explanation)}</summary>
+            <ol class="path-faults" aria-label="Faults" tabIndex={0}>
+              {faults.map(({ at, fault, text }, i) => (
+                <li key={i} value={fault}>At {formatTime(at)}: {text}</li>
+              ))}
+            </ol>
+          </details>
+        )}
+      {note && <p>{note}</p>}
+      {entries.length > 0 && (
+        <>
+          <p class="path-heading">{pathHeading(explanation, isVerbose)}</p>
+          <Path entries={entries} {...links} />
+        </>
+      )}
+      {minorSteps > 0 && (
+        <p>
+          <button
+            type="button"
+            class="link"
+            aria-expanded={isVerbose}
+            onClick={() => setVerbose(!isVerbose)}
+          >
+            {isVerbose ? "Hide" : "Show"} {counted(minorSteps, "minor step")}
+          </button>
+        </p>
+      )}
+      {twin && <p class="path-twin">{twin}</p>}
+    </section>
+  );
+}
+
+function Path(
+  { entries, ...links }: StepLinks & {
+    readonly entries: readonly TimelineEntry[];
+  },
+) {
+  const layout = useMemo(() => layOutPath(entries), [entries]);
+  const list = useRef<HTMLOListElement>(null);
+  const { width, height } = useSize(list);
+  const [edges, setEdges] = useState<readonly number[]>([]);
+  // The height of a row depends on how its text wraps.
+  useLayoutEffect(() => {
+    if (list.current === null) return;
+    const rows = [...list.current.querySelectorAll("li")];
+    setEdges([...rows.map((row) => row.offsetTop), list.current.offsetHeight]);
+  }, [entries, width, height]);
+  return (
+    <div class="failure-path" style={{ "--lanes": `${layout.lanes.length}` }}>
+      <div class="path-lanes" aria-hidden>
+        {layout.lanes.map((name) => <b key={name}>{name}</b>)}
+      </div>
+      <div class="path-rows">
+        <ol ref={list} class="path-steps" aria-label="Path">
+          {entries.map((entry, i) => (
+            <PathStep key={i} entry={entry} {...links} />
+          ))}
+        </ol>
+        {edges.length === entries.length + 1 && (
+          <PathDiagram layout={layout} edges={edges} />
+        )}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,67 @@
+/**
+ * One row of the path to a failure.
+ *
+ * @module
+ */
+import { formatTime, type TimelineEntry } from "@glomers/analysis/explanation";
+
+/** The places to which the steps of a path can link. */
+export interface StepLinks {
+  /** Shows a message, given its ID in the journal. */
+  readonly showMessage?: (id: number) => void;
+  /** The editor of the program's file, if it is on the screen. */
+  readonly editor?: {
+    readonly file: string;
+    readonly showLine: (line: number) => void;
+  };
+}
+
+export function PathStep(
+  { entry, showMessage, editor }: StepLinks & { readonly entry: TimelineEntry },
+) {
+  const { at, text, fault, message, details = [] } = entry;
+  return (
+    <li data-begins-fault={fault}>
+      {showMessage && message !== undefined
+        ? (
+          <button
+            type="button"
+            class="path-time link"
+            title="Show among all messages"
+            onClick={() => showMessage(message)}
+          >
+            {formatTime(at)}
+          </button>
+        )
+        : <span class="path-time grey">{formatTime(at)}</span>}
+      <div>
+        <p>{fault !== undefined && <b>Fault {fault}:{" "}</b>}{text}</p>
+        {details.map((detail, i) => (
+          <p key={i} class="path-detail">
+            <Detail text={detail} editor={editor} />
+          </p>
+        ))}
+      </div>
+    </li>
+  );
+}
+
+/** Renders a text with links from positions such as `kafka.ts:12` to the editor. */
+function Detail(
+  { text, editor }: Pick<StepLinks, "editor"> & { readonly text: string },
+) {
+  return text.split(/([\w.-]+:\d+)/).map((part, i) => {
+    const [file, line] = part.split(":");
+    if (i % 2 === 0 || file !== editor?.file) return part;
+    return (
+      <button
+        key={i}
+        type="button"
+        class="link"
+        onClick={() => editor.showLine(Number(line))}
+      >
+        {part}
+      </button>
+    );
+  });
+}
