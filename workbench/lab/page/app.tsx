@@ -8,6 +8,7 @@ import "@glomers/bundles/older-engines";
 import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type Key, Keys, Report } from "@glomers/viewer";
+import { withExplanation } from "@glomers/store/explanation";
 import { type Catalog } from "../run/catalog.ts";
 import {
   claimShown,
@@ -131,7 +132,14 @@ interface PlannedProps {
 function Planned({ lab, catalog, plan }: PlannedProps) {
   const { shown, player, change } = lab;
   const [isSettingsOpen, setSettingsOpen] = useState(false);
-  const run = shown?.outcome?.document;
+  const simulated = shown?.outcome?.document;
+  const run = useMemo(
+    () =>
+      simulated && plan.explanation
+        ? withExplanation(simulated, plan.explanation)
+        : simulated,
+    [simulated, plan.explanation],
+  );
   const isLesson = plan.lesson !== undefined;
   // On a phone, the whole page scrolls instead of each panel. Scroll to the top
   // when the user opens the settings or another view. Lessons are excluded
@@ -142,8 +150,12 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
   }, [isAside, plan.view]);
   const isOld = lab.progress !== undefined ||
     shown !== undefined && !isSamePlan(shown.plan, plan);
+  // The other views can change the run, so its explanation is left behind.
   const showView = (view: View) =>
-    lab.visit({ screen: "plan", plan: { ...plan, view } });
+    lab.visit({
+      screen: "plan",
+      plan: { ...plan, view, explanation: undefined },
+    });
   if (plan.view === "story" && shown?.plan.run !== plan.run) {
     // Wait for the requested run instead of showing the previous run's report.
     return <main class="screen" aria-busy />;

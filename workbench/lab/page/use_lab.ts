@@ -14,6 +14,7 @@ import {
 import { messageOf } from "@glomers/maelstrom/basics";
 import { Player } from "@glomers/viewer";
 import { type SimulatedRun } from "@glomers/cluster/options";
+import { type Explanation } from "@glomers/analysis/explanation";
 import { type Catalog } from "../run/catalog.ts";
 import { type FaultAction } from "../run/fault_actions.ts";
 import { FailureSearch } from "../run/failure_search.ts";
@@ -88,11 +89,8 @@ export interface Lab {
   visitAt(plan: Plan, time: number | undefined): void;
   /** Injects a fault at the playhead. */
   act(action: FaultAction): void;
-  /**
-   * Opens a run found by a hunt (a search over many seeds). If `from` is given,
-   * the run is opened only if `from` is still the current plan.
-   */
-  openFound(run: SimulatedRun, from?: Plan): void;
+  /** Opens a run found by a hunt (a search over many seeds). */
+  openFound(run: SimulatedRun, explanation?: Explanation): void;
   sourceOf(plan: Plan): ProgramSource;
   /** Loads a WebAssembly file as the node program. */
   loadModuleFile(file: File): void;
@@ -243,12 +241,13 @@ export function useLab(catalog: Catalog): Lab {
       player.seek(at);
       change((plan) => withStep(plan, { ...action, at }));
     }, [player, change]),
-    openFound: useCallback((run, from) => {
-      change((plan) =>
-        from === undefined || from === plan
-          ? { ...planFor(plan, run), view: "story", lesson: undefined }
-          : plan
-      );
+    openFound: useCallback((run, explanation) => {
+      change((plan) => ({
+        ...planFor(plan, run),
+        view: "story",
+        lesson: undefined,
+        explanation,
+      }));
     }, [change]),
     rerun: useCallback(() => {
       if (last.current) perform(last.current);

@@ -12,14 +12,32 @@ import {
   type SeedJob,
   type Seeds,
   shortHash,
-  Shrinker,
   UNKNOWN_IS_NOT_SHRUNK,
   type Verdict,
 } from "@glomers/search";
+import { type Explanation } from "@glomers/analysis/explanation";
+import { reduceFailure } from "@glomers/search/explain";
 import { fuzz } from "./fuzzing.ts";
 import { type ProgramSource } from "./protocol.ts";
 import { Search, type SearchOptions } from "./search.ts";
-import { type Shrinking } from "./shrinking.ts";
+
+/** The progress of shrinking. */
+export interface Shrinking {
+  /** The original run. */
+  readonly from: SimulatedRun;
+  /**
+   * The failing runs found so far, from the original to the smallest. Empty
+   * until the original run is confirmed to fail.
+   */
+  readonly found: readonly FailingRun[];
+  readonly isOver: boolean;
+  /** The journal hash of the smallest run, set when shrinking finishes. */
+  readonly hash?: string;
+  /** The explanation of the smallest run, set when shrinking finishes. */
+  readonly explanation?: Explanation;
+  /** The reason that the run could not be shrunk. */
+  readonly error?: string;
+}
 
 /** A pool that runs seeds in parallel, such as {@linkcode WorkerPool}. */
 export interface SeedRunnerPool extends Seeds {
@@ -115,7 +133,7 @@ export class FailureSearch {
   }
 
   /**
-   * Shrinks a failing run.
+   * Shrinks and explains a failing run.
    *
    * @returns the smallest failing run, or `undefined` if the run is not invalid
    * or shrinking is interrupted
@@ -127,27 +145,10 @@ export class FailureSearch {
     this.stopShrinking();
     const runs = this.#shrinkPool = this.runsOf(source);
     const found: FailingRun[] = [];
-    let count = 0;
     const publish = (more: Partial<Shrinking> = {}) => {
       if (this.#shrinkPool !== runs) return;
-      const isOver = false;
-      this.shrinking = {
-        from,
-        found: [...found],
-        runs: count,
-        isOver,
-        ...more,
-      };
+      this.shrinking = { from, found: [...found], isOver: false, ...more };
       this.#notify();
-    };
-    const seeds: Seeds = {
-      async *all(jobs) {
-        for await (const result of runs.all(jobs)) {
-          count++;
-          publish();
-          yield result;
-        }
-      },
     };
     publish();
     try {
@@ -163,14 +164,19 @@ export class FailureSearch {
       }
       found.push({ run: from, verdict });
       publish();
-      const shrinker = new Shrinker(seeds, found[0], (smaller) => {
-        found.push(smaller);
-        publish();
+      const smallest = await reduceFailure(found[0], runs, {
+        onSmaller(smaller) {
+          found.push(smaller);
+          publish();
+        },
       });
-      await shrinker.shrink();
-      const { smallest } = shrinker;
+      found.push(smallest);
       const last = await runs.run({ run: smallest.run, want: "hash" });
-      publish({ isOver: true, hash: shortHash(last) });
+      publish({
+        isOver: true,
+        hash: shortHash(last),
+        explanation: smallest.explanation,
+      });
       return this.#shrinkPool === runs ? smallest : undefined;
     } catch (error) {
       publish({ isOver: true, error: messageOf(error) });

@@ -22,6 +22,11 @@ import {
   parseFaultScript,
 } from "@glomers/cluster/faults";
 import { pipeBytes } from "@glomers/analysis";
+import { type Explanation } from "@glomers/analysis/explanation";
+import {
+  parseExplanation,
+  stringifyExplanation,
+} from "@glomers/store/explanation";
 import { isSameRun } from "./search.ts";
 
 /** A run with the user's edits and manual faults. */
@@ -37,6 +42,8 @@ export interface Plan {
   readonly lesson?: string;
   /** The exercise stage whose check produced the run, such as `3c`. */
   readonly stage?: string;
+  /** The explanation that the report shows, if the run was shrunk. */
+  readonly explanation?: Explanation;
 }
 
 /** The way that a run is displayed. `story` is the run's report. */
@@ -134,11 +141,12 @@ export function withFlags(plan: Plan, flags: URLSearchParams): Plan {
 
 const views: readonly View[] = ["play", "story", "hunt", "compare"];
 const [STEPS, CODE, LESSON] = ["steps", "code", "lesson"];
+const EXPLANATION = "explanation";
 const STAGE = "stage";
 
 /** Encodes a plan as a URL hash. */
 export async function addressOf(plan: Plan): Promise<string> {
-  const { run, steps, edits, view, lesson, stage } = plan;
+  const { run, steps, edits, view, lesson, stage, explanation } = plan;
   const parts = [wordsFor(run).map(encodeURIComponent).join("+")];
   if (lesson !== undefined) parts.push(`${LESSON}=${lesson}`);
   if (stage !== undefined) parts.push(`${STAGE}=${stage}`);
@@ -147,6 +155,10 @@ export async function addressOf(plan: Plan): Promise<string> {
   }
   if (Object.keys(edits).length > 0) {
     parts.push(`${CODE}=${await deflated(JSON.stringify(edits))}`);
+  }
+  if (view === "story" && explanation !== undefined) {
+    const text = await deflated(stringifyExplanation(explanation));
+    parts.push(`${EXPLANATION}=${text}`);
   }
   return `#${view}/${parts.join("&")}`;
 }
@@ -169,6 +181,7 @@ export async function planIn(hash: string): Promise<Plan | undefined> {
   const steps = given.get(STEPS);
   const code = given.get(CODE);
   const stage = given.get(STAGE);
+  const explanation = given.get(EXPLANATION);
   if (words === "") return undefined;
   return {
     run: parseRun(words.split("+").map(decodeURIComponent)),
@@ -177,6 +190,8 @@ export async function planIn(hash: string): Promise<Plan | undefined> {
     view,
     lesson: given.get(LESSON),
     ...stage !== undefined && { stage },
+    ...explanation !== undefined &&
+      { explanation: parseExplanation(await inflated(explanation)) },
   };
 }
 

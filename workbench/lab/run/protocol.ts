@@ -8,7 +8,7 @@ import { type RunDocument } from "@glomers/analysis";
 import { type Measured } from "@glomers/store/document";
 import { type FaultPlan } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
-import { type Verdict } from "@glomers/search";
+import { type SeedJob, type Verdict } from "@glomers/search";
 
 /** A program, as source files or as a compiled WebAssembly module. */
 export interface ProgramSource {
@@ -35,6 +35,8 @@ export interface Job {
    * human-readable trace.
    */
   readonly want?: "document" | "hash" | "trace";
+  /** Whether to add the run's events and variables to the verdict. */
+  readonly wantsEvents?: true;
   /** Whether to add the run's performance figures to the verdict. */
   readonly wantsFigures?: true;
   /**
@@ -55,6 +57,14 @@ export interface Job {
    * message that it was handling.
    */
   readonly reportDeliveriesFrom?: number;
+}
+
+/** Returns the worker's job for a job of a search, without the search's own fields. */
+export function workerJob(
+  { run, faultPlan, want, wantsEvents, wantsFigures }: SeedJob,
+  source: ProgramSource,
+): Job {
+  return { run, faultPlan, want, wantsEvents, wantsFigures, source };
 }
 
 /** A message from the page to a worker. */

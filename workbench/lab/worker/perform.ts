@@ -15,7 +15,12 @@ import {
   recordVariables,
   trace,
 } from "@glomers/store/document";
-import { figuresOfRun, type Verdict, verdictOf } from "@glomers/search";
+import {
+  EventRecorder,
+  figuresOfRun,
+  type Verdict,
+  verdictOf,
+} from "@glomers/search";
 import { simulateLoaded, type Simulation } from "@glomers/cluster/simulation";
 import { isModulePath, type SimulatedRun } from "@glomers/cluster/options";
 import { type Workload, workloadSpecs } from "@glomers/cluster/workloads";
@@ -97,6 +102,7 @@ async function performOnce(
   const sha = want === "hash" ? sha256.create() : undefined;
   const sendLines = job.wantsOrigins && new SendLines(source);
   const storm = new StormDetector(job.maxMessages ?? Infinity, source.main);
+  const recorder = job.wantsEvents && new EventRecorder();
   const encoder = new TextEncoder();
   const begun = clock();
   let lastReport = begun;
@@ -108,6 +114,7 @@ async function performOnce(
   };
   const onMessage: JournalSink = (event) => {
     document?.onMessage(event);
+    recorder?.settings.onMessage(event);
     sha?.update(encoder.encode(journalLine(event)));
     sendLines?.onMessage(event);
     storm.onMessage(event);
@@ -127,6 +134,7 @@ async function performOnce(
   let simulation: Simulation;
   try {
     simulation = await simulateLoaded(workload, run, program, {
+      ...recorder?.settings,
       faultPlan: job.faultPlan,
       keepJournal: want === "trace",
       onMessage,
@@ -135,7 +143,10 @@ async function performOnce(
       onEvent: () => storm.check(),
       onNodeRun: (node, now) => log.enter(node, now),
       betweenEvents: log.betweenEvents,
-      log: (node, text) => log.add(node, text),
+      log(node, text, now) {
+        log.add(node, text);
+        recorder?.settings.log(node, text, now);
+      },
       mapPaths: withProgramPaths,
       async uncaught() {
         await afterUncaughtReports();
@@ -164,6 +175,7 @@ async function performOnce(
     // The page can open any run, so it needs the steps of valid runs too.
     adversary: simulation.adversary,
     figures: job.wantsFigures && figuresOfRun(simulation),
+    events: recorder?.finish(simulation.history),
     hash: sha && bytesToHex(sha.digest()),
     trace: want === "trace"
       ? trace(simulation.history, simulation.journal)

@@ -85,6 +85,7 @@ export function Result(
             result={result}
             player={player}
             mood={mood}
+            showLine={isOutdated ? undefined : showLine}
           >
             {lineLink}
           </RunView>

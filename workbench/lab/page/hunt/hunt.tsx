@@ -8,8 +8,13 @@ import { basename } from "pathe";
 import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type SimulatedRun } from "@glomers/cluster/options";
+import { type Explanation } from "@glomers/analysis/explanation";
+import { ExplanationView } from "@glomers/viewer";
 import { describeFaultStep } from "../../run/fault_actions.ts";
-import { type FailureSearch } from "../../run/failure_search.ts";
+import {
+  type FailureSearch,
+  type Shrinking,
+} from "../../run/failure_search.ts";
 import { firstPlan } from "../../run/routes.ts";
 import {
   isSamePlan,
@@ -29,7 +34,7 @@ import {
   verdictLabel,
 } from "../../run/search.ts";
 import { FoundRun, Outcome, useRun } from "./found_run.tsx";
-import { ShrinkPanel } from "./shrinking.tsx";
+import { ShrinkPanel } from "./shrink_panel.tsx";
 import { SeedGrid } from "./seed_grid.tsx";
 import { useWatched } from "./use_failure_search.ts";
 
@@ -48,13 +53,8 @@ export interface HuntProps {
   /** The current plan: the settings, program edits and injected faults. */
   readonly plan: Plan;
   readonly source: ProgramSource;
-  /**
-   * Shows a run in the lab.
-   *
-   * @param from if given, the run is opened only if `from` is still the current
-   * plan
-   */
-  readonly open: (run: SimulatedRun, from?: Plan) => void;
+  /** Shows the report of a run in the lab. */
+  readonly open: (run: SimulatedRun, explanation?: Explanation) => void;
   readonly change: (how: (plan: Plan) => Plan) => void;
   readonly openSettings: () => void;
 }
@@ -95,10 +95,15 @@ export function Hunt(props: HuntProps) {
         {search && (
           <div class="opened">
             {at !== undefined && search.verdicts[at] && (
-              <SelectedRun {...props} search={search} at={at}>
+              <SelectedRun
+                {...props}
+                search={search}
+                at={at}
+                shrinking={showsShrinking ? shrinking : undefined}
+              >
                 {showsShrinking && (
                   <ShrinkPanel
-                    failureSearch={failureSearch}
+                    stop={() => failureSearch.stopShrinking()}
                     plan={plan}
                     open={open}
                     shrinking={shrinking}
@@ -106,8 +111,7 @@ export function Hunt(props: HuntProps) {
                 )}
                 <Kinds
                   search={search}
-                  open={(at) =>
-                    failureSearch.choose(at)}
+                  open={(at) => failureSearch.choose(at)}
                 />
               </SelectedRun>
             )}
@@ -339,12 +343,16 @@ function SelectedRun(
   props: HuntProps & {
     readonly search: Search;
     readonly at: number;
+    readonly shrinking?: Shrinking;
     readonly children: ComponentChildren;
   },
 ) {
   const { failureSearch, search, at, open, source, children } = props;
   const run = search.seedOf(at);
-  const document = useRun(run, failureSearch.source ?? source);
+  const { explanation, found = [] } = props.shrinking ?? {};
+  // The finding must be that of the explained run, whose values may differ.
+  const shownRun = (explanation && found.at(-1)?.run) ?? run;
+  const document = useRun(shownRun, failureSearch.source ?? source);
   const verdict = search.verdicts[at];
   const fails = verdict !== undefined && verdict.valid !== true;
   return (
@@ -353,6 +361,7 @@ function SelectedRun(
         <section aria-label="Selected run">
           <h2>
             Run {at + 1} {fails ? "failed" : "passed"}
+            {explanation && " (shrunk)"}
           </h2>
           <div class="outcome" data-findings={verdict?.kinds.join(" ")}>
             {document ? <Outcome document={document} /> : (
@@ -362,11 +371,15 @@ function SelectedRun(
             )}
           </div>
           <p>
-            <button type="button" class="do" onClick={() => open(run)}>
+            <button
+              type="button"
+              class="do"
+              onClick={() => open(shownRun, explanation)}
+            >
               {fails ? "See how it happened" : "Open this run"}
             </button>
           </p>
-          {fails && (
+          {fails && !explanation && (
             <p class="soft">
               <button
                 type="button"
@@ -382,7 +395,11 @@ function SelectedRun(
         </section>
         {children}
       </div>
-      {document ? <FoundRun document={document} /> : <div aria-busy />}
+      {explanation
+        ? <ExplanationView explanation={explanation} />
+        : document
+        ? <FoundRun document={document} />
+        : <div aria-busy />}
     </>
   );
 }
@@ -399,7 +416,9 @@ function baseOf(
   const run: SimulatedRun = { ...runOf(plan), journalHash: undefined };
   if (search === undefined) return run;
   const isFound = search.indexOf(run) !== undefined ||
-    shrinking?.found.some((failure) => isSameRun(failure.run, run));
+    shrinking?.found.some((failure) =>
+      isSamePlan(planFor(plan, failure.run), planFor(plan, run))
+    );
   return isFound ? search.run : run;
 }
 

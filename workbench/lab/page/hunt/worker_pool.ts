@@ -15,6 +15,7 @@ import {
   JobFailed,
   type Outcome,
   type ProgramSource,
+  workerJob,
 } from "../../run/protocol.ts";
 import { RunnerQueue } from "./runner_queue.ts";
 
@@ -52,11 +53,11 @@ export class WorkerPool implements SeedRunnerPool {
 
   /** Runs one seed like {@linkcode run} and also returns its measurements. */
   async measure(
-    { run, faultPlan, want }: SeedJob,
+    job: SeedJob,
     source = this.source,
   ): Promise<SeedOutcome> {
     try {
-      return await this.#queue.run({ run, faultPlan, want, source });
+      return await this.#queue.run(workerJob(job, source));
     } catch (error) {
       if (!(error instanceof JobFailed && error.isSeedSpecific)) throw error;
       return { verdict: abortedVerdict(error.message) };

@@ -14,12 +14,14 @@ import {
   type StageResult,
 } from "@glomers/search/exercises";
 import { inOrder, type SeedJob, type Seeds } from "@glomers/search";
+import { type Explanation } from "@glomers/analysis/explanation";
 import {
   type ErrorReport,
   type Job,
   JobFailed,
   type Outcome,
   type ProgramSource,
+  workerJob,
 } from "../protocol.ts";
 import { errorMarker, type LineMarker, markerOf } from "./line_marker.ts";
 
@@ -41,6 +43,8 @@ export interface ShownRun {
   readonly seed: string;
   readonly run: SimulatedRun;
   readonly outcome: Outcome;
+  /** The explanation, if this run is the result of shrinking. */
+  readonly explanation?: Explanation;
 }
 
 /** The state of the latest check. */
@@ -188,11 +192,18 @@ export class StageCheck {
     });
   }
 
-  async #replayFailure({ first, smallest }: StageResult): Promise<void> {
+  async #replayFailure(
+    { first, smallest, explanation }: StageResult,
+  ): Promise<void> {
     if (first === undefined) return;
     const isShrunk = smallest !== undefined && smallest !== first;
     const role = isShrunk ? "smallest" : "first";
-    await this.#replay(role, first.run.seed, (smallest ?? first).run);
+    await this.#replay(
+      role,
+      first.run.seed,
+      (smallest ?? first).run,
+      explanation,
+    );
   }
 
   /** Runs a seed again to record everything that the screen displays. */
@@ -200,6 +211,7 @@ export class StageCheck {
     role: ShownRun["role"],
     seed: string,
     derived?: SimulatedRun,
+    explanation?: Explanation,
   ): Promise<void> {
     const { source } = this.state;
     if (source === undefined) return;
@@ -220,7 +232,7 @@ export class StageCheck {
       if (signal.aborted) return;
       const run = scripted(job, outcome.verdict);
       this.#update({
-        shown: { role, seed, run, outcome },
+        shown: { role, seed, run, outcome, explanation },
         marker: markerOf(outcome, source.main),
         error: undefined,
       });
@@ -236,15 +248,10 @@ export class StageCheck {
         // The shrinker stops reading at the first failure, which makes the
         // jobs that are still queued unnecessary.
         const reading = new AbortController();
-        const verdictOf = async ({ run, faultPlan, want, wantsFigures }: J) => {
-          const maxMessages = messageLimit(run);
-          const job = {
-            run,
-            faultPlan,
-            want,
-            wantsFigures,
-            source,
-            maxMessages,
+        const verdictOf = async (seedJob: J) => {
+          const job: Job = {
+            ...workerJob(seedJob, source),
+            maxMessages: messageLimit(seedJob.run),
           };
           return (await workers.run(job, reading.signal)).verdict;
         };

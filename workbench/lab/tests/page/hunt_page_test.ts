@@ -12,6 +12,7 @@ import {
 } from "@glomers/test-support/browser";
 import { createHash } from "node:crypto";
 import { loadWording } from "@glomers/test-support";
+import { STEPS_FILE } from "../../run/plan.ts";
 
 const wording = loadWording(import.meta.url);
 
@@ -117,15 +118,24 @@ testRun(
         });
         await smaller.and(page.locator("[data-over=true]"))
           .waitFor({ timeout: 120_000 });
-        wording.assert(
-          t,
-          await smaller.getByRole("status").first().innerText(),
-        );
+        const sizes = await smaller.getByRole("status").first().innerText();
+        wording.assert(t, sizes, [/\d+ (node|request)s?/g]);
+        const [nodes, requests, nodesLeft, requestsLeft] =
+          sizes.match(/\d+/g)?.map(Number) ?? [];
+        assert.deepEqual([nodes, requests], [5, 19]);
+        assert.ok(nodesLeft < nodes && requestsLeft < requests, sizes);
+        const path = page.getByRole("list", { name: "Path" });
+        const steps = await path.textContent();
         const commandLine = await command(page).locator("code", {
           hasText: "--journal-hash",
         }).innerText();
         const folder = Deno.makeTempDirSync();
         try {
+          const [script] = await Promise.all([
+            page.waitForEvent("download"),
+            command(page).getByRole("button", { name: STEPS_FILE }).click(),
+          ]);
+          Deno.copyFileSync(await script.path(), `${folder}/${STEPS_FILE}`);
           const { code, out } = await repeat(commandLine, folder);
           assert.equal(code, 1, out);
           const stored = `${folder}/store/latest`;
@@ -145,6 +155,7 @@ testRun(
         await smaller.getByRole("button", { name: "Open the smallest run" })
           .click();
         await seeLost(page, 1);
+        assert.equal(await path.textContent(), steps);
       },
     );
 

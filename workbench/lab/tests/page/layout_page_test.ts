@@ -91,6 +91,9 @@ testPage("controls and labels neither overlap nor are clipped", async (t) => {
       await using shown = await open(`#exercise/${stage}`);
       const { page } = shown;
       await check(page, step, "failed");
+      await page.locator(".path-steps").waitFor();
+      await assertLayout(page, [".explanation", ".terms", ".stepper"]);
+      await page.getByRole("button", { name: "Playback" }).click();
       await page.locator(CURRENT_STEP).waitFor({ state: "attached" });
       await assertLayout(page, [...CONTROLS, CURRENT_STEP, ".stepper"]);
     });

@@ -7,7 +7,7 @@ import {
 import { planFor, planOf, runOf, withStep } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import { kindsOf } from "../../run/search.ts";
-import { describeShrinkStep, formatSize } from "../../run/shrinking.ts";
+import { describeSize } from "../../run/run_summary.ts";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   abortedVerdict,
@@ -249,12 +249,13 @@ const withOperations = ({ run, want }: SeedJob): Verdict => {
   const has = run.keepOps?.includes(1) ?? true;
   return {
     ...(has ? invalid("lost") : valid),
-    mainOperations: run.keepOps?.length ?? 8,
+    messages: 1,
+    mainOperations: 8,
     hash: want === "hash" ? "0123456789abcdef0123" : undefined,
   };
 };
 
-Deno.test("hunt: shrinking reports each step and the hash of the smallest run", async (t) => {
+Deno.test("hunt: shrinking reports each step and the hash of the smallest run", async () => {
   const fake = new FakePool(withOperations);
   const failureSearch = new FailureSearch(() => fake, () => 0);
   const reported: number[] = [];
@@ -265,7 +266,8 @@ Deno.test("hunt: shrinking reports each step and the hash of the smallest run", 
   const smallest = await failureSearch.shrink(source, run);
   assert.ok(smallest);
   assert.deepEqual(smallest.run.keepOps, [1]);
-  assert.equal(formatSize(smallest), "1 node, 0.25 s, 1 request, 0 faults");
+  assert.equal(describeSize(smallest), "1 node, 1 request");
+  assert.ok(smallest.run.timeLimit < run.timeLimit);
   const { shrinking } = failureSearch;
   assert.ok(shrinking?.isOver && fake.isClosed);
   assert.equal(shrinking.hash, "0123456789abcdef");
@@ -274,11 +276,7 @@ Deno.test("hunt: shrinking reports each step and the hash of the smallest run", 
     Array.from({ length: shrinking.found.length + 1 }, (_, i) => i),
     "each step was reported",
   );
-  const changes = shrinking.found.slice(1).map(({ run }, i) =>
-    describeShrinkStep(shrinking.found[i].run, run)
-  );
-  wording.assert(t, changes.slice(0, 2).join("\n"));
-  assert.ok(changes.every((change) => change !== ""), changes.join());
+  assert.deepEqual([smallest.run.pLoss, smallest.run.nemesis], [0, []]);
 });
 
 Deno.test("hunt: shrinking a run that now passes reports that there is nothing to shrink", async (t) => {

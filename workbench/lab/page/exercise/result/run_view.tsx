@@ -1,14 +1,16 @@
 /**
- * Shows one run of a check: its finding, its picture, its events and the
- * playback controls.
+ * Shows one run of a check: its finding, and either the path to the failure or
+ * the playback.
  *
  * @module
  */
 import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { counted } from "@glomers/checkers/findings";
 import { type Stage } from "@glomers/maelstrom/exercises";
 import {
+  ExplanationView,
+  type FailureView,
+  FailureViewChoice,
   openingOf,
   Picture,
   PlaybackControls,
@@ -24,7 +26,7 @@ import { type LineMarker } from "../../../run/check/line_marker.ts";
 import { type ShownRun } from "../../../run/check/stage_check.ts";
 import { addressOf } from "../../../run/plan.ts";
 import { type ProgramSource } from "../../../run/protocol.ts";
-import { sizeOf } from "../../../run/shrinking.ts";
+import { describeSize } from "../../../run/run_summary.ts";
 import { play } from "../../cluster/play.ts";
 import { figuresToCompare } from "./performance.tsx";
 import { titleOf } from "./run_titles.ts";
@@ -38,6 +40,8 @@ interface Props {
   readonly player: Player;
   /** The class that tints the background. */
   readonly mood: string;
+  /** Moves the editor's cursor, unless the code has changed since the check. */
+  readonly showLine?: (line: number) => void;
   /** The link to the line that the finding points to. */
   readonly children: ComponentChildren;
 }
@@ -61,38 +65,61 @@ export function RunView(props: Props) {
   // The figures need the room, unless the learner asks for a specific run.
   const isBrief = result?.figures !== undefined && shown.role !== "chosen" &&
     figuresToCompare(props.stage, result.figures).length > 0;
+  const { explanation } = shown;
+  const [failureView, setFailureView] = useState<FailureView>("path");
+  const showsPath = explanation !== undefined && failureView === "path";
+  const editor = props.showLine &&
+    { file: source.main, showLine: props.showLine };
+  // The definition of the anomaly would only repeat the headline above a path.
+  const meaning = showsPath ? undefined : finding?.meaning;
   return (
     <div class={isBrief ? "shown-run brief" : "shown-run"}>
       {finding && (
         <div class="finding">
-          <p class="small soft">{titleOf(shown)}</p>
+          <p class="run-title small soft">
+            {titleOf(shown)}
+            {explanation && (
+              <FailureViewChoice view={failureView} choose={setFailureView} />
+            )}
+          </p>
           <h3 data-finding={finding.type}>
             <SentenceText text={finding.headline} />
           </h3>
           <p data-cause={finding.cause?.type}>
-            <SentenceText text={finding.cause?.text ?? finding.meaning ?? []} />
-            {" "}
+            <SentenceText text={finding.cause?.text ?? meaning ?? []} />{" "}
             {children}
           </p>
         </div>
       )}
-      <Picture
-        run={document}
-        player={player}
-        subject={finding?.subject?.value}
-        mood={mood}
-        label="Playback of the cluster in this run."
-      />
+      {showsPath
+        ? (
+          <ExplanationView
+            explanation={explanation}
+            editor={editor}
+            foldsFaults
+          />
+        )
+        : (
+          <Picture
+            run={document}
+            player={player}
+            subject={finding?.subject?.value}
+            mood={mood}
+            label="Playback of the cluster in this run."
+          />
+        )}
       {!isBrief && (
         <footer>
-          {view.steps.length > 0 && (
+          {!showsPath && view.steps.length > 0 && (
             <Steps steps={view.steps} player={player} />
           )}
-          <PlaybackControls
-            shape={view.shape}
-            player={player}
-            step={view.step}
-          />
+          {!showsPath && (
+            <PlaybackControls
+              shape={view.shape}
+              player={player}
+              step={view.step}
+            />
+          )}
           <p class="terms">
             <span>{originOf(shown)}</span>
             <DetailsLink stage={props.stage} shown={shown} source={source} />
@@ -118,15 +145,13 @@ export function LineLink({ marker: { line }, showLine }: {
 }
 
 function originOf({ role, seed, run, outcome: { verdict } }: ShownRun): string {
-  const { nodes, operations } = sizeOf({ run, verdict });
   const origin = role === "smallest" ? "From seed" : "Seed";
-  const size = [counted(nodes, "node"), counted(operations, "request")];
-  return `${origin} ${seed}: ${size.join(", ")}`;
+  return `${origin} ${seed}: ${describeSize({ run, verdict })}`;
 }
 
 /** Links to the run's report, in a new tab so that the result stays open. */
 function DetailsLink(
-  { stage, shown: { run }, source: { main, files } }: Pick<
+  { stage, shown: { run, explanation }, source: { main, files } }: Pick<
     Props,
     "stage" | "shown" | "source"
   >,
@@ -140,10 +165,11 @@ function DetailsLink(
       edits,
       view: "story",
       stage: stage.id,
+      explanation,
     }).then(
       setAddress,
     );
-  }, [stage, run, main, files]);
+  }, [stage, run, explanation, main, files]);
   return (
     <a class="inline-control" href={address} target="_blank" rel="noopener">
       Details (new tab)

@@ -1,0 +1,105 @@
+/** Checks that the terminal, the report and the lab explain a failure alike. */
+import assert from "node:assert/strict";
+import { type Page } from "playwright-core";
+import { writeReport } from "@glomers/store/report";
+import { assertMentions } from "@glomers/test-support";
+import { show, Site, testPage, write } from "@glomers/test-support/browser";
+import { Learner } from "@glomers/test-support/system";
+
+/** An acknowledgment clears the whole queue, including newer values. */
+const PROGRAM = `import { array, integer, message } from "glomers";
+const gossip = message("gossip", { values: array(integer) }, {});
+export default function (node) {
+  const seen = new Set();
+  const owed = new Map();
+  node.onInit(() => node.peers.forEach((peer) => owed.set(peer, new Set())));
+  node.every(200, () => {
+    for (const [peer, queue] of owed) {
+      if (queue.size === 0) continue;
+      const request = gossip({ values: [...queue] });
+      node.rpc(peer, request).then(() => queue.clear(), () => {});
+    }
+  });
+  node.on(gossip, ({ values }) => {
+    for (const value of values) seen.add(value);
+    return { type: "gossip_ok" };
+  });
+  node.serve("broadcast", {
+    topology: () => ({ type: "topology_ok" }),
+    broadcast({ message }) {
+      seen.add(message);
+      for (const queue of owed.values()) queue.add(message);
+      return { type: "broadcast_ok" };
+    },
+    read: () => ({ type: "read_ok", messages: [...seen] }),
+  });
+}
+`;
+const CLEARING_LINE = "broadcast.ts:11";
+
+const viewport = { width: 1280, height: 720 };
+
+/** Removes the layout, and the stars with which the terminal marks a fault. */
+const wordsOf = (text: string): string =>
+  text.replaceAll("** ", "").replaceAll(/\s+/g, " ").trim();
+
+/** Asserts that a page has exactly the steps that follow its heading in the output. */
+async function assertSamePath(page: Page, output: string): Promise<void> {
+  const steps = await page.getByRole("list", { name: "Path" }).innerText();
+  const heading = await page.locator(".path-heading").last().innerText();
+  assertMentions(output, heading);
+  const [printed] = output.split(heading)[1].split(/\n(?! )/);
+  assert.equal(wordsOf(steps), wordsOf(printed));
+}
+
+testPage("the report and the lab show the terminal's path", async (t) => {
+  using learner = new Learner("typescript");
+  learner.write("broadcast.ts", PROGRAM);
+  const { code, text } = await learner.glomers("3c");
+  assert.equal(code, 1, text);
+  const folder = `${learner.root}/store/latest`;
+
+  await t.step("the report opens on the path and its diagram", async () => {
+    await using shown = await show(await writeReport(folder), { viewport });
+    const { page, problems } = shown;
+    await assertSamePath(page, text);
+    await page.locator(".path-diagram").waitFor();
+    assert.ok(await page.locator(".path-arrow").count() > 0);
+    await page.getByRole("button", { name: "Playback" }).click();
+    await page.getByRole("slider", { name: "Time", exact: true }).waitFor();
+    assert.deepEqual(problems, []);
+  });
+
+  await t.step("the report names a damaged file", async () => {
+    Deno.writeTextFileSync(`${folder}/explanation.json`, "{");
+    await using shown = await show(await writeReport(folder));
+    const alert = await shown.page.getByRole("alert").innerText();
+    assertMentions(alert, "explanation.json");
+  });
+
+  await using site = new Site();
+  await using shown = await show(site.address("#exercise/3c"), { viewport });
+  const { page } = shown;
+
+  await t.step("the path fills most of an exercise's result", async () => {
+    await write(page, PROGRAM);
+    await page.getByRole("button", { name: "Check", exact: true }).click();
+    await assertSamePath(page, text);
+    const box = await page.locator(".explanation").boundingBox();
+    assert.ok(box && box.height > viewport.height / 2);
+    assert.ok(box.y + box.height <= viewport.height);
+  });
+
+  await t.step("a step links to its line in the editor", async () => {
+    await page.getByRole("button", { name: CLEARING_LINE }).first().click();
+    await page.locator(".cm-activeLine", { hasText: "queue.clear" }).waitFor();
+  });
+
+  await t.step("the exercise's report has the same path", async () => {
+    const link = page.getByRole("link", { name: "Details" });
+    await page.goto(site.address(await link.getAttribute("href") ?? "").href);
+    await page.locator("#headline").waitFor();
+    await assertSamePath(page, text);
+  });
+  assert.deepEqual(shown.problems, []);
+}, { isForCi: true });
