@@ -147,6 +147,8 @@ function HuntForm(
           ? nextBaseSeed(run.seed)
           : run.seed;
         const seeded = { ...run, seed };
+        // The plan may be a shrunk run, which the new hunt would not recognize.
+        change((plan) => ({ ...planFor(plan, seeded), view: "hunt" }));
         failureSearch.hunt(source, {
           run: seeded,
           count: Number(count),
