@@ -22,6 +22,7 @@ import { contains } from "./symptom.ts";
 
 /** The number of characters of one change or log line. */
 const MAX_LENGTH = 150;
+const STACK_FRAME = /^\s+at .*(?::\d+|\))$/;
 
 /** The number of characters for changes, and the number of log lines. */
 interface Room {
@@ -83,7 +84,11 @@ export function detailsOf(
   values: readonly RegExp[],
   room: Room,
 ): string[] {
-  const { message, logs, location } = moment;
+  const { message, location } = moment;
+  // The finding already names the program's line in a stack trace.
+  const logs = moment.logs.filter((line) =>
+    room === VERBOSE || !STACK_FRAME.test(line)
+  );
   const changes = index.changesIn(moment);
   // The recorder knows where the code began to run, but not which line wrote.
   const isReply = message && index.bodyOf(message).in_reply_to !== undefined;

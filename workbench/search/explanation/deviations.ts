@@ -42,6 +42,8 @@ const formatDuration = (ms: number): string =>
 const INSTANT = 0.01;
 /** The similarity that two messages have merely by being of the same type. */
 const SAME_TYPE = 0.2;
+/** The similarity that is added if they also have the same sender. */
+const SAME_SENDER = 0.5;
 
 /** Describes the faults of a run in chronological order. */
 export function deviationsOf(
@@ -240,9 +242,17 @@ function overtakerOf(
   flow: DataFlow,
 ): Moment | undefined {
   const terms = flow.termsOf(arrival);
-  const similarity = (other: Moment) =>
-    flow.similarity(other, terms) +
-    (other.message?.type === message.type ? SAME_TYPE : 0);
+  const similarity = (other: Moment): number => {
+    const shared = flow.similarity(other, terms);
+    if (other.message?.type !== message.type) return shared;
+    // The order of two equal messages rarely matters.
+    if (index.payloadOf(other) === index.payloadOf(arrival)) return SAME_TYPE;
+    return shared + SAME_TYPE +
+      (other.message.src === message.src ? SAME_SENDER : 0);
+  };
+  const isComparable = (other: RecordedMessage) =>
+    other.type === message.type ||
+    !index.requestOf(other) && !index.requestOf(message);
   const keyOf = (other: RecordedMessage) => index.bodyOf(other).key;
   const hasOtherKey = (other: RecordedMessage) =>
     keyOf(other) !== undefined && keyOf(message) !== undefined &&
@@ -250,7 +260,7 @@ function overtakerOf(
   return index.moments.slice(index.originOf(message)?.index, arrival.index)
     .filter(({ node, loss, message: other }) =>
       node === message.dest && loss === undefined && other !== undefined &&
-      other.id > message.id && !hasOtherKey(other)
+      other.id > message.id && !hasOtherKey(other) && isComparable(other)
     )
     .filter((other) => similarity(other) > 0)
     .toSorted((a, b) => similarity(b) - similarity(a)).at(0);

@@ -24,6 +24,7 @@ const OTHER_OPERATION = 0.6;
 /** The amounts that are added to the relevance of a moment. */
 const BONUS = {
   nearFault: 0.4,
+  firstAfterRestart: 1.2,
   storesValue: 0.5,
   /** For the origin of other data in a message that stored an affected value. */
   storedAlongside: 0.6,
@@ -100,6 +101,31 @@ function startUpOf({ index, deviations }: FailureFacts): Set<Moment> {
     if (sent.some(({ type }) => type === "init_ok")) starting.delete(node);
   }
   return startUp;
+}
+
+/**
+ * Returns the first message of each type that a node sent after its last restart.
+ * If its variables are unknown, only these messages show what it forgot.
+ */
+function firstAfterRestarts(
+  { index, deviations, symptom }: FailureFacts,
+): Set<Moment> {
+  const kills = new Map(
+    deviations.flatMap(({ at, steps: [step] }) =>
+      step.do === "kill" && at <= symptom.end &&
+        !index.nodesWithVariables.has(step.node)
+        ? [[step.node, at] as const]
+        : []
+    ),
+  );
+  const later = index.moments.filter(({ message }) =>
+    message && index.sentAt(message) > (kills.get(message.src) ?? Infinity)
+  );
+  const byType = Map.groupBy(
+    later,
+    ({ message }) => `${message?.src} ${message?.type}`,
+  );
+  return new Set(byType.values().map(([first]) => first));
 }
 
 /** Returns the bonus of each moment for its relation to the affected values. */
@@ -188,6 +214,7 @@ export function scoresOf(
     ],
     index,
   );
+  const afterRestarts = firstAfterRestarts(facts);
   const startUp = startUpOf(facts);
   const isUnrelatedClient = (moment: Moment) =>
     (isClient(moment.node) ||
@@ -206,12 +233,13 @@ export function scoresOf(
         (sum, part) => sum + (part.get(moment) ?? 0),
         0,
       );
+      if (afterRestarts.has(moment)) score += BONUS.firstAfterRestart;
       if (score === 0 && !hasEffect) continue;
       score += rarity * BONUS.rareKind;
       if (changes.some(isDestructive)) score += rarity * BONUS.rareLoss;
       if (!hasEffect) score *= PENALTY.changesNothing;
       if (
-        !index.isNotable(moment) &&
+        !index.isNotable(moment) && !afterRestarts.has(moment) &&
         !triggers.has(moment)
       ) score *= PENALTY.repetition;
       if (startUp.has(moment)) score *= PENALTY.startUp;

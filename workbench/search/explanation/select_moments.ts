@@ -56,7 +56,7 @@ export function selectMoments(
       0,
       MAX_LOSSES,
     ),
-    ...stall ? [...stall.lastChanges, ...stall.repeating] : [],
+    ...stall ? [...stall.lastChanges, ...stall.repeating, ...stall.ceased] : [],
     ...dropsOf(facts),
     ...decisive,
   ];

@@ -18,6 +18,8 @@ export interface Stall {
   readonly lastChanges: readonly Moment[];
   /** An early instance of each exchange that continues to the end. */
   readonly repeating: readonly Moment[];
+  /** The last instance of each frequent request that a node stopped sending. */
+  readonly ceased: readonly Moment[];
 }
 
 /** @param since the time at which the last fault ended, in ms */
@@ -68,7 +70,25 @@ export function stallOf(index: MessageIndex, since: number): Stall {
       );
       return (identical ?? late)[0];
     });
+  const bySender = Map.groupBy(
+    requests,
+    ({ message }) => `${message?.src} ${message?.type}`,
+  );
+  const ceased = [...bySender.values()].filter(({ length }) =>
+    length > MIN_REPETITIONS
+  )
+    .flatMap((moments) => moments.slice(-1)).filter(({ time }) =>
+      time < halfway
+    )
+    .filter(({ message: last }) =>
+      last &&
+      !index.record.messages.slice(last.id + 1).some(({ src, type }) =>
+        src === last.src && type === last.type
+      )
+    )
+    .toSorted((a, b) => b.index - a.index);
   return {
+    ceased: ceased.slice(0, MAX_SHOWN),
     lastChanges: lastChanges.filter(survives).slice(0, MAX_SHOWN),
     repeating: repeating.slice(0, MAX_SHOWN),
   };

@@ -138,6 +138,9 @@ function momentEntry(
     ...isCopy ? ["duplicate"] : [],
     ...index.isLate(moment) ? [`sent at ${formatTime(sentAt)}`] : [],
     ...message.staleness ? ["answered from an outdated state"] : [],
+    ...copies.some((copy) => stall?.ceased.includes(copy))
+      ? [`the last ${message.type} that ${message.src} sent`]
+      : [],
     ...repeating ? describeRepetition(repeating, index) : [],
   ];
   const to = copies.map(({ node }) => node);
