@@ -1,6 +1,7 @@
 /**
  * Shows the explanation of a failure in the report and in the lab. Its
- * sentences and steps are those that the terminal prints.
+ * sentences and steps are those that the terminal prints, but a reply always has
+ * its own row, because it has its own arrow.
  *
  * @module
  */
@@ -14,7 +15,6 @@ import {
   shownEntries,
   type TimelineEntry,
 } from "@glomers/analysis/explanation";
-import { counted } from "@glomers/checkers/findings";
 import { useSize } from "../ui/canvas.ts";
 import { OneOf } from "../ui/choice.tsx";
 import { PathDiagram } from "./path_diagram.tsx";
@@ -51,7 +51,8 @@ export function ExplanationView({ explanation, foldsFaults, ...links }: Props) {
     () => shownEntries(explanation, isVerbose),
     [explanation, isVerbose],
   );
-  const minorSteps = timeline.length - shownEntries(explanation).length;
+  const hasMore = twin !== undefined ||
+    timeline.some(({ isMinor, allDetails }) => isMinor || allDetails);
   const note = randomChoicesNote(explanation);
   return (
     <section class="explanation" aria-label="Explanation" tabIndex={0}>
@@ -74,7 +75,8 @@ export function ExplanationView({ explanation, foldsFaults, ...links }: Props) {
           <Path entries={entries} {...links} />
         </>
       )}
-      {minorSteps > 0 && (
+      {isVerbose && twin && <p class="path-twin">{twin}</p>}
+      {hasMore && (
         <p>
           <button
             type="button"
@@ -82,11 +84,10 @@ export function ExplanationView({ explanation, foldsFaults, ...links }: Props) {
             aria-expanded={isVerbose}
             onClick={() => setVerbose(!isVerbose)}
           >
-            {isVerbose ? "Hide" : "Show"} {counted(minorSteps, "minor step")}
+            {isVerbose ? "Show less detail" : "Show more detail"}
           </button>
         </p>
       )}
-      {twin && <p class="path-twin">{twin}</p>}
     </section>
   );
 }

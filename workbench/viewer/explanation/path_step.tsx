@@ -35,10 +35,13 @@ export function PathStep(
         )
         : <span class="path-time grey">{formatTime(at)}</span>}
       <div>
-        <p>{fault !== undefined && <b>Fault {fault}:{" "}</b>}{text}</p>
+        <p>
+          {fault !== undefined && <b>{`Fault ${fault}: `}</b>}
+          <LinkedText text={text} editor={editor} />
+        </p>
         {details.map((detail, i) => (
           <p key={i} class="path-detail">
-            <Detail text={detail} editor={editor} />
+            <LinkedText text={detail} editor={editor} />
           </p>
         ))}
       </div>
@@ -47,7 +50,7 @@ export function PathStep(
 }
 
 /** Renders a text with links from positions such as `kafka.ts:12` to the editor. */
-function Detail(
+function LinkedText(
   { text, editor }: Pick<StepLinks, "editor"> & { readonly text: string },
 ) {
   return text.split(/([\w.-]+:\d+)/).map((part, i) => {

@@ -43,13 +43,33 @@ const viewport = { width: 1280, height: 720 };
 const wordsOf = (text: string): string =>
   text.replaceAll("** ", "").replaceAll(/\s+/g, " ").trim();
 
-/** Asserts that a page has exactly the steps that follow its heading in the output. */
-async function assertSamePath(page: Page, output: string): Promise<void> {
+const messagesIn = (text: string): string[] =>
+  (text.match(/#\d+/g) ?? assert.fail(`no message in ${text}`)).toSorted();
+
+/** Returns a page's path, and the lines below the same heading in the output. */
+async function pathsIn(
+  page: Page,
+  output: string,
+): Promise<[shown: string, printed: string]> {
   const steps = await page.getByRole("list", { name: "Path" }).innerText();
   const heading = await page.locator(".path-heading").last().innerText();
   assertMentions(output, heading);
   const [printed] = output.split(heading)[1].split(/\n(?! )/);
-  assert.equal(wordsOf(steps), wordsOf(printed));
+  return [wordsOf(steps), wordsOf(printed)];
+}
+
+/** Compares a page with the default output and with that of `--verbose`. */
+async function assertSamePath(
+  page: Page,
+  brief: string,
+  verbose: string,
+): Promise<void> {
+  // The default output prints some replies on the lines of their requests.
+  const [shown, printed] = await pathsIn(page, brief);
+  assert.deepEqual(messagesIn(shown), messagesIn(printed));
+  const more = page.locator(".explanation [aria-expanded]");
+  if (await more.count() > 0) await more.click();
+  assert.equal(...await pathsIn(page, verbose));
 }
 
 testPage("the report and the lab show the terminal's path", async (t) => {
@@ -57,12 +77,13 @@ testPage("the report and the lab show the terminal's path", async (t) => {
   learner.write("broadcast.ts", PROGRAM);
   const { code, text } = await learner.glomers("3c");
   assert.equal(code, 1, text);
+  const { text: verbose } = await learner.glomers("3c --verbose");
   const folder = `${learner.root}/store/latest`;
 
   await t.step("the report opens on the path and its diagram", async () => {
     await using shown = await show(await writeReport(folder), { viewport });
     const { page, problems } = shown;
-    await assertSamePath(page, text);
+    await assertSamePath(page, text, verbose);
     await page.locator(".path-diagram").waitFor();
     assert.ok(await page.locator(".path-arrow").count() > 0);
     await page.getByRole("button", { name: "Playback" }).click();
@@ -84,7 +105,7 @@ testPage("the report and the lab show the terminal's path", async (t) => {
   await t.step("the path fills most of an exercise's result", async () => {
     await write(page, PROGRAM);
     await page.getByRole("button", { name: "Check", exact: true }).click();
-    await assertSamePath(page, text);
+    await assertSamePath(page, text, verbose);
     const box = await page.locator(".explanation").boundingBox();
     assert.ok(box && box.height > viewport.height / 2);
     assert.ok(box.y + box.height <= viewport.height);
@@ -99,7 +120,7 @@ testPage("the report and the lab show the terminal's path", async (t) => {
     const link = page.getByRole("link", { name: "Details" });
     await page.goto(site.address(await link.getAttribute("href") ?? "").href);
     await page.locator("#headline").waitFor();
-    await assertSamePath(page, text);
+    await assertSamePath(page, text, verbose);
   });
   assert.deepEqual(shown.problems, []);
 }, { isForCi: true });
