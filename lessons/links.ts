@@ -1,14 +1,17 @@
 /**
- * The lesson steps that explain the causes of lost values.
+ * The lesson steps that explain the causes of failed runs.
  *
  * @module
  */
 
-/** The step for each `type` of cause. */
+/** The step for each `type` of cause, or for `workload/type`. */
 export const links: Readonly<Record<string, string>> = {
   "never-sent": "broadcast/1_tell_all",
   "never-repeated": "broadcast/2_until_heard",
   "forgotten": "broadcast/3_compare_notes",
+  "kafka/no-replication": "kafka/1_each_its_own",
+  "kafka/same-everywhere": "kafka/1_each_its_own",
+  "unique-ids/same-everywhere": "unique_ids/2_name_and_count",
 };
 
 /** Returns the step that explains a cause, such as `broadcast/1_tell_all`. */

@@ -111,6 +111,11 @@ export const anomalyNames = {
     "A key was reported as missing after it was known to exist.",
     "A key was reported as missing after it was known to exist",
   ),
+  "lost-append": entry(
+    "lost append",
+    "An acknowledged append was never read, although a later append to the same list was.",
+    "An acknowledged append was lost",
+  ),
   "vanished-value": entry(
     "vanished value",
     "A key that no operation had written was reported as missing after it was known to have a value.",

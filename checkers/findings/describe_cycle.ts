@@ -349,7 +349,30 @@ function summarize(
       called: "lost-update",
     };
   }
+  const unread = dependencies.find((step) => isUnreadAppend(history, step));
+  if (unread !== undefined && antiDependencies.length === 0) {
+    // The order of the writes is inferred, and one may never have taken effect.
+    const isEarlier = dependencies
+      .some(({ type }) => type === "realtime" || type === "process");
+    return isEarlier ? lostAppend(unread) : cycle;
+  }
   return { headline: pairHeadline(dependencies) ?? cycle.headline, ...name };
+}
+
+/** Checks whether the second write of a dependency appears in no list. */
+function isUnreadAppend(history: History, dependency: Dependency): boolean {
+  const { type, key, next } = dependency;
+  return type === "ww" && findListInOrder(history, dependency) !== undefined &&
+    !history.some((event) => hasRead(event, key, next));
+}
+
+function lostAppend({ before, after, key, next }: Dependency): Description {
+  return {
+    headline: say`${after}'s append of ${token(next)} to ${
+      nameOf(key)
+    } was lost: it was never read, although a later append by ${before} was`,
+    called: "lost-append",
+  };
 }
 
 /** Checks whether a transaction's first access to a key is a read. */

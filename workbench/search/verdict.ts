@@ -79,6 +79,8 @@ export interface Verdict {
    * failed.
    */
   readonly notes?: readonly string[];
+  /** Notes about replies that clients ignored, also if the run is valid. */
+  readonly replyNotes?: readonly string[];
   /** The notes that do not concern the failure. */
   readonly minorNotes?: readonly string[];
   /**
@@ -166,6 +168,7 @@ export function verdictOf(run: Simulation): Verdict {
     faults: run.faults,
     ...run.skippedFaultNotes.length > 0 &&
       { skippedFaultNotes: run.skippedFaultNotes },
+    ...run.replyNotes && { replyNotes: run.replyNotes },
     ...run.script && { script: run.script },
     ...run.exploration && { exploration: run.exploration },
     ...run.adversary && {

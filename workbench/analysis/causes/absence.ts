@@ -46,9 +46,13 @@ function isAbsent(
     (type === undefined || message.type === type) &&
     (value === undefined || !message.isReadable ||
       mentions(message.payload, value));
-  return !from.some((sender) =>
-    to.some((recipient) => journal.between(sender, recipient).some(mayMatch))
-  );
+  // The journal does not name the node that forwarded a client's request.
+  const mayBeForwarded = journal.forwarded()
+    .some((message) => to.includes(message.to) && mayMatch(message));
+  return !mayBeForwarded &&
+    !from.some((sender) =>
+      to.some((recipient) => journal.between(sender, recipient).some(mayMatch))
+    );
 }
 
 /** Returns whether a number or string occurs in data, as a value or a key. */

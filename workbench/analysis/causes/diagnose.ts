@@ -6,6 +6,7 @@
  */
 import { completeFindings, type Finding } from "@glomers/checkers/findings";
 import { type LoggedProblem } from "@glomers/checkers/run";
+import { explainByIsolation } from "./no_communication.ts";
 import { withProtocolBugs } from "./protocol/rank.ts";
 import { type RunDocument } from "../run/document.ts";
 import { explainLostValue } from "./values/lost_values.ts";
@@ -29,7 +30,7 @@ export function diagnose(
   const { drafts, ...notes } = withProtocolBugs(
     run,
     logged,
-    (finding) => explainLostValue(run, finding),
+    (finding) => explainByIsolation(run, explainLostValue(run, finding)),
   );
   return { findings: completeFindings(drafts), ...notes };
 }

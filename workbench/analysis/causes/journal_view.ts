@@ -169,6 +169,21 @@ export class JournalView {
     return this.#exchanges.requests.get(reply);
   }
 
+  /**
+   * Returns the next copy of a client's request, which a node forwarded with the
+   * client's name as its `src`.
+   */
+  forwardOf(request: Message): Message | undefined {
+    this.#exchanges ??= matchReplies(this.messages);
+    return this.#exchanges.forwards.get(request);
+  }
+
+  /** Returns all requests that nodes forwarded in the name of a client. */
+  forwarded(): readonly Message[] {
+    this.#exchanges ??= matchReplies(this.messages);
+    return [...this.#exchanges.forwards.values()];
+  }
+
   /** Returns the first request that a client sent for an operation. */
   clientRequest(operation: Operation): Message | undefined {
     const { client, node, start, end = Infinity } = operation;
@@ -223,19 +238,41 @@ function isComplete(run: RunDocument, messages: readonly Message[]): boolean {
 interface Exchanges {
   readonly replies: ReadonlyMap<Message, readonly Message[]>;
   readonly requests: ReadonlyMap<Message, Message>;
+  readonly forwards: ReadonlyMap<Message, Message>;
 }
 
 /**
  * Pairs replies with requests. A `msg_id` may be reused by a retry or after a
  * restart, so each reply is paired with the most recently delivered request
- * that has the matching ID.
+ * that has the matching ID. A client never reuses an ID and accepts a reply from
+ * any node, so such a reply answers its request and all forwarded copies.
  */
 function matchReplies(messages: readonly Message[]): Exchanges {
   const replies = new Map<Message, Message[]>();
   const requests = new Map<Message, Message>();
   const delivered = new Map<string, Message[]>();
+  const forwards = new Map<Message, Message>();
+  const clientRequests = new Map<string, Message[]>();
   for (const message of messages) {
     const { from, to, sent, body } = message;
+    if (isClient(from) && !message.isReply && body.msg_id !== undefined) {
+      const copies = clientRequests.getOrInsert(`${from} ${body.msg_id}`, []);
+      const previous = copies.at(-1);
+      if (previous !== undefined) forwards.set(previous, message);
+      copies.push(message);
+      continue;
+    }
+    if (isClient(to) && message.isReply) {
+      const copies = (clientRequests.get(`${to} ${body.in_reply_to}`) ?? [])
+        .filter(({ isDelivered, ended }) =>
+          isDelivered && ended <= sent + ROUNDING
+        );
+      for (const copy of copies) replies.getOrInsert(copy, []).push(message);
+      const request = copies.findLast((copy) => copy.to === from) ??
+        copies.at(0);
+      if (request !== undefined) requests.set(message, request);
+      continue;
+    }
     const request = message.isReply
       ? delivered.get(`${to} ${from} ${body.in_reply_to}`)
         ?.findLast(({ ended }) => ended <= sent + ROUNDING)
@@ -248,5 +285,5 @@ function matchReplies(messages: readonly Message[]): Exchanges {
       delivered.getOrInsert(`${from} ${to} ${body.msg_id}`, []).push(message);
     }
   }
-  return { replies, requests };
+  return { replies, requests, forwards };
 }

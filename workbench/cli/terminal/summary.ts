@@ -40,11 +40,15 @@ function whyUnknown(findings: readonly Pick<Finding, "type">[]): string {
 export function formatVerdictLine(
   valid: Validity,
   kinds: readonly string[],
-  findings: readonly Pick<Finding, "type">[] = [],
+  findings: readonly Pick<Finding, "type" | "called">[] = [],
 ): string {
   if (valid === true) return "Valid: all checks passed.";
   if (valid === "unknown") {
     return `Unknown: ${whyUnknown(findings)}; see above.`;
   }
-  return `Invalid: ${kinds.join(", ")}; see above.`;
+  const isCrash = findings.at(0)?.called === "crash";
+  const names = kinds.map((kind) =>
+    isCrash && kind === "error" ? "crash (error)" : kind
+  );
+  return `Invalid: ${names.join(", ")}; see above.`;
 }

@@ -20,6 +20,7 @@ import {
   type Quantiles,
   type Validity,
 } from "@glomers/checkers/history";
+import { wasAborted } from "./verdict/aborted.ts";
 import { isAssertion } from "./verdict/assertion.ts";
 
 /** The prefix of the type of a finding about a violated invariant. */
@@ -64,6 +65,8 @@ export interface TestResult {
   readonly failures: readonly string[];
   /** Observations about behavior that is unusual but allowed. */
   readonly notes: readonly string[];
+  /** The entries of `notes` about replies that clients ignored, if any. */
+  readonly replyNotes?: readonly string[];
   /** The entries of {@linkcode notesOf} that do not concern the failure. */
   readonly minorNotes?: readonly string[];
   /** The events that could break the same run on Maelstrom, if any. */
@@ -117,6 +120,9 @@ export function kindsOf(
       isAssertion(finding) || isViolation(finding)
     )
       .map(({ type }) => type);
+  }
+  if (valid === false && wasAborted(findings)) {
+    return ["error", ...findings.filter(isViolation).map(({ type }) => type)];
   }
   const kinds = [workload, availability].flatMap((result) => typesOf(result));
   if (kinds.length > 0) return kinds;

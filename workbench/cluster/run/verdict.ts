@@ -29,7 +29,12 @@ import { AssertionFailed } from "../nodes/assertions.ts";
 import { type RunOptions } from "../run_options.ts";
 import { INVARIANT, isViolation, type TestResult } from "./test_result.ts";
 import { Interrupted, type Outcome } from "./lifecycle.ts";
-import { abortDraft, fatalProblem } from "./verdict/aborted.ts";
+import {
+  abortDraft,
+  fatalProblem,
+  survivesAbort,
+  wasAborted,
+} from "./verdict/aborted.ts";
 import { isAssertion, isReportedBy } from "./verdict/assertion.ts";
 import { checkRun, overall } from "./verdict/checks.ts";
 import { countHazards, hazardNotes } from "./verdict/hazards.ts";
@@ -66,16 +71,16 @@ export function evaluateRun(
   );
   const aborted = error === undefined ? [] : [abortDraft(error, fatal)];
   const replies = classifyReplies(outcome, valid, combined);
+  const replyNotes = replies.notes.flatMap(({ details }) => details);
   const hazards = countHazards(outcome);
   const report = reported([
     ...aborted,
     ...hasAssertion ? violations.flatMap(findingsOf) : [],
     ...replies.leading,
-    // An aborted run has no final reads, so their absence is not a finding.
     ...isUnfinished
       ? []
-      : violationsFirst(findingsOf(combined)).filter(({ type }) =>
-        error === undefined || type !== "nothing-read"
+      : violationsFirst(findingsOf(combined)).filter((finding) =>
+        error === undefined || survivesAbort(finding)
       ),
     ...replies.trailing,
   ]);
@@ -112,9 +117,10 @@ export function evaluateRun(
           report.findings[0]?.operations,
         )
         : [],
-      ...replies.notes.flatMap(({ details }) => details),
+      ...replyNotes,
       ...valid === true && hazards ? hazardNotes(hazards) : [],
     ],
+    ...replyNotes.length > 0 && { replyNotes },
     ...hazards && { hazards },
     ...logged.length > 0 && { logged },
     storePath,
@@ -143,7 +149,10 @@ export function reevaluateRun(
     valid: worst(stored.map(({ valid }) => valid)),
     explanation: stored.flatMap(({ explanation = [] }) => explanation),
   };
-  const isCheckersVerdict = result.valid === before.valid &&
+  const isAborted = wasAborted(findingsOf(result));
+  const findings = findingsOf(combined)
+    .filter((finding) => !isAborted || survivesAbort(finding));
+  const isCheckersVerdict = result.valid === before.valid && !isAborted &&
     !findingsOf(result).some(isAssertion);
   return {
     ...result,
@@ -153,7 +162,7 @@ export function reevaluateRun(
     }),
     ...checks,
     stories: undefined,
-    ...reported(replaceFindings(result, before, findingsOf(combined))),
+    ...reported(replaceFindings(result, before, findings)),
   };
 }
 

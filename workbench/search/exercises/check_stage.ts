@@ -8,7 +8,7 @@ import { type Stage } from "@glomers/maelstrom/exercises";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { withScript } from "../fuzz/minimize.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
-import { passesOnFlyIo } from "./fly_io.ts";
+import { passesOnFlyIo, shorterTestNotes } from "./fly_io.ts";
 import { runWith, stageJob } from "./stage_jobs.ts";
 import { type RunFigures } from "../run_figures.ts";
 import { type Seeds } from "../seeds.ts";
@@ -146,6 +146,8 @@ class StageCheck {
           status: isValid ? "passed" : "failed",
         }),
         ...isFirstFailure && { first: { run, verdict } },
+        // In the calm run, no fault can account for a second reply.
+        ...index === 0 && isValid && { notes: verdict.replyNotes },
       });
       if (!isValid && stopAtFirstFailure) return;
     }
@@ -200,6 +202,10 @@ class StageCheck {
         first.run,
         this.options.runner,
       ),
+    });
+    if (this.#result.passesOnFlyIo) return;
+    this.#update({
+      notes: await shorterTestNotes(this.stage, first.run, runner),
     });
   }
 

@@ -21,6 +21,8 @@ export interface StageResult {
   readonly explanation?: Explanation;
   /** Whether the checks of fly.io's test accept the first failing run. */
   readonly passesOnFlyIo?: boolean;
+  /** Observations that do not affect the status. */
+  readonly notes?: readonly string[];
   /** The program's performance. It is measured only if every seed passed. */
   readonly figures?: Figures;
   /** The figures that did not stay below the stage's limits. */

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { type Finding } from "@glomers/checkers/findings";
+import { type Finding, say } from "@glomers/checkers/findings";
+import { ROUNDING } from "../../run/document.ts";
 import { receiptStep } from "./bug.ts";
 import { isRequest, type Traffic } from "./traffic.ts";
 
@@ -12,29 +13,43 @@ import { isRequest, type Traffic } from "./traffic.ts";
 const MAX_DELIVERIES = 3;
 
 /**
- * Adds the messages that may have caused a crash to the crash finding. These
- * are the first few requests that the node received after the last request that
- * it answered. Later requests are omitted because the process may already have
- * been dead. If there are no such requests, the last message that the node
- * received is added instead.
+ * Adds the messages that may have triggered a crash or a failed assertion to its
+ * finding. In a simulation, these were delivered at the same instant.
+ *
+ * The exit of a real process is noticed later, so a crash is otherwise shown with
+ * the first few requests after the last one that the node answered. The last
+ * delivery is always shown if there are no such requests.
  */
 export function withLastDeliveries(
-  { journal }: Traffic,
+  traffic: Traffic,
   finding: Finding,
 ): Finding {
-  const node = finding.subject?.value;
+  const { journal } = traffic;
+  const { subject, called, at = Infinity } = finding;
+  const node = subject?.value;
   if (typeof node !== "string" || !journal.isComplete) return finding;
-  const delivered = journal.sentTo(node).filter(({ isDelivered }) =>
-    isDelivered
-  )
-    .sort((a, b) => a.ended - b.ended);
+  const delivered = traffic.deliveriesTo(node)
+    .filter(({ ended }) => ended <= at + ROUNDING);
   const lastAnswered = delivered
     .findLastIndex((message) => journal.repliesTo(message).length > 0);
   // If the node never answered anything, it failed at startup, so the messages
   // sent to it did not cause the crash.
   if (lastAnswered < 0) return finding;
-  const pending = delivered.slice(lastAnswered + 1).filter(isRequest)
-    .slice(0, MAX_DELIVERIES);
-  const shown = pending.length > 0 ? pending : delivered.slice(-1);
-  return { ...finding, steps: shown.map(receiptStep) };
+  const unanswered = delivered.slice(lastAnswered + 1);
+  const simultaneous =
+    (unanswered.length > 0 ? unanswered : delivered.slice(-1))
+      .filter(({ ended }) => ended >= at - ROUNDING).slice(-MAX_DELIVERIES);
+  const pending = called === "crash"
+    ? unanswered.filter(isRequest).slice(0, MAX_DELIVERIES)
+    : [];
+  const shown = simultaneous.length > 0 ? simultaneous : pending;
+  if (shown.length > 0) return { ...finding, steps: shown.map(receiptStep) };
+  return {
+    ...finding,
+    steps: delivered.slice(-1).map(receiptStep),
+    remarks: [
+      ...finding.remarks ?? [],
+      say`This was the node's last message before the failure, and may be unrelated to it.`,
+    ],
+  };
 }

@@ -70,7 +70,10 @@ export function rejectionBugs(
   const keyOf = ({ request, reply }: Rejection) =>
     `${request.type} ${reply.body.code}`;
   return largestFirst(rejections, keyOf).map((group) => {
-    const [{ request, reply }] = group;
+    const affected = failuresDueTo(group, failures);
+    const { request, reply } = group.find(({ reply }) =>
+      reply === affected.at(0)?.root.reply
+    ) ?? group[0];
     const { code } = reply.body;
     const isUnhandled = code === ErrorCode.notSupported &&
       traffic.isNode(request.to);
@@ -98,7 +101,7 @@ export function rejectionBugs(
         facts: [sentFact(reply, { replyTo: request.id })],
         steps: [receiptStep(request)],
       },
-      failures: failuresDueTo(group, failures),
+      failures: affected,
       unhandled: group.map(({ request }) => request),
       // Correct nodes also use error 13 when they cannot know an outcome.
       isNoteworthy: code !== ErrorCode.crash,
@@ -127,12 +130,22 @@ export function findServiceErrors(
     (group) => {
       const [failure] = group;
       const { message, reply } = failure.root;
+      const answer = traffic.replyTo(failure.request);
       return {
         draft: {
           type: "service-error",
           headline: say`${reply.from} answered ${
             typeOf(message)
           } from ${message.from} with ${describeReply(reply)}`,
+          ...answer?.type === "error" && {
+            cause: {
+              type: "unhandled-error",
+              text: say`${answer.from} then answered its client's ${
+                typeOf(failure.request)
+              } with an error.`,
+              facts: [sentFact(answer, { replyTo: failure.request.id })],
+            },
+          },
           facts: [sentFact(reply, { replyTo: message.id })],
           steps: inHistoryOrder(
             failureSteps(failure).toSpliced(1, 0, sendingStep(message)),

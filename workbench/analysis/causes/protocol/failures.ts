@@ -86,6 +86,15 @@ export const failuresAt = <K extends Root["kind"]>(
     failure.root.kind === kind
   );
 
+/** Moves the preferred failures to the front, where examples are taken from. */
+export const preferring = <T extends FailedRequest>(
+  preferred: ReadonlySet<FailedRequest>,
+  failures: readonly T[],
+): T[] =>
+  failures.toSorted((a, b) =>
+    Number(preferred.has(b)) - Number(preferred.has(a))
+  );
+
 /** Traces the client requests of a run that did not succeed. */
 export function traceFailures(traffic: Traffic): FailedRequest[] {
   const { run, journal } = traffic;
@@ -126,6 +135,10 @@ export function rootOf(
   const unknown: Root = { kind: "unknown", message: request };
   if (depth > MAX_DEPTH) return unknown;
   const reply = traffic.replyTo(request);
+  const forward = traffic.journal.forwardOf(request);
+  if (forward && forward.sent <= deadline && reply?.from !== request.to) {
+    return rootOf(traffic, forward, deadline, depth + 1);
+  }
   if (reply !== undefined && reply.sent <= deadline + ROUNDING) {
     return undelivered(traffic, reply, deadline) ??
       (reply.type === "error"
@@ -184,6 +197,7 @@ function rootOfError(
   depth: number,
 ): Root {
   const own: Root = { kind: "error", message: request, reply };
+  if (reply.from !== request.to) return { kind: "unknown", message: request };
   if (!traffic.isNode(request.to)) return own;
   const { pending, replies } = requestsFor(traffic, request, reply.sent);
   const source = replies.findLast((earlier) => isPassedOn(earlier, reply));

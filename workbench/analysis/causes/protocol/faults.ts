@@ -35,7 +35,7 @@ function effectOn(failure: FailedRequest): Effect | undefined {
   const { root, request, operation } = failure;
   const { message } = root;
   const sender = isClient(message.from) && operation !== undefined
-    ? who(operation)
+    ? message === request ? who(operation) : "a forwarding node"
     : nameOf(message.from);
   const route = `${typeOf(message)} from ${sender} to ${nameOf(message.to)}`;
   const outcome = operation === undefined ? [] : [outcomeFact(operation)];

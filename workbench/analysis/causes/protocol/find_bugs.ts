@@ -10,7 +10,7 @@ import {
   findServiceErrors,
   rejectionBugs,
 } from "./error_replies.ts";
-import { type FailedRequest, failuresAt } from "./failures.ts";
+import { type FailedRequest, failuresAt, preferring } from "./failures.ts";
 import { loggedBug, quotes } from "./logs.ts";
 import { findSilences } from "./silence.ts";
 import { type Traffic } from "./traffic.ts";
@@ -18,21 +18,25 @@ import { type Traffic } from "./traffic.ts";
 /**
  * Returns the protocol bugs of a run, with the most specific first. A bug is
  * omitted if an earlier bug accounts for the same requests.
+ *
+ * @param decisive the failures that decided the verdict. A bug that affected one
+ * of them is described by that occurrence.
  */
 export function findBugs(
   traffic: Traffic,
   failures: readonly FailedRequest[],
   logged: readonly LoggedProblem[],
+  decisive: ReadonlySet<FailedRequest>,
 ): Bug[] {
   const rejections = findRejections(traffic);
-  const errors = failuresAt(failures, "error");
-  const silences = failuresAt(failures, "silent");
+  const errors = preferring(decisive, failuresAt(failures, "error"));
+  const silences = preferring(decisive, failuresAt(failures, "silent"));
   const unlogged = rejections.filter((rejection) =>
     !logged.some((problem) => quotes(rejection, problem))
   );
   const specific = withoutRepeats([
     ...logged.flatMap((problem) =>
-      loggedBug(traffic, problem, rejections, failures) ?? []
+      loggedBug(traffic, problem, rejections, failures, decisive) ?? []
     ),
     ...rejectionBugs(traffic, unlogged, errors),
     ...findServiceErrors(traffic, errors),

@@ -16,7 +16,12 @@ import { type Message } from "../journal_view.ts";
 import { deliveredFact, sentFact } from "../steps.ts";
 import { type Bug, failureSteps, receiptStep, typeOf } from "./bug.ts";
 import { failuresDueTo, type Rejection } from "./error_replies.ts";
-import { deadlineOf, type FailedRequest, failuresAt } from "./failures.ts";
+import {
+  deadlineOf,
+  type FailedRequest,
+  failuresAt,
+  preferring,
+} from "./failures.ts";
 import { type Traffic } from "./traffic.ts";
 
 /** Checks whether an error reply quotes an exception. */
@@ -37,9 +42,10 @@ export function loggedBug(
   problem: LoggedProblem,
   rejections: readonly Rejection[],
   failures: readonly FailedRequest[],
+  decisive: ReadonlySet<FailedRequest>,
 ): Bug | undefined {
   return problem.kind === "exception"
-    ? exceptionBug(traffic, problem, rejections, failures)
+    ? exceptionBug(traffic, problem, rejections, failures, decisive)
     : refusalBug(traffic, problem, failures);
 }
 
@@ -48,6 +54,7 @@ function exceptionBug(
   problem: LoggedProblem,
   rejections: readonly Rejection[],
   failures: readonly FailedRequest[],
+  decisive: ReadonlySet<FailedRequest>,
 ): Bug {
   const { occurrences, count, location, excerpt } = problem;
   const node = occurrences.at(0)?.node;
@@ -60,7 +67,9 @@ function exceptionBug(
     const delivery = traffic.lastDelivery(node, at + ROUNDING);
     return delivery && at - delivery.ended <= ROUNDING ? [delivery] : [];
   });
-  const failure = affected.find(({ root }) => root.message.to === node);
+  const failure = preferring(decisive, affected).find(({ root }) =>
+    root.message.to === node
+  );
   // An exception that also occurs between deliveries is not linked to any.
   const isOnDelivery = simultaneous.length === occurrences.length;
   const unhandled = quoting.length === 0 && isOnDelivery

@@ -8,6 +8,7 @@ import {
   type Draft,
   type Finding,
   mayExplainOthers,
+  say,
 } from "@glomers/checkers/findings";
 import { type LoggedProblem } from "@glomers/checkers/run";
 import { type RunDocument } from "../../run/document.ts";
@@ -60,10 +61,6 @@ export function withProtocolBugs(
 ): Ranking {
   const traffic = new Traffic(run);
   const failures = traceFailures(traffic);
-  const bugs = findBugs(traffic, failures, logged);
-  const leading = bugs.filter((bug) =>
-    run.findings.some((finding) => isRelevant(traffic, bug, finding, failures))
-  );
   const [first] = run.findings;
   // Normally only the bugs that explain the first finding are listed first. If
   // the verdict is unknown, a bug that makes one type of request always fail is
@@ -73,8 +70,19 @@ export function withProtocolBugs(
       finding === first || finding.type === "never-ok"
     )
     : run.findings.slice(0, 1);
+  const bugs = findBugs(
+    traffic,
+    failures,
+    logged,
+    new Set(decisive.flatMap((finding) => failuresOf(run, finding, failures))),
+  );
+  const leading = bugs.filter((bug) =>
+    run.findings.some((finding) => isRelevant(traffic, bug, finding, failures))
+  );
   const isUrgent = (bug: Bug): boolean =>
-    decisive.some((finding) => isRelevant(traffic, bug, finding, failures));
+    decisive.some((finding) =>
+      mayLead(run, bug, finding) && isRelevant(traffic, bug, finding, failures)
+    );
   const isMisaddressed = leading.some(({ draft }) =>
     draft.called === "in-reply-to"
   );
@@ -85,9 +93,13 @@ export function withProtocolBugs(
         return withLastDeliveries(traffic, finding);
       }
       if (!LIVENESS_TYPES.has(finding.type)) return explain(finding);
-      const isExplained = leading
-        .some((bug) => isRelevant(traffic, bug, finding, failures));
-      if (isExplained) return { ...finding, cause: undefined };
+      const bug = leading
+        .find((bug) => isRelevant(traffic, bug, finding, failures));
+      if (bug !== undefined) {
+        return mayLead(run, bug, finding)
+          ? { ...finding, cause: undefined }
+          : withRemark(finding, bug);
+      }
       if (finding.cause !== undefined) return finding;
       return { ...finding, ...blameFaults(failuresOf(run, finding, failures)) };
     });
@@ -103,6 +115,34 @@ export function withProtocolBugs(
     minorNotes: noted.filter(({ draft }) => !mayExplainOthers(draft)).map(
       summarize,
     ),
+  };
+}
+
+/**
+ * Checks whether a relevant bug may replace a finding as the headline. Correct
+ * nodes also fail or ignore a request now and then, so such an event accounts
+ * for neither a wrong result nor a failure to recover.
+ */
+function mayLead(run: RunDocument, bug: Bug, finding: Finding): boolean {
+  if (bug.isNoteworthy) return true;
+  if (finding.type === "stuck" || finding.type === "late-recovery") {
+    return false;
+  }
+  return LIVENESS_TYPES.has(finding.type) ||
+    lostValueOf(run, finding) !== undefined && bug.unhandled !== undefined ||
+    !operationsOf(run, finding).some(({ type }) => type === "ok");
+}
+
+/** Mentions a bug below the timeline of a finding. */
+function withRemark(finding: Finding, { draft }: Bug): Finding {
+  return {
+    ...finding,
+    remarks: [...finding.remarks ?? [], say`${draft.headline}.`],
+    facts: [
+      ...finding.facts ?? [],
+      ...draft.facts ?? [],
+      ...draft.cause?.facts ?? [],
+    ],
   };
 }
 

@@ -28,6 +28,7 @@ import {
 import { Carriers } from "./carriers.ts";
 import { type Gap, gapsOf, type Trace } from "./trace.ts";
 import { omissionOf } from "./omission.ts";
+import { describeRetries, resendsOthers } from "./retries.ts";
 
 /**
  * Returns the cause of the trace's gaps of the given kind. A gap is a node that
@@ -224,20 +225,24 @@ function notRepeated(trace: Trace): Cause | undefined {
     ...absences ?? [],
   ];
   const ending = absences === undefined ? "" : ", and no node sent it again";
-  const advice = absences === undefined
-    ? ""
-    : " Keep resending a value until the recipient confirms it.";
   if (attempts > 1) {
     const range = fewest === attempts ? attempts : `${fewest} to ${attempts}`;
     const frequency = links.size > 1
       ? `${range} times each`
       : `a total of ${range} times`;
+    const retried = gaps.reduce((a, b) =>
+      b.messages.length > a.messages.length ? b : a
+    );
+    const timing = absences === undefined ? "" : describeRetries(run, retried);
     return {
       type: "given-up",
-      text: say`${sent} ${frequency}. ${loss}${ending}.${advice}`,
-      facts,
+      text: say`${sent} ${frequency}. ${loss}${timing ? "" : ending}.${timing}`,
+      facts: [...facts, ...missedFacts(trace, [retried])],
     };
   }
+  const advice = absences === undefined || resendsOthers(run, messages[0])
+    ? ""
+    : " Keep resending a value until the recipient confirms it.";
   return {
     type: "never-repeated",
     text: say`${sent} once. ${loss}${ending}.${advice}`,

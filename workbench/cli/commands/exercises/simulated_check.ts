@@ -81,6 +81,7 @@ export async function checkBySimulation(
     say(`All ${counted(result.seeds.length, "run")} were valid.`);
     say(`\n${formatFigures(stage, figures, exceeded)}`);
   }
+  for (const note of result.notes ?? []) say(`\nNote: ${note}`);
   return result.status === "passed";
 }
 

@@ -28,13 +28,31 @@ export function fatalProblem(
     .at(-1);
 }
 
+/** The types of finding that assume that a run had time to finish its work. */
+const NEEDS_FINAL_PHASE: ReadonlySet<string> = new Set([
+  "lost",
+  "missing",
+  "nothing-read",
+]);
+
+/**
+ * Checks whether a checker's finding applies to an aborted run. Such a run has
+ * no final reads, and the values that a node lacks may still be in flight.
+ */
+export const survivesAbort = ({ type }: Draft): boolean =>
+  !NEEDS_FINAL_PHASE.has(type);
+
+/** Checks whether the findings of a run begin with an error that ended it. */
+export const wasAborted = (findings: readonly Draft[]): boolean =>
+  findings.at(0)?.type === "error";
+
 /** Builds the finding for the error that ended a run. */
 export function abortDraft(error: RunError, fatal?: LoggedProblem): Draft {
   if (error instanceof AssertionFailed) return assertionDraft(error);
   const draft = textDraft("error", error.message);
   if (!(error instanceof NodeExited)) return draft;
-  const { node } = error;
-  const crash: Draft = { ...draft, called: "crash", subject: token(node) };
+  const { node, at } = error;
+  const crash: Draft = { ...draft, called: "crash", subject: token(node), at };
   if (fatal === undefined) return crash;
   const { kind, messageType = "", location } = fatal;
   const reason = {

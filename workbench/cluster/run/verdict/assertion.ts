@@ -50,6 +50,7 @@ export function assertionDraft(assertion: AssertionFailed): Draft {
       subject: token(node),
     }, text),
     type: typeOf(assertion),
+    at,
     ...location && { location },
   };
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { findingsOf, reported } from "@glomers/checkers/findings";
 import {
   type CheckResult,
   combine,
@@ -41,7 +42,7 @@ export function checkRun(
   return {
     stats: checkStats(history, { neverOk }),
     availability: checkAvailability(history, options.availability, neverOk),
-    workload: combine(
+    workload: combineInvalidFirst(
       checked,
       checkRecovery(history, options.recoversWithin, neverOk),
       checkFailover(history, options.nodeIds, options.failoverWithin),
@@ -60,7 +61,16 @@ export function overall(
 ): CheckResult {
   return stats.details?.okCount === 0
     ? combine(stats, availability, workload)
-    : combine(workload, availability, stats);
+    : combineInvalidFirst(workload, availability, stats);
+}
+
+/** Combines results, and lists the findings of the invalid ones first. */
+function combineInvalidFirst(...results: readonly CheckResult[]): CheckResult {
+  const combined = combine(...results);
+  if (combined.valid !== false) return combined;
+  const rank = ({ valid }: CheckResult): number => Number(valid !== false);
+  const ranked = results.toSorted((a, b) => rank(a) - rank(b));
+  return { ...combined, ...reported(ranked.flatMap(findingsOf)) };
 }
 
 /** Counts the operations that clients invoked. */

@@ -1,0 +1,49 @@
+/**
+ * Explains a disagreement between nodes that never exchanged a message.
+ *
+ * @module
+ */
+import { type Finding, say } from "@glomers/checkers/findings";
+import { lessonFor } from "@glomers/maelstrom/lesson-links";
+import { type RunDocument } from "../run/document.ts";
+import { neverCommunicated } from "./absence.ts";
+import { operationsOf } from "./steps.ts";
+
+/** The types of finding in which two requests were given the same identifier. */
+const COLLISIONS: ReadonlySet<string> = new Set([
+  "duplicated",
+  "inconsistent-offsets",
+]);
+
+/**
+ * Adds a cause to a finding whose successful operations ran on several nodes, if
+ * the journal proves that the nodes never communicated.
+ */
+export function explainByIsolation(
+  run: RunDocument,
+  finding: Finding,
+): Finding {
+  // The journal proves more than the checker's observation about IDs.
+  const { cause } = finding;
+  if (cause !== undefined && cause.type !== "unique-per-node") return finding;
+  const succeeded = operationsOf(run, finding).filter(({ type }) =>
+    type === "ok"
+  );
+  if (new Set(succeeded.map(({ node }) => node)).size < 2) return finding;
+  const silence = neverCommunicated(run);
+  if (silence === undefined) return finding;
+  const type = COLLISIONS.has(finding.type)
+    ? "same-everywhere"
+    : "no-replication";
+  const lesson = lessonFor(`${run.workload}/${type}`);
+  return {
+    ...finding,
+    cause: {
+      type,
+      text:
+        say`These operations ran on different nodes, and no node sent a message to another node or to a service.`,
+      ...lesson && { lesson },
+      facts: [silence],
+    },
+  };
+}

@@ -1,0 +1,44 @@
+/**
+ * Describes how nodes repeated their messages.
+ *
+ * @module
+ */
+import { type RunDocument } from "../../run/document.ts";
+import { JournalView, type Message } from "../journal_view.ts";
+import { contentOf } from "../protocol/traffic.ts";
+import { type GapOf } from "./trace.ts";
+
+const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
+
+/** Checks whether any node repeated a dropped message of the same type. */
+export function resendsOthers(run: RunDocument, { type }: Message): boolean {
+  const attempts = Map.groupBy(
+    JournalView.of(run).serverMessages().filter((other) => other.type === type),
+    (other) => `${other.from} ${other.to} ${contentOf(other)}`,
+  );
+  return attempts.values()
+    .some(([first, ...retries]) => first.isDropped && retries.length > 0);
+}
+
+/**
+ * Compares the gaps between the attempts to reach a node with the time that was
+ * left for another. A run cannot show whether another attempt would have come.
+ *
+ * @returns sentences with a leading space, or "" if there is nothing to compare
+ */
+export function describeRetries(
+  { faults }: RunDocument,
+  { node, messages, read }: GapOf<"dropped">,
+): string {
+  const last = messages[messages.length - 1];
+  const previous = messages
+    .findLast(({ from, sent }) => from === last.from && sent < last.sent);
+  if (previous === undefined || last.sent >= read.start) return "";
+  const healed = Math.max(...faults.map(({ start, end = start }) => end));
+  const period = last.sent < healed && healed < read.start
+    ? `recovery period of ${formatSeconds(read.start - healed)}`
+    : `remaining ${formatSeconds(read.start - last.sent)}`;
+  const gap = formatSeconds(last.sent - previous.sent);
+  return ` The last two attempts of ${last.from} were ${gap} apart, and none ` +
+    `followed in the ${period} before the last read of ${node}.`;
+}

@@ -1,0 +1,56 @@
+/** Tests that the first finding is the one that decided the verdict. */
+import assert from "node:assert/strict";
+import { ErrorCode, message, type Program, RpcError } from "@glomers/maelstrom";
+import { diagnosed } from "@glomers/test-support/runs";
+
+const ECHO = "-w echo --rate 10 --time-limit 4 --seed 1";
+
+/** Fails one early request, and every request after the tenth. */
+const getsStuck: Program = (node) => {
+  let count = 0;
+  node.serve("echo", {
+    echo({ echo }) {
+      if (++count === 2) throw new RpcError(ErrorCode.crash, "old error");
+      if (count > 10) throw new RpcError(ErrorCode.crash, "no leader");
+      return { type: "echo_ok", echo };
+    },
+  });
+};
+
+Deno.test("headline: a stuck node is not explained by an old error", async () => {
+  const { run, text } = await diagnosed(
+    getsStuck,
+    "-w echo --node-count 1 --rate 10 --time-limit 8 --seed 1 --recovers-within 1",
+    [{ at: 2000, f: "pause", nodes: ["n0"] }, {
+      at: 2100,
+      f: "resume",
+      nodes: ["n0"],
+    }],
+  );
+  assert.equal(run.findings[0].type, "stuck");
+  assert.match(text, /no leader/);
+  assert.doesNotMatch(text, /old error/);
+});
+
+const note = message("note", {});
+
+/** On n0, leaves clients waiting and fails an assertion on the eighth note. */
+const rejectsNote: Program = (node) => {
+  let count = 0;
+  node.on(note, () => {
+    if (++count === 8) node.log("assertion failed: bad note");
+  });
+  node.serve("echo", {
+    async echo({ echo }) {
+      if (node.id === "n0") await new Promise(() => {});
+      node.send("n0", note({}));
+      return { type: "echo_ok", echo };
+    },
+  });
+};
+
+Deno.test("headline: an assertion shows the message that triggered it", async () => {
+  const { text } = await diagnosed(rejectsNote, `${ECHO} --node-count 2`);
+  assert.match(text, /received `note` from n1/);
+  assert.doesNotMatch(text, /`echo`/);
+});
