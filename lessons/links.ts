@@ -9,7 +9,6 @@ export const links: Readonly<Record<string, string>> = {
   "never-sent": "broadcast/1_tell_all",
   "never-repeated": "broadcast/2_until_heard",
   "forgotten": "broadcast/3_compare_notes",
-  "kafka/no-replication": "kafka/1_each_its_own",
   "kafka/same-everywhere": "kafka/1_each_its_own",
   "unique-ids/same-everywhere": "unique_ids/2_name_and_count",
 };

@@ -1,5 +1,5 @@
 /**
- * Explains a disagreement between nodes that never exchanged a message.
+ * Explains why nodes that never exchanged a message chose the same identifier.
  *
  * @module
  */
@@ -16,13 +16,14 @@ const COLLISIONS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Adds a cause to a finding whose successful operations ran on several nodes, if
+ * Adds a cause to a collision between the operations of several nodes, if
  * the journal proves that the nodes never communicated.
  */
 export function explainByIsolation(
   run: RunDocument,
   finding: Finding,
 ): Finding {
+  if (!COLLISIONS.has(finding.type)) return finding;
   // The journal proves more than the checker's observation about IDs.
   const { cause } = finding;
   if (cause !== undefined && cause.type !== "unique-per-node") return finding;
@@ -32,9 +33,7 @@ export function explainByIsolation(
   if (new Set(succeeded.map(({ node }) => node)).size < 2) return finding;
   const silence = neverCommunicated(run);
   if (silence === undefined) return finding;
-  const type = COLLISIONS.has(finding.type)
-    ? "same-everywhere"
-    : "no-replication";
+  const type = "same-everywhere";
   const lesson = lessonFor(`${run.workload}/${type}`);
   return {
     ...finding,

@@ -129,7 +129,7 @@ function mayLead(run: RunDocument, bug: Bug, finding: Finding): boolean {
     return false;
   }
   return LIVENESS_TYPES.has(finding.type) ||
-    lostValueOf(run, finding) !== undefined && bug.unhandled !== undefined ||
+    lostValueOf(run, finding) !== undefined ||
     !operationsOf(run, finding).some(({ type }) => type === "ok");
 }
 

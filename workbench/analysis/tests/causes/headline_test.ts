@@ -1,6 +1,10 @@
 /** Tests that the first finding is the one that decided the verdict. */
 import assert from "node:assert/strict";
 import { ErrorCode, message, type Program, RpcError } from "@glomers/maelstrom";
+import { formatFindings } from "@glomers/checkers/findings";
+import { parseRun } from "@glomers/cluster/options";
+import { simulate } from "@glomers/cluster/run";
+import { LiveDocument } from "@glomers/store/document";
 import { diagnosed } from "@glomers/test-support/runs";
 
 const ECHO = "-w echo --rate 10 --time-limit 4 --seed 1";
@@ -21,10 +25,10 @@ Deno.test("headline: a stuck node is not explained by an old error", async () =>
   const { run, text } = await diagnosed(
     getsStuck,
     "-w echo --node-count 1 --rate 10 --time-limit 8 --seed 1 --recovers-within 1",
-    [{ at: 2000, f: "pause", nodes: ["n0"] }, {
+    [{ at: 2000, do: "pause", node: "n0" }, {
       at: 2100,
-      f: "resume",
-      nodes: ["n0"],
+      do: "resume",
+      node: "n0",
     }],
   );
   assert.equal(run.findings[0].type, "stuck");
@@ -50,7 +54,16 @@ const rejectsNote: Program = (node) => {
 };
 
 Deno.test("headline: an assertion shows the message that triggered it", async () => {
-  const { text } = await diagnosed(rejectsNote, `${ECHO} --node-count 2`);
+  const options = parseRun(
+    `--program - ${ECHO} --node-count 2`.split(" "),
+  );
+  const document = new LiveDocument();
+  const result = await simulate(options, rejectsNote, {
+    onMessage: (event) => document.onMessage(event),
+  });
+  const text = formatFindings(document.finish(options, result).findings).join(
+    "\n",
+  );
   assert.match(text, /received `note` from n1/);
   assert.doesNotMatch(text, /`echo`/);
 });

@@ -145,3 +145,19 @@ Deno.test("checkStage: a failure says whether fly.io's test accepts it", async (
   const common = await check(fewSeeds("3c"), floodGrid(0));
   assert.deepEqual([common.status, common.passesOnFlyIo], ["failed", false]);
 });
+
+Deno.test("checkStage: a passing check keeps the notes about ignored replies", async () => {
+  const replyNotes = ["n0 replied twice"];
+  const runner: Seeds = {
+    async *all(jobs) {
+      for await (const [job, verdict] of runnerOf(floodGrid(1)).all(jobs)) {
+        yield [job, { ...verdict, replyNotes }];
+      }
+    },
+  };
+  const result = await checkStage(fewSeeds("3b"), {
+    program: "node.ts",
+    runner,
+  });
+  assert.deepEqual([result.status, result.notes], ["passed", replyNotes]);
+});
