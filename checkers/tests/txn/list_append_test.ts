@@ -813,3 +813,11 @@ Deno.test("list-append: a transaction may read its own intermediate append", () 
   const text = "append x 1, r x [1], append x 2\n\nr x [1 2]";
   assert.equal(check("strict-serializable", text).valid, true);
 });
+
+Deno.test("list-append: an unread append before a visible one is called lost", () => {
+  const { findings = [] } = check(
+    "strict-serializable",
+    "append x 1\n\nappend x 2\n\nr x [2]",
+  );
+  assert.ok(findings.some(({ called }) => called === "lost-append"));
+});
