@@ -6,7 +6,7 @@
  */
 export { abridge } from "../findings/abridge.ts";
 export { anomalyNames } from "../findings/anomaly_names.ts";
-export { describedDraft, textDraft } from "../findings/build.ts";
+export { describedDraft, operationsIn, textDraft } from "../findings/build.ts";
 export {
   eventFact,
   type Fact,

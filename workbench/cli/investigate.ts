@@ -34,7 +34,7 @@ export interface Investigated extends ReducedFailure {
 
 /** The workers and limits of an investigation. */
 export interface Means
-  extends Pick<ReduceOptions, "runs" | "seconds" | "signal"> {
+  extends Pick<ReduceOptions, "runs" | "nodeCost" | "seconds" | "signal"> {
   readonly pool: SeedRunner;
   readonly openPool: PoolOpener;
 }

@@ -40,6 +40,8 @@ export interface FoundFailure extends FailingRun {
 export interface ReduceOptions {
   /** The largest number of runs. @default {@linkcode SHRINK_RUNS} */
   readonly runs?: number;
+  /** The number of runs that each node counts as, if the program is slow. */
+  readonly nodeCost?: number;
   /** The longest time, in seconds. @default Infinity */
   readonly seconds?: number;
   /** Ends the work early. The result is then the best run so far. */
@@ -108,12 +110,19 @@ export async function reduceFailure(
   const {
     runs = found.run.isExecutable ? TRACED_SHRINK_RUNS : SHRINK_RUNS,
     seconds = Infinity,
+    nodeCost,
     signal,
     spare,
     onSmaller,
   } = options;
   const share = (parent: Seeds, fraction: number) =>
-    new ShrinkBudget(parent, fraction * runs, fraction * seconds, signal);
+    new ShrinkBudget(
+      parent,
+      fraction * runs,
+      fraction * seconds,
+      signal,
+      nodeCost,
+    );
   const total = share(seeds, 1);
   const shrinking = share(total, SHRINKING_SHARE);
 
@@ -170,6 +179,6 @@ async function shrinkSettings(
   }
   const attempts = Math.ceil(runs * ATTEMPT_SHARE);
   const shrinker = new Shrinker(seeds, { run, verdict }, onSmaller, attempts);
-  await shrinker.shrink();
+  await shrinker.shrinkSettings();
   return shrinker.smallest;
 }

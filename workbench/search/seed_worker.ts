@@ -31,6 +31,7 @@ import { loadCustomModules, openTracer, simulate } from "@glomers/cluster/run";
 import { linesOf, stringifyJson } from "@glomers/checkers/util";
 import { isModulePath } from "@glomers/cluster/options";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
+import { MessageStorm, StormDetector } from "./storm_detector.ts";
 import { StuckNodeWatcher } from "./stuck_node.ts";
 import { armBreakpoint, findBreakpoint } from "./message_breakpoint.ts";
 import { loadProgramFile } from "./program_file.ts";
@@ -42,6 +43,7 @@ import { LiveDocument, trace } from "@glomers/store/document";
 import {
   abortedVerdict,
   type SeedJob,
+  stormVerdict,
   type Unusable,
   type Verdict,
   verdictOf,
@@ -152,7 +154,9 @@ async function performGuarded(
     exploration,
     want,
     wantsEvents,
+    omitsVariables,
     wantsFigures,
+    maxMessages = Infinity,
     storePath,
     findsBreakpoint,
     breakpoint,
@@ -203,15 +207,20 @@ async function performGuarded(
     ? new LiveDocument()
     : undefined;
   const recorder = wantsEvents ? new EventRecorder() : undefined;
+  const storm = new StormDetector(maxMessages, options.program);
   const onMessage: JournalSink = (event) => {
     recorder?.settings.onMessage(event);
     reporter.onMessage(event);
+    storm.onMessage(event);
     sha?.update(journalLine(event));
     document?.onMessage(event);
   };
   const settings = {
     aroundReceive,
-    onEvent: reporter.onEvent,
+    onEvent(time: number) {
+      reporter.onEvent(time);
+      storm.check();
+    },
     onEnd: reporter.onEnd,
     onModuleRun: reporter.onModuleRun,
     uncaught: async ({ valid }: TestResult) => {
@@ -238,6 +247,7 @@ async function performGuarded(
       : await simulate(options, program, {
         ...settings,
         ...recorder?.settings,
+        ...omitsVariables && { onStateStep: undefined },
         faultPlan,
         exploration,
         keepJournal: want === "trace",
@@ -248,6 +258,7 @@ async function performGuarded(
         },
       });
   } catch (error) {
+    if (error instanceof MessageStorm) return stormVerdict(error);
     if (error instanceof RunError) {
       detectDenial(error.message);
       if (denied && !options.isExecutable) {
@@ -258,7 +269,8 @@ async function performGuarded(
     }
     throw error;
   }
-  const { journal, history, neverOk: _, ...result } = run;
+  const { journal, history, neverOk: _, citedOperations: _cited, ...result } =
+    run;
   const hasFailed = result.valid !== true;
   // A traced node has its own permissions, so its denials are its own bugs.
   const mayBeDenied = hasFailed && !options.isExecutable;

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { basename } from "pathe";
 import { type Finding, reported, textDraft } from "@glomers/checkers/findings";
 import {
   type AnomalyCounts,
@@ -30,6 +31,7 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import { type PauseSite, type Simulation } from "@glomers/cluster/simulation";
 import { type RunEvents } from "./run_events.ts";
 import { type RunFigures } from "./run_figures.ts";
+import { type MessageStorm } from "./storm_detector.ts";
 
 /** The point at which a node begins to handle a message. */
 export interface MessageBreakpoint extends Pick<Packet, "id" | "src" | "dest"> {
@@ -52,8 +54,12 @@ export interface SeedJob {
   readonly want?: "trace" | "hash";
   /** Whether to record all events of the run. */
   readonly wantsEvents?: true;
+  /** Whether those events omit the nodes' variables, which are slow to read. */
+  readonly omitsVariables?: true;
   /** Whether to compute the run's performance figures. */
   readonly wantsFigures?: true;
+  /** The number of messages from nodes at which the run fails as a storm. */
+  readonly maxMessages?: number;
   /** A folder in which to store the full results. */
   readonly storePath?: string;
   /** The ID of a message. The run is aborted where a node handles it. */
@@ -108,6 +114,8 @@ export interface Verdict {
   readonly messages: number;
   /** The number of operations that clients invoked before the final phase. */
   readonly mainOperations: number;
+  /** The numbers of the main operations in the first finding. */
+  readonly citedOperations?: readonly number[];
   /** The number of faults that were injected. */
   readonly faults: number;
   /** Notes on the faults that could not be injected, with the reasons. */
@@ -169,6 +177,7 @@ export function verdictOf(run: Simulation): Verdict {
     ...run.skippedFaultNotes.length > 0 &&
       { skippedFaultNotes: run.skippedFaultNotes },
     ...run.replyNotes && { replyNotes: run.replyNotes },
+    ...run.citedOperations && { citedOperations: run.citedOperations },
     ...run.script && { script: run.script },
     ...run.exploration && { exploration: run.exploration },
     ...run.adversary && {
@@ -189,6 +198,23 @@ export const abortedVerdict = (why: string): Verdict => ({
   mainOperations: 0,
   faults: 0,
 });
+
+/** Returns the verdict for a run that was stopped at its `maxMessages`. */
+export function stormVerdict({ message, position }: MessageStorm): Verdict {
+  const { file, line } = position;
+  const isLocated = file !== undefined && line !== undefined;
+  const origin = isLocated
+    ? ` They were sent at ${basename(file)}:${line}.`
+    : "";
+  return {
+    ...abortedVerdict(message),
+    ...reported([{
+      ...textDraft("error", message + origin),
+      called: "message storm",
+      ...isLocated && { location: { file, line } },
+    }]),
+  };
+}
 
 /** Shortens a journal hash for use in a command line. */
 export const shortHash = (

@@ -127,6 +127,7 @@ export async function replay(
     history,
     journal: _journal,
     mainOperations: _operations,
+    citedOperations: _cited,
     faults: _faults,
     skippedFaultNotes: _notes,
     script: _script,

@@ -52,6 +52,9 @@ import { print } from "@glomers/terminal";
 /** Seconds between the end of the faults and the final operations. */
 const RECOVERY = 10;
 
+/** The number of operations whose starts are kept, which bounds their memory. */
+const MAX_STARTS = 10_000;
+
 /** The environment of a run: its clock, its nodes and its observers. */
 export interface RunEnvironment {
   readonly scheduler: Scheduler;
@@ -87,6 +90,8 @@ export interface RunSize {
 /** Everything that was recorded during a run, before it is checked. */
 export interface Outcome extends RunSize {
   readonly history: History;
+  /** The length of the history when each of the first main operations was due. */
+  readonly operationStarts: readonly number[];
   readonly journal: Journal;
   readonly spec: WorkloadSpec;
   readonly knowledge: Knowledge | undefined;
@@ -303,7 +308,7 @@ export async function executeRun(
       size,
     );
   };
-  const size = { mainOperations: 0, faults: 0 };
+  const size = { mainOperations: 0, faults: 0, operationStarts: [] };
   let error: RunError | undefined;
   let unheard: string[] = [];
   let serviceRequestsAtEnd = 0;
@@ -374,7 +379,7 @@ async function load(
   interpreter: Interpreter,
   spec: WorkloadSpec,
   scriptRunner: FaultScriptRunner,
-  size: Record<keyof RunSize, number>,
+  size: Record<keyof RunSize, number> & { operationStarts: number[] },
 ): Promise<void> {
   let over = false;
   const perform = (operation: FaultOperation, fault: number | undefined) => {
@@ -450,6 +455,9 @@ async function load(
       timeLimit,
       performs(n) {
         size.mainOperations = n + 1;
+        if (n < MAX_STARTS) {
+          size.operationStarts.push(interpreter.history.length);
+        }
         return keptOps?.has(n) ?? true;
       },
     };

@@ -28,6 +28,7 @@ import {
   type ExplorationReport,
 } from "./schedule/explorer.ts";
 import { ScheduleDriver } from "./schedule/schedule_driver.ts";
+import { citedOperations } from "./cited_operations.ts";
 import { evaluateRun } from "./verdict.ts";
 import { isReportedBy } from "./verdict/assertion.ts";
 import { WorkbenchScope } from "./workbench_scope.ts";
@@ -64,6 +65,8 @@ export interface Simulation
   readonly history: History;
   /** The types of operation that are not expected to succeed. */
   readonly neverOk: readonly string[];
+  /** The numbers of the main operations in the first finding. */
+  readonly citedOperations?: readonly number[];
   /** The faults and events of a run with a fault plan. */
   readonly adversary?: AdversaryReport;
   /** The schedule and the untried branches of a run of an exhaustive search. */
@@ -186,6 +189,8 @@ export async function simulateLoaded(
     mainOperations,
     faults,
     skippedFaultNotes,
+    ...result.findings.length > 0 &&
+      { citedOperations: citedOperations(result.findings[0], outcome) },
     ...outcome.script && { script: outcome.script },
     ...outcome.adversary && { adversary: outcome.adversary },
     ...outcome.exploration && { exploration: outcome.exploration },

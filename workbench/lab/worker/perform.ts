@@ -18,6 +18,7 @@ import {
 import {
   EventRecorder,
   figuresOfRun,
+  StormDetector,
   type Verdict,
   verdictOf,
 } from "@glomers/search";
@@ -36,7 +37,6 @@ import { loadSource, withProgramPaths } from "./program.ts";
 import { RunLog } from "./run_log.ts";
 import { SendLines } from "./send_lines.ts";
 import { StartupErrors } from "./startup_errors.ts";
-import { StormDetector } from "./storm_detector.ts";
 import { afterUncaughtReports, listenForUncaught } from "./uncaught.ts";
 
 // Save a reference to the real clock before the guard (see guard.ts) replaces
@@ -101,8 +101,12 @@ async function performOnce(
   const document = want === "document" ? new LiveDocument() : undefined;
   const sha = want === "hash" ? sha256.create() : undefined;
   const sendLines = job.wantsOrigins && new SendLines(source);
-  const storm = new StormDetector(job.maxMessages ?? Infinity, source.main);
   const recorder = job.wantsEvents && new EventRecorder();
+  const storm = new StormDetector(
+    job.maxMessages ?? Infinity,
+    source.main,
+    withProgramPaths,
+  );
   const encoder = new TextEncoder();
   const begun = clock();
   let lastReport = begun;

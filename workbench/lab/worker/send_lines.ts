@@ -7,22 +7,16 @@ import { type Token, tokTypes } from "acorn";
 import { isClient } from "@glomers/checkers/history";
 import { lineOf, parseModule, stripTypes } from "@glomers/cluster/loader";
 import { type JournalEvent } from "@glomers/cluster";
+import { senderStack } from "@glomers/search";
 import { type ProgramSource } from "../run/protocol.ts";
 import { placeIn } from "./program.ts";
-
-/** A stack depth that reaches from the journal to the program. */
-const STACK_DEPTH = 40;
 
 /**
  * Returns the innermost line of the main module on the current stack, unless
  * another module of the program made the call.
  */
-export function callingLine(main: string): number | undefined {
-  const limit: unknown = Reflect.get(Error, "stackTraceLimit");
-  Reflect.set(Error, "stackTraceLimit", STACK_DEPTH);
-  const { stack = "" } = new Error();
-  Reflect.set(Error, "stackTraceLimit", limit);
-  const place = placeIn(stack);
+function callingLine(main: string): number | undefined {
+  const place = placeIn(senderStack());
   return place?.file === main ? place.line : undefined;
 }
 

@@ -19,6 +19,7 @@ import {
   reduceFailure,
   type ReduceOptions,
 } from "../reduce_failure.ts";
+import { messageLimit } from "../storm_detector.ts";
 import { exceededLimits, worstFigures } from "./stage_figures.ts";
 import { type StageResult } from "./stage_result.ts";
 
@@ -34,6 +35,8 @@ const MAX_TRACED_SEEDS = 16;
 export const STAGE_SHRINK_RUNS = 800;
 /** The same budget for executables, which run much more slowly. */
 export const TRACED_STAGE_SHRINK_RUNS = 70;
+/** The number of those runs that each Python interpreter counts as. */
+const INTERPRETER_COST = 2;
 
 /** The program to check, and how to run it. */
 export interface CheckOptions {
@@ -82,7 +85,10 @@ export const failsStage = (
 export const scripted = (
   { run, faultPlan }: SeedJob,
   verdict: Verdict,
-): SimulatedRun => faultPlan === undefined ? run : withScript({ run, verdict });
+): SimulatedRun =>
+  faultPlan === undefined || verdict.adversary === undefined
+    ? run
+    : withScript({ run, verdict });
 
 /**
  * Runs the seeds of a stage and shrinks the first failure. If every seed is
@@ -133,7 +139,7 @@ class StageCheck {
     const { runner, stopAtFirstFailure } = this.options;
     const jobs = this.#result.seeds.map((_, index) => {
       const job = stageJob(this.stage, this.options.program, index + 1);
-      return { ...job, index, run: this.#forHost(job.run) };
+      return { ...job, index, ...this.#jobFor(job.run) };
     });
     for await (const [job, verdict] of runner.all(jobs)) {
       const { index } = job;
@@ -159,7 +165,7 @@ class StageCheck {
     const jobs = numberedSeeds(this.options.isExecutable ? 1 : seeds).map((
       seed,
     ) => ({
-      run: this.#forHost(
+      ...this.#jobFor(
         runWith(flags, this.options.program, `benchmark-${seed}`),
       ),
       wantsFigures: true as const,
@@ -185,6 +191,7 @@ class StageCheck {
       runs: first.run.isExecutable
         ? TRACED_STAGE_SHRINK_RUNS
         : STAGE_SHRINK_RUNS,
+      nodeCost: first.run.program.endsWith(".py") ? INTERPRETER_COST : 0,
       signal,
       onSmaller: (smallest) => this.#update({ smallest }),
     };
@@ -209,8 +216,11 @@ class StageCheck {
     });
   }
 
-  #forHost(run: SimulatedRun): SimulatedRun {
-    return this.options.isExecutable ? { ...run, isExecutable: true } : run;
+  #jobFor(run: SimulatedRun): SeedJob {
+    // The detector abandons a run, which would leave its processes running.
+    return this.options.isExecutable
+      ? { run: { ...run, isExecutable: true } }
+      : { run, maxMessages: messageLimit(run) };
   }
 
   #update(change: Partial<StageResult>): void {

@@ -10,8 +10,8 @@ import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { type Seeds } from "../seeds.ts";
 import {
   type FailingRun,
-  shorterRuns,
   showsSameFailure,
+  truncate,
 } from "../shrink/failing_run.ts";
 import { type Verdict } from "../verdict.ts";
 import { hasFixedSettings, type SearchSpace } from "./search_space.ts";
@@ -22,6 +22,12 @@ const WINDOWS = [0, 1, 2, 3, 4, 6, 8, 12, 16, 24];
 
 /** The time for which a run continues after its phases, in time scales. */
 const TAIL = 4;
+
+/** The effort of a search for a smaller run, in runs as long as the current one. */
+const MIN_RUNS = 10;
+const RUNS_PER_STEP = 1 / 6;
+/** The least effort, in messages. It takes a fraction of a second. */
+const MIN_MESSAGES = 15_000;
 
 /**
  * Returns a run whose fault script has the steps that the adversary injected.
@@ -38,7 +44,7 @@ interface PlannedFailure extends FailingRun, FuzzJob {}
 
 /** Looks for the same failure in smaller runs. */
 class PlanShrinker {
-  /** @param attempts the number of seeds with which each change is tried */
+  /** @param attempts the largest number of seeds with which a change is tried */
   constructor(
     private readonly space: SearchSpace,
     private readonly seeds: Seeds,
@@ -49,7 +55,7 @@ class PlanShrinker {
 
   async shrink(): Promise<void> {
     await this.#truncate();
-    await this.#keepLastPhases();
+    while (await this.#keepLastPhases()) await this.#truncate();
     const { nodeIds, concurrency } = this.smallest.run;
     const clientsPerNode = concurrency / nodeIds.length;
     await this.#reseed(
@@ -61,6 +67,7 @@ class PlanShrinker {
             : concurrency,
         })
       ),
+      nodeIds.length > 3 ? 1 / 2 : 1 / 8,
     );
     const orderly = {
       latencyDist: "constant",
@@ -68,16 +75,7 @@ class PlanShrinker {
       pDuplicate: 0,
       clockSkew: 0,
     };
-    await this.#reseed([this.#changed({ ...orderly, nemesis: [] })]);
-    for (const kind of this.smallest.faultPlan.kinds) {
-      const { disabled = [] } = this.smallest.faultPlan;
-      await this.#reseed(
-        [this.#changed({}, { disabled: [...disabled, kind] })],
-        1 / 4,
-      );
-    }
-    await this.#truncate();
-    await this.#keepLastPhases();
+    await this.#reseed([this.#changed({ ...orderly, nemesis: [] })], 1 / 8);
   }
 
   #changed(run: Partial<SimulatedRun>, plan: Partial<FaultPlan> = {}): FuzzJob {
@@ -88,60 +86,79 @@ class PlanShrinker {
     };
   }
 
-  async #adoptFirst(jobs: readonly FuzzJob[]): Promise<void> {
+  /**
+   * Adopts the first job that fails in the same way, if there is one.
+   *
+   * @param messages the number of messages after which no more jobs are tried
+   */
+  async #adoptFirst(
+    jobs: readonly FuzzJob[],
+    messages: number = Infinity,
+  ): Promise<boolean> {
     const allowed = jobs.filter(({ run }) => hasFixedSettings(this.space, run));
     for await (const [job, verdict] of this.seeds.all(allowed)) {
-      if (!showsSameFailure(this.smallest.verdict, verdict)) continue;
-      this.smallest = { ...job, verdict };
-      this.onSmaller({ run: withScript(this.smallest), verdict });
-      return;
+      if (showsSameFailure(this.smallest.verdict, verdict)) {
+        this.smallest = { ...job, verdict };
+        this.onSmaller({ run: withScript(this.smallest), verdict });
+        return true;
+      }
+      messages -= verdict.messages;
+      if (messages <= 0) break;
     }
+    return false;
   }
 
   /**
-   * Tries each job with several seeds, because a change alters the rest of the
-   * run.
+   * Tries the jobs with one seed after another, because a change alters the rest
+   * of the run. The effort grows with the messages and steps of the run, like
+   * the effort that a smaller one would save.
    *
-   * @param effort the share of the attempts to make
+   * @param effort the share of that effort to make
    */
-  #reseed(jobs: readonly FuzzJob[], effort: number = 1): Promise<void> {
-    const { seed } = this.smallest.run;
+  #reseed(jobs: readonly FuzzJob[], effort: number = 1): Promise<boolean> {
+    const { run: { seed }, verdict } = this.smallest;
+    const runs = MIN_RUNS +
+      RUNS_PER_STEP * (verdict.adversary?.steps.length ?? 0);
     const seeds = Array.from(
-      { length: Math.ceil(effort * this.attempts) },
+      { length: this.attempts },
       (_, i) => i === 0 ? seed : `${seed.replace(/\.\d+$/, "")}.${i}`,
     );
     return this.#adoptFirst(
-      jobs.flatMap((job) =>
-        seeds.map((seed) => ({ ...job, run: { ...job.run, seed } }))
+      seeds.flatMap((seed) =>
+        jobs.map((job) => ({ ...job, run: { ...job.run, seed } }))
       ),
+      Math.max(MIN_MESSAGES, effort * runs * verdict.messages),
     );
   }
 
   #truncate(): Promise<void> {
-    return this.#adoptFirst(
-      shorterRuns(this.smallest.run).map((run) => this.#changed(run)),
+    return truncate(
+      this.smallest.run,
+      (run) => this.#adoptFirst([this.#changed(run)]),
     );
   }
 
   /** Removes the phases that precede the ones that do the damage. */
-  #keepLastPhases(): Promise<void> {
+  #keepLastPhases(): Promise<boolean> {
     const { run, verdict, faultPlan: { phases, timeScale = 0 } } =
       this.smallest;
     const starts = verdict.adversary?.phaseStarts ?? [];
     const numbers = starts.map((_, index) => phases?.[index] ?? index);
-    const jobs = WINDOWS.filter((size) => size < numbers.length).map((size) => {
-      const first = numbers.length - size;
-      const length = 1000 * run.timeLimit -
-        (starts[first] ?? 1000 * run.timeLimit);
-      const seconds = Number(
-        ((length + TAIL * timeScale) / 1000).toPrecision(2),
-      );
-      const isFixed = this.space.fixed.includes("timeLimit");
-      return this.#changed(
-        isFixed ? {} : { timeLimit: Math.min(seconds, run.timeLimit) },
-        { phases: numbers.slice(first) },
-      );
-    });
+    const jobs = WINDOWS.filter((size) => 2 * size < numbers.length).map(
+      (size) => {
+        const first = numbers.length - size;
+        const length = 1000 * run.timeLimit -
+          (starts[first] ?? 1000 * run.timeLimit);
+        const seconds = Number(
+          ((length + TAIL * timeScale) / 1000).toPrecision(2),
+        );
+        const isFixed = this.space.fixed.includes("timeLimit");
+        return this.#changed(
+          isFixed ? {} : { timeLimit: Math.min(seconds, run.timeLimit) },
+          { phases: numbers.slice(first) },
+        );
+      },
+    );
     return this.#reseed(jobs);
   }
 }

@@ -22,12 +22,16 @@ export class ShrinkBudget implements Seeds {
   #remaining: number;
   readonly #deadline: number;
 
-  /** @param signal ends the budget, and may close the runner */
+  /**
+   * @param signal ends the budget, and may close the runner
+   * @param nodeCost the number of runs that each node of a slow program counts as
+   */
   constructor(
     private readonly seeds: Seeds,
     runs: number,
     seconds: number = Infinity,
     private readonly signal?: AbortSignal,
+    private readonly nodeCost: number = 0,
   ) {
     this.#remaining = runs;
     this.#deadline = performance.now() + 1000 * seconds;
@@ -44,7 +48,9 @@ export class ShrinkBudget implements Seeds {
     for (let result; (result = await this.#next(results));) {
       if (count++ > 0 && this.#refuses()) return;
       this.runs++;
-      this.#remaining -= 1 + Math.floor(result[1].messages / MESSAGES_PER_RUN);
+      const [{ run }, { messages }] = result;
+      this.#remaining -= Math.max(1, this.nodeCost * run.nodeIds.length) *
+        (1 + Math.floor(messages / MESSAGES_PER_RUN));
       yield result;
     }
     if (this.signal?.aborted) this.stoppedBy ??= "signal";

@@ -14,11 +14,13 @@ export interface FailingRun {
 
 /**
  * Checks whether two runs are both invalid, and the second has the main anomaly
- * of the first. An unknown verdict may list anomalies, but it is not a failure.
+ * of the first and leads with the same type of finding. An unknown verdict may
+ * list anomalies, but it is not a failure.
  */
 export function showsSameFailure(original: Verdict, other: Verdict): boolean {
   return original.valid === false && other.valid === false &&
-    other.kinds.includes(original.kinds[0]);
+    other.kinds.includes(original.kinds[0]) &&
+    other.findings[0]?.type === original.findings[0]?.type;
 }
 
 /** The fractions to which a run is cut short, from the shortest. */
@@ -38,11 +40,29 @@ const FRACTIONS = [
 const MIN_TIME_LIMIT = 0.25;
 
 /** Returns runs that end earlier than a run, but begin in the same way. */
-export function shorterRuns(run: SimulatedRun): SimulatedRun[] {
+function shorterRuns(run: SimulatedRun): SimulatedRun[] {
   return FRACTIONS
     .map((fraction) => Number((fraction * run.timeLimit).toPrecision(2)))
     .filter((timeLimit) =>
       MIN_TIME_LIMIT <= timeLimit && timeLimit < run.timeLimit
     )
     .map((timeLimit) => ({ ...run, timeLimit }));
+}
+
+/**
+ * Cuts off the part of a run that follows its failure, by bisection.
+ *
+ * @param adopt tries a run, and returns whether it has the same failure
+ */
+export async function truncate(
+  run: SimulatedRun,
+  adopt: (shorter: SimulatedRun) => Promise<boolean>,
+): Promise<void> {
+  let runs = shorterRuns(run);
+  while (runs.length > 0) {
+    const middle = Math.floor(runs.length / 2);
+    runs = await adopt(runs[middle])
+      ? runs.slice(0, middle)
+      : runs.slice(middle + 1);
+  }
 }

@@ -10,11 +10,7 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Seeds } from "../seeds.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 import { explicitRuns, randomChoicesOf } from "./explicit_steps.ts";
-import {
-  type FailingRun,
-  shorterRuns,
-  showsSameFailure,
-} from "./failing_run.ts";
+import { type FailingRun, showsSameFailure, truncate } from "./failing_run.ts";
 import { sweep } from "./sweep.ts";
 
 /** The ways in which a candidate's steps find their messages. */
@@ -22,6 +18,13 @@ type Matching = "ordinal" | "time" | "id";
 
 /** The number of chunks in a rough reduction. */
 const ROUGH = 16;
+
+/**
+ * The number of operations above which some are removed before the faults. Other
+ * runs keep theirs at first, because spare operations expose the damage that
+ * fewer faults do.
+ */
+const MANY_OPERATIONS = 128;
 
 /** The number of steps that are easier to understand than random choices. */
 const MAX_EXPLICIT_STEPS = 40;
@@ -91,6 +94,8 @@ export class Isolator {
   readonly #original: FailingRun;
   /** The smallest failing run. Its steps have anchors. */
   #smallest: FailingRun;
+  /** The runs that did not have the failure, as JSON. */
+  readonly #rejected = new Set<string>();
 
   /** @param isAllowed returns whether a run has acceptable settings */
   constructor(
@@ -105,13 +110,21 @@ export class Isolator {
 
   /** Returns the smallest failing run, whose steps still have anchors. */
   async isolate(): Promise<FailingRun> {
-    await this.#reduce(ROUGH);
+    if (operationsOf(this.#smallest).length > MANY_OPERATIONS) {
+      await this.#keepCitedOperations();
+    }
+    await this.#truncate();
+    await this.#removeSteps(ROUGH);
+    await this.#keepCitedOperations();
+    await this.#removeOperations(ROUGH);
     await this.#simplify();
     const implicit = this.#smallest;
     await this.#makeExplicit();
     for (let size = Infinity; this.#size < size;) {
       size = this.#size;
-      await this.#reduce(Infinity);
+      await this.#truncate();
+      await this.#removeSteps(Infinity);
+      await this.#removeOperations(Infinity);
       await this.#preferCrashes();
       await this.#simplify();
     }
@@ -136,9 +149,14 @@ export class Isolator {
   /** Adopts the first run that fails in the same way, and returns its index. */
   async #adoptFirst(runs: Iterable<SimulatedRun>): Promise<number | undefined> {
     const jobs = Iterator.from(runs).map((run, index) => ({ run, index }))
-      .filter(({ run }) => this.isAllowed(run));
+      .filter(({ run }) =>
+        this.isAllowed(run) && !this.#rejected.has(JSON.stringify(run))
+      );
     for await (const [{ run, index }, verdict] of this.seeds.all(jobs)) {
-      if (!showsSameFailure(this.#original.verdict, verdict)) continue;
+      if (!showsSameFailure(this.#original.verdict, verdict)) {
+        this.#rejected.add(JSON.stringify(run));
+        continue;
+      }
       const smaller = anchored({ run, verdict });
       this.#smallest = { run: smaller, verdict };
       this.onSmaller({
@@ -169,10 +187,15 @@ export class Isolator {
       : Math.floor(index / matchings.length);
   }
 
-  /** Ends the run earlier, and removes steps and operations. */
-  async #reduce(maxChunks: number): Promise<void> {
-    await this.#adoptMatched(shorterRuns(this.#smallest.run), ["ordinal"]);
-    await sweep({
+  #truncate(): Promise<void> {
+    return truncate(
+      this.#smallest.run,
+      async (run) => await this.#adoptFirst([run]) !== undefined,
+    );
+  }
+
+  #removeSteps(maxChunks: number): Promise<void> {
+    return sweep({
       items: () => stepsOf(this.#smallest.run),
       adoptFirst: (lists) => {
         const { run } = this.#smallest;
@@ -186,12 +209,36 @@ export class Isolator {
         );
       },
     }, maxChunks);
-    await sweep({
+  }
+
+  /**
+   * Tries the operations of the finding alone, then with those between them, and
+   * then with all earlier ones.
+   */
+  async #keepCitedOperations(): Promise<void> {
+    const { run, verdict: { citedOperations: cited = [] } } = this.#smallest;
+    if (cited.length === 0) return;
+    const all = operationsOf(this.#smallest);
+    const [first, last] = [Math.min(...cited), Math.max(...cited)];
+    const lists = [
+      all.filter((number) => cited.includes(number)),
+      all.filter((number) => first <= number && number <= last),
+      all.filter((number) => number <= last),
+    ].filter(({ length }) => length < all.length);
+    await this.#adoptMatched(lists.map((keepOps) => ({ ...run, keepOps })), [
+      "time",
+    ]);
+  }
+
+  #removeOperations(maxChunks: number): Promise<void> {
+    return sweep({
       items: () => operationsOf(this.#smallest),
       adoptFirst: (lists) => {
         const { run } = this.#smallest;
+        const isFew = operationsOf(this.#smallest).length <= ROUGH;
         return this.#adoptMatched(
           Iterator.from(lists).map((keepOps) => ({ ...run, keepOps })),
+          isFew ? undefined : ["time"],
         );
       },
     }, maxChunks);
@@ -224,7 +271,11 @@ export class Isolator {
   /** Replaces the remaining random choices with steps. */
   async #makeExplicit(): Promise<void> {
     const { run } = this.#smallest;
-    const { events } = await runOne(this.seeds, { run, wantsEvents: true }) ??
+    const { events } = await runOne(this.seeds, {
+      run,
+      wantsEvents: true,
+      omitsVariables: true,
+    }) ??
       {};
     if (events === undefined) return;
     const hasRandomReads = !run.freshReads &&

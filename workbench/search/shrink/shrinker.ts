@@ -1,8 +1,7 @@
 /**
  * Shrinks a failing run to a smaller run that fails with the same anomaly. It
- * first removes steps from the fault script. It then reduces the duration, the
- * load, the number of nodes and the kinds of fault. Finally, it removes
- * individual operations and faults.
+ * first reduces the duration, the load, the number of nodes and the kinds of
+ * fault. It then removes individual faults, steps and operations.
  *
  * Changing a setting changes all later random choices, so the original seed may
  * no longer fail. Each reduced setting is therefore tried with several seeds.
@@ -47,25 +46,40 @@ export class Shrinker {
     this.kept = { ops: verdict.mainOperations, faults: verdict.faults };
   }
 
+  /** Reduces the settings, and then removes single steps and operations. */
   async shrink(): Promise<void> {
-    const { valid, mainOperations } = this.smallest.verdict;
-    if (valid !== false) return;
-    // The steps of a large cluster may all be necessary, unlike its nodes. The
-    // seed stays, because another one could fail through a longer fault.
-    if (this.smallest.run.faultScript) {
-      await this.#take(this.#smallerClusters());
-    }
-    // Shrink the fault script next, because its steps refer to message IDs,
-    // which change when the settings change.
-    await this.#shrinkSteps((verdict) =>
-      verdict.mainOperations <= mainOperations
-    );
-    await this.#shrinkSettings(this.smallest.run);
+    if (this.smallest.verdict.valid !== false) return;
+    await this.shrinkSettings();
+    await this.#shrinkSteps();
     await this.#shrinkNumbers("keepOps", "ops");
     await this.#shrinkNumbers("keepFaults", "faults");
     // The reductions above may have made more steps and operations unnecessary.
     await this.#shrinkSteps();
     await this.#shrinkNumbers("keepOps", "ops");
+  }
+
+  /** Reduces only the parts of an invalid run that an `Isolator` cannot. */
+  async shrinkSettings(): Promise<void> {
+    const { run, verdict: { mainOperations } } = this.smallest;
+    if (run.faultScript) {
+      await this.#take(
+        [{ faultScript: undefined }],
+        (verdict) => verdict.mainOperations <= mainOperations,
+      );
+    }
+    // The steps of a large cluster may all be necessary, unlike its nodes. The
+    // seed stays, because another one could fail through a longer fault.
+    if (this.smallest.run.faultScript) {
+      await this.#take(this.#smallerClusters());
+    }
+    // The IDs of messages change when the settings change.
+    const steps = this.smallest.run.faultScript?.steps ?? [];
+    if (!steps.some((step) => "message" in step)) {
+      await this.#tryOtherSettings(this.smallest.run);
+    }
+    this.kept.ops = this.smallest.verdict.mainOperations;
+    this.kept.faults = this.smallest.verdict.faults;
+    await this.#shrinkNumbers("keepFaults", "faults");
   }
 
   /**
@@ -113,7 +127,7 @@ export class Shrinker {
     return taken !== undefined;
   }
 
-  async #shrinkSettings(run: SimulatedRun): Promise<void> {
+  async #tryOtherSettings(run: SimulatedRun): Promise<void> {
     const tryChange = (change: Change) => this.#takeWithSeeds([change]);
     if (run.pDuplicate > 0) await tryChange({ pDuplicate: 0 });
     if (run.pLoss > 0) await tryChange({ pLoss: 0 });
@@ -140,9 +154,6 @@ export class Shrinker {
     for (let rate = run.rate / 2; rate >= 0.5; rate /= 2) {
       if (!await tryChange({ rate })) break;
     }
-    const { mainOperations, faults } = this.smallest.verdict;
-    this.kept.ops = mainOperations;
-    this.kept.faults = faults;
   }
 
   /** Lists clusters with fewer nodes, without the steps of the others. */
@@ -175,26 +186,25 @@ export class Shrinker {
   }
 
   /** Removes unnecessary steps from the fault script. */
-  async #shrinkSteps(isSmall?: (verdict: Verdict) => boolean): Promise<void> {
+  async #shrinkSteps(): Promise<void> {
     const { faultScript: script } = this.smallest.run;
     if (script === undefined) return;
     await this.#shrinkList(script.steps, (steps) => ({
       faultScript: steps.length === 0 ? undefined : { ...script, steps },
-    }), isSmall);
+    }));
   }
 
   /** Removes as many items from a list as possible, and returns the others. */
   async #shrinkList<T>(
     items: readonly T[],
     changeTo: (kept: readonly T[]) => Change,
-    isSmall?: (verdict: Verdict) => boolean,
   ): Promise<readonly T[]> {
     let kept = items;
     await sweep({
       items: () => kept,
       adoptFirst: async (lists) => {
         const candidates = [...lists];
-        const taken = await this.#take(candidates.map(changeTo), isSmall);
+        const taken = await this.#take(candidates.map(changeTo));
         if (taken !== undefined) kept = candidates[taken];
         return taken;
       },

@@ -104,12 +104,13 @@ async function runSeeds(
     // failure.
     runner: { all: (runs) => (hasFailed ? shrinkingRunner : pool).all(runs) },
     stopAtFirstFailure: true,
-    async reduce(found, { runs }) {
+    async reduce(found, { runs, nodeCost }) {
       const occasion = `\nSeed ${found.run.seed} failed`;
       const investigate = await secureFailure(found, occasion, {
         pool,
         openPool,
         runs,
+        nodeCost,
         signal,
       });
       const smallest = await investigate();

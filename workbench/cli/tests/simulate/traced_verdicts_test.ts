@@ -43,8 +43,9 @@ function simulate(flags: string, perform: (job: SeedJob) => Verdict) {
   const run = async (job: SeedJob): Promise<Verdict> => {
     if (!job.storePath) return perform(job);
     await Deno.remove(job.storePath, { recursive: true });
-    // The printer below does not read the result.
-    return { ...perform(job), result: {} as TestResult };
+    // Only the findings of the result are read.
+    const verdict = perform(job);
+    return { ...verdict, result: { findings: verdict.findings } as TestResult };
   };
   return captured(() =>
     simulateCommand(

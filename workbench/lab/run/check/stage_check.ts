@@ -13,8 +13,13 @@ import {
   stageJob,
   type StageResult,
 } from "@glomers/search/exercises";
-import { inOrder, type SeedJob, type Seeds } from "@glomers/search";
 import { type Explanation } from "@glomers/analysis/explanation";
+import {
+  inOrder,
+  messageLimit,
+  type SeedJob,
+  type Seeds,
+} from "@glomers/search";
 import {
   type ErrorReport,
   type Job,
@@ -60,13 +65,6 @@ export interface CheckState {
   readonly marker?: LineMarker;
 }
 
-/** The number of messages that the nodes may send in even the smallest run. */
-const MIN_MESSAGE_LIMIT = 300_000;
-/**
- * The number of messages that the nodes may send per operation and pair of
- * nodes. Flooding with acknowledgments needs two.
- */
-const MESSAGES_PER_PAIR = 8;
 /**
  * The number of messages above which a failing run ends the check, because the
  * remaining seeds and shrinking would take minutes.
@@ -74,12 +72,6 @@ const MESSAGES_PER_PAIR = 8;
 const LARGE_FAILURE = 50_000;
 /** The number of jobs per worker that are queued ahead of their results. */
 const LOOKAHEAD = 4;
-
-const messageLimit = ({ nodeIds, rate, timeLimit }: SimulatedRun): number =>
-  Math.max(
-    MIN_MESSAGE_LIMIT,
-    MESSAGES_PER_PAIR * nodeIds.length ** 2 * rate * timeLimit,
-  );
 
 const failureOf = (error: unknown): ErrorReport =>
   error instanceof JobFailed ? error.failure : { message: messageOf(error) };

@@ -1,0 +1,96 @@
+/**
+ * Abandons a run in which the nodes send messages without bound. Such a run
+ * keeps making progress, so only a long timeout would end it otherwise.
+ *
+ * @module
+ */
+import { isClient } from "@glomers/checkers/history";
+import { formatTime } from "@glomers/analysis/explanation";
+import { type JournalEvent } from "@glomers/cluster";
+import { ProgramError } from "@glomers/cluster/loader";
+import { type SimulatedRun } from "@glomers/cluster/options";
+
+/** The number of messages beyond the limit that the error describes. */
+const SAMPLE = 100;
+
+/** The number of messages that the nodes may send in even the smallest run. */
+const MIN_MESSAGE_LIMIT = 300_000;
+/**
+ * The number of messages that the nodes may send per operation and pair of
+ * nodes. Flooding with acknowledgments needs two.
+ */
+const MESSAGES_PER_PAIR = 8;
+
+/** A stack depth that reaches from the journal to the program. */
+const STACK_DEPTH = 40;
+
+/** Returns the number of messages that the nodes may send in a stage's run. */
+export const messageLimit = (
+  { nodeIds, rate, timeLimit }: SimulatedRun,
+): number =>
+  Math.max(
+    MIN_MESSAGE_LIMIT,
+    MESSAGES_PER_PAIR * nodeIds.length ** 2 * rate * timeLimit,
+  );
+
+/** Returns the stack of the node whose message the journal is recording. */
+export function senderStack(): string {
+  const limit: unknown = Reflect.get(Error, "stackTraceLimit");
+  Reflect.set(Error, "stackTraceLimit", STACK_DEPTH);
+  const { stack = "" } = new Error();
+  Reflect.set(Error, "stackTraceLimit", limit);
+  return stack;
+}
+
+/** Returns the innermost line of a file in a stack trace. */
+function lineIn(stack: string, file: string): number | undefined {
+  const [, position] = stack.split(`${file}:`);
+  return position === undefined ? undefined : parseInt(position);
+}
+
+/** The error that ends a run with too many messages. */
+export class MessageStorm extends ProgramError {}
+
+/** Counts the nodes' messages, and samples those beyond a limit. */
+export class StormDetector {
+  #sent = 0;
+  #time = 0;
+  readonly #sample: { readonly type: string; readonly line?: number }[] = [];
+
+  /**
+   * @param main the path of the program's main module
+   * @param mapPaths rewrites a stack trace so that it has the program's paths
+   */
+  constructor(
+    private readonly limit: number,
+    private readonly main: string,
+    private readonly mapPaths: (stack: string) => string = (stack) => stack,
+  ) {}
+
+  onMessage({ type, time, packet }: JournalEvent): void {
+    if (type !== "send" || isClient(packet.src)) return;
+    this.#sent++;
+    if (this.#sent <= this.limit || this.#sample.length === SAMPLE) return;
+    this.#time = time;
+    const line = lineIn(this.mapPaths(senderStack()), this.main);
+    this.#sample.push({ type: packet.body.type, line });
+  }
+
+  /** @throws {MessageStorm} if the nodes have exceeded the limit */
+  check(): void {
+    if (this.#sample.length < SAMPLE) return;
+    const [[type, messages]] = [
+      ...Map.groupBy(this.#sample, ({ type }) => type),
+    ].sort(([, a], [, b]) => b.length - a.length);
+    const [{ line }] = messages;
+    const isOneLine = messages.every((message) => message.line === line);
+    throw new MessageStorm(
+      `The run was stopped because the nodes had sent more than ` +
+        `${this.limit.toLocaleString("en")} messages by ` +
+        `${formatTime(this.#time)}. Of the last ${SAMPLE} messages, ` +
+        `${messages.length} had the type \`${type}\`. ` +
+        "Check for messages that are forwarded or resent forever.",
+      isOneLine ? { file: this.main, line } : {},
+    );
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * Tests that a stage's shrunk run still shows the mistake of the program. All
+ * wrong answers are tried only with `TRIES=all`.
+ */
+import assert from "node:assert/strict";
+import { type Program } from "@glomers/maelstrom";
+import { findStage } from "@glomers/maelstrom/exercises";
+import { TRIES_ALL } from "@glomers/test-support";
+import { checkStage, failsStage } from "../../exercises/check_stage.ts";
+import { EXTREMES } from "../../exercises/stage_jobs.ts";
+import { reduceFailure, sizeOfFailure } from "../../reduce_failure.ts";
+import { runOne } from "../../shrink/isolator.ts";
+import { wrongAnswers } from "./answers/answers.ts";
+import { programAt, runnerOf } from "./runner.ts";
+
+/** A smaller budget than a stage's, because there are so many answers. */
+const RUNS = 200;
+
+// As in `simulate`, a wrong answer's unhandled rejection ends only its handler.
+addEventListener("unhandledrejection", (event) => event.preventDefault());
+
+async function assertSameFailure(id: string, program: Program): Promise<void> {
+  const { exercise, stage } = findStage(id) ?? assert.fail(id);
+  const { first, smallest } = await checkStage(stage, {
+    program: "node.ts",
+    runner: runnerOf(program),
+    stopAtFirstFailure: true,
+    reduce: (found) => reduceFailure(found, runnerOf(program), { runs: RUNS }),
+  });
+  assert.ok(first && smallest);
+  const { run } = smallest;
+  const replay = await runOne(runnerOf(program), { run });
+  assert.equal(replay?.findings[0].type, first.verdict.findings[0].type);
+
+  const solution = await programAt(exercise.solution);
+  const reference = await runOne(runnerOf(solution), { run }) ?? assert.fail();
+  assert.notEqual(reference.valid, false, reference.explanation.join("\n"));
+  // Final reads alone can expose a mistake, but they prove no program right.
+  if (sizeOfFailure(smallest).operations === 0) return;
+  // Unlike the calm run, a shrunk run need not have every type of request.
+  assert.ok(!failsStage(reference, EXTREMES), reference.explanation.join("\n"));
+}
+
+for (const answer of wrongAnswers.filter((answer) => "anomaly" in answer)) {
+  const { stages: [id], name, program } = answer;
+  Deno.test(`stage ${id}: the reference passes the shrunk run of "${name}"`, {
+    ignore: !TRIES_ALL && id !== "6b",
+  }, () => assertSameFailure(id, program));
+}
