@@ -144,8 +144,10 @@ export class Shrinker {
 
     await this.#takeWithSeeds(this.#smallerClusters());
     // Reduce the number of clients, then the duration, then the request rate.
+    // A node without a client has no final read, so no program could pass.
+    const { nodeIds, concurrency } = this.smallest.run;
     await this.#takeWithSeeds(
-      [1, 2, 3, 4, 6].filter((n) => n < this.smallest.run.concurrency)
+      [1, 2, 3, 4, 6].filter((n) => nodeIds.length <= n && n < concurrency)
         .map((n) => ({ concurrency: n })),
     );
     for (let time = run.timeLimit / 2; time >= 0.25; time /= 2) {

@@ -35,8 +35,10 @@ async function assertSameFailure(id: string, program: Program): Promise<void> {
   const solution = await programAt(exercise.solution);
   const reference = await runOne(runnerOf(solution), { run }) ?? assert.fail();
   assert.notEqual(reference.valid, false, reference.explanation.join("\n"));
-  // Final reads alone can expose a mistake, but they prove no program right.
-  if (sizeOfFailure(smallest).operations === 0) return;
+  // Reads alone can expose a mistake, but they prove no program right.
+  const hasOnlyReads = sizeOfFailure(smallest).operations === 0 ||
+    reference.findings[0]?.type === "empty-transaction-graph";
+  if (hasOnlyReads) return;
   // Unlike the calm run, a shrunk run need not have every type of request.
   assert.ok(!failsStage(reference, EXTREMES), reference.explanation.join("\n"));
 }
