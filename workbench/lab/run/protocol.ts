@@ -37,6 +37,8 @@ export interface Job {
   readonly want?: "document" | "hash" | "trace";
   /** Whether to add the run's events and variables to the verdict. */
   readonly wantsEvents?: true;
+  /** Whether those events omit the variables, which are slow to read. */
+  readonly omitsVariables?: true;
   /** Whether to add the run's performance figures to the verdict. */
   readonly wantsFigures?: true;
   /**
@@ -61,10 +63,18 @@ export interface Job {
 
 /** Returns the worker's job for a job of a search, without the search's own fields. */
 export function workerJob(
-  { run, faultPlan, want, wantsEvents, wantsFigures }: SeedJob,
+  { run, faultPlan, want, wantsEvents, omitsVariables, wantsFigures }: SeedJob,
   source: ProgramSource,
 ): Job {
-  return { run, faultPlan, want, wantsEvents, wantsFigures, source };
+  return {
+    run,
+    faultPlan,
+    want,
+    wantsEvents,
+    omitsVariables,
+    wantsFigures,
+    source,
+  };
 }
 
 /** A message from the page to a worker. */

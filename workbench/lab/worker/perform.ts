@@ -139,6 +139,7 @@ async function performOnce(
   try {
     simulation = await simulateLoaded(workload, run, program, {
       ...recorder?.settings,
+      ...job.omitsVariables && { onStateStep: undefined },
       faultPlan: job.faultPlan,
       keepJournal: want === "trace",
       onMessage,
