@@ -4,6 +4,8 @@
  * @module
  */
 
+// cspell:ignore receiv
+
 /** A message's body or envelope, in JSON or in a language's own notation. */
 const MESSAGE = /\{.*\btype\b.*\}/i;
 /** The words that say no more than that a message was received or sent. */
