@@ -71,6 +71,11 @@ export function Result(
         {result?.passesOnFlyIo && (
           <p class="note">{describeStrictness(stage)}</p>
         )}
+        {result?.notes?.map((note) => (
+          <p class="note" key={note}>
+            <SentenceText text={[note]} />
+          </p>
+        ))}
         {error && (
           <p class="note error" role="alert">
             <SentenceText text={[error.message]} /> {lineLink}
