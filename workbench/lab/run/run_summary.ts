@@ -8,8 +8,6 @@ import { type RunDocument } from "@glomers/analysis";
 import { lostValues } from "@glomers/analysis/queries";
 import { describeConstantFaults, verdictOf } from "@glomers/viewer/text";
 import { type SimulatedRun } from "@glomers/cluster/options";
-import { type FailingRun } from "@glomers/search";
-import { sizeOfFailure } from "@glomers/search/explain";
 
 /**
  * Returns a one-line summary of a run's result. This is the headline of the
@@ -103,10 +101,4 @@ export function describeFaultSettings(run: SimulatedRun): string {
     ...run.faultScript ? ["scripted faults"] : [],
   ];
   return parts.length === 0 ? "no faults" : parts.join(", ");
-}
-
-/** Describes the size of a finished run, as in `2 nodes, 3 requests`. */
-export function describeSize(finished: FailingRun): string {
-  const nodes = counted(finished.run.nodeIds.length, "node");
-  return `${nodes}, ${counted(sizeOfFailure(finished).operations, "request")}`;
 }

@@ -8,7 +8,7 @@ import { type Explanation } from "@glomers/analysis/explanation";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Shrinking } from "../../run/failure_search.ts";
 import { type Plan, planFor } from "../../run/plan.ts";
-import { describeSize } from "../../run/run_summary.ts";
+import { describeSize } from "../../run/run_size.ts";
 import { CommandLine } from "../cluster/command.tsx";
 
 export function ShrinkPanel({ stop, plan, open, shrinking }: {

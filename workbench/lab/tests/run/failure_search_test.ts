@@ -7,7 +7,7 @@ import {
 import { planFor, planOf, runOf, withStep } from "../../run/plan.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
 import { kindsOf } from "../../run/search.ts";
-import { describeSize } from "../../run/run_summary.ts";
+import { describeSize } from "../../run/run_size.ts";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   abortedVerdict,

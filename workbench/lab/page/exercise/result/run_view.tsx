@@ -26,7 +26,7 @@ import { type LineMarker } from "../../../run/check/line_marker.ts";
 import { type ShownRun } from "../../../run/check/stage_check.ts";
 import { addressOf } from "../../../run/plan.ts";
 import { type ProgramSource } from "../../../run/protocol.ts";
-import { describeSize } from "../../../run/run_summary.ts";
+import { describeSize } from "../../../run/run_size.ts";
 import { play } from "../../cluster/play.ts";
 import { figuresToCompare } from "./performance.tsx";
 import { titleOf } from "./run_titles.ts";
