@@ -37,7 +37,7 @@ Deno.test("version: settings, build scripts and docs do not repeat it", () => {
 Deno.test("version: run.sh and the npm package install the same Deno", () => {
   const ofScript = /^version=(\S+)$/m.exec(read("run.sh"))?.[1];
   const ofPackage = /^const VERSION = "(\S+)";$/m
-    .exec(read("dev/package/run_in_deno.ts"))?.[1];
+    .exec(read("workbench/cli/dispatch/run_in_deno.ts"))?.[1];
   assert.ok(ofScript);
   assert.equal(ofPackage, ofScript);
 });
