@@ -62,6 +62,8 @@ interface Recovery {
   readonly unservedUntil?: Op;
   /** The completion of the last request. */
   readonly last?: Op;
+  /** The invocation of that request. */
+  readonly lastAsked?: Op;
 }
 
 /** The requests of one type that one node received after the last fault. */
@@ -70,6 +72,7 @@ interface Requests {
   readonly early: Pair[];
   served?: Op;
   last?: Op;
+  lastAsked?: Op;
 }
 
 function addRequest(requests: Requests, request: Pair): void {
@@ -81,12 +84,13 @@ function addRequest(requests: Requests, request: Pair): void {
   if (complete === undefined) return;
   if (last === undefined || complete.index > last.index) {
     requests.last = complete;
+    requests.lastAsked = invoke;
   }
   const isEarlier = served === undefined || complete.index < served.index;
   if (isEarlier && isServed(complete)) requests.served = complete;
 }
 
-function recoveryOf({ early, served, last }: Requests): Recovery {
+function recoveryOf({ early, served, last, lastAsked }: Requests): Recovery {
   const [{ invoke: asked }] = early;
   return {
     node: asked.node ?? "the cluster",
@@ -95,6 +99,7 @@ function recoveryOf({ early, served, last }: Requests): Recovery {
     served,
     unservedUntil: served && endOfWait(early, served),
     last,
+    lastAsked,
   };
 }
 
@@ -278,7 +283,10 @@ function describeLate(since: Op, late: readonly Recovery[]): Sentence {
   return say`${describeStart(since)}, ${and(kinds)}`;
 }
 
-function stepsOf(since: Op, { f, asked, served, last }: Recovery): Step[] {
+function stepsOf(
+  since: Op,
+  { f, asked, served, last, lastAsked = asked }: Recovery,
+): Step[] {
   const steps = [requestStep(asked)];
   if (isFault(since)) {
     steps.unshift(eventStep(since, say`The last fault ended.`));
@@ -289,6 +297,10 @@ function stepsOf(since: Op, { f, asked, served, last }: Recovery): Step[] {
         who(served)
       }.`;
     steps.push(eventStep(served, text));
-  } else if (last !== undefined) steps.push(failureStep(last));
+  } else if (last !== undefined) {
+    // Without its own request, the failure would seem to belong to the first.
+    if (lastAsked.index !== asked.index) steps.push(requestStep(lastAsked));
+    steps.push(failureStep(last));
+  }
   return steps;
 }

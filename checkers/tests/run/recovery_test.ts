@@ -140,7 +140,12 @@ Deno.test("recovery: the finding names the nodes, and the note says when the las
     5,
   );
   wording.assert(t, plain(finding.headline));
-  assert.deepEqual(finding.steps.map(({ operation }) => operation), [3, 4, 7]);
+  assert.deepEqual(finding.steps.map(({ operation }) => operation), [
+    3,
+    4,
+    6,
+    7,
+  ]);
   const { valid, notes } = checkRecovery(history(...steps), undefined);
   assert.equal(valid, true);
   wording.assert(t, notes?.join("\n"));

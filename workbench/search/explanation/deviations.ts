@@ -104,8 +104,9 @@ function describePartition(
     }`;
   const lost = effects.flatMap(({ message }) => message ?? []);
   const types = list([...new Set(lost.map(({ type }) => type))]);
+  // A partition can matter without a loss, because probing reads follow faults.
   const loss = lost.length === 0
-    ? ""
+    ? ", which dropped no message"
     : lost.length === 1
     ? `, which dropped ${nameOf(lost[0])}`
     : `, which dropped ${counted(lost.length, "message")} (${types})`;
