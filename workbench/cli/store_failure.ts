@@ -16,6 +16,7 @@ import {
 } from "@glomers/search";
 import { type SeedPoolOptions, unknownAtLimit } from "@glomers/search/pool";
 import { Store } from "@glomers/store";
+import { stringifyExplanation } from "@glomers/store/explanation";
 import { adviseSaving } from "./terminal/script_advice.ts";
 
 /** The name of the fault script in a run's folder. */
@@ -63,7 +64,7 @@ export async function replayIntoStore(
   const isSame = verdict.valid === valid &&
     (kind === undefined || verdict.kinds.includes(kind));
   if (isSame && failure.explanation !== undefined) {
-    store.writeExplanation(failure.explanation);
+    store.writeExplanation(stringifyExplanation(failure.explanation));
   }
   return { run, verdict, advice, result: isSame ? result : undefined };
 }

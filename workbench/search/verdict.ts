@@ -31,7 +31,7 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 import { type PauseSite, type Simulation } from "@glomers/cluster/simulation";
 import { type RunEvents } from "./run_events.ts";
 import { type RunFigures } from "./run_figures.ts";
-import { type MessageStorm } from "./storm_detector.ts";
+import type { MessageStorm } from "./storm_detector.ts";
 
 /** The point at which a node begins to handle a message. */
 export interface MessageBreakpoint extends Pick<Packet, "id" | "src" | "dest"> {

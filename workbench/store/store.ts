@@ -28,7 +28,6 @@ import {
   type History,
   toStoredResult,
 } from "@glomers/checkers/history";
-import { type Explanation } from "@glomers/analysis/explanation";
 import { toEdn } from "./edn.ts";
 import {
   journalLine,
@@ -50,7 +49,6 @@ import { lockRun } from "./run_folder.ts";
 import { noteOnSize } from "./store_size.ts";
 import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
 import { warn } from "@glomers/terminal";
-import { stringifyExplanation } from "./explanation.ts";
 
 /** The size of the write buffer, in characters. */
 const BUFFER = 1 << 16;
@@ -167,8 +165,9 @@ export class Store {
     this.#write(VARIABLES, variableLines(variables));
   }
 
-  writeExplanation(explanation: Explanation): void {
-    this.#write(EXPLANATION, [`${stringifyExplanation(explanation)}\n`]);
+  /** Writes the explanation of a failure, given as JSON. */
+  writeExplanation(json: string): void {
+    this.#write(EXPLANATION, [`${json}\n`]);
   }
 
   /** Closes the journal and writes the remaining files. */

@@ -18,10 +18,10 @@ import {
 import {
   EventRecorder,
   figuresOfRun,
-  StormDetector,
   type Verdict,
   verdictOf,
 } from "@glomers/search";
+import { StormDetector } from "@glomers/search/storms";
 import { simulateLoaded, type Simulation } from "@glomers/cluster/simulation";
 import { isModulePath, type SimulatedRun } from "@glomers/cluster/options";
 import { type Workload, workloadSpecs } from "@glomers/cluster/workloads";

@@ -9,7 +9,6 @@ export { figuresOfRun, type Times } from "../run_figures.ts";
 export { inOrder, type SeedRunner, type Seeds } from "../seeds.ts";
 export { type FailingRun } from "../shrink/failing_run.ts";
 export { Shrinker, UNKNOWN_IS_NOT_SHRUNK } from "../shrink/shrinker.ts";
-export { messageLimit, senderStack, StormDetector } from "../storm_detector.ts";
 export {
   abortedVerdict,
   type SeedJob,

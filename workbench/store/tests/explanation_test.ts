@@ -5,7 +5,7 @@ import { type Explanation } from "@glomers/analysis/explanation";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { tellAll } from "@glomers/maelstrom/programs";
 import { assertMentions } from "@glomers/test-support";
-import { withExplanation } from "../explanation.ts";
+import { stringifyExplanation, withExplanation } from "../explanation.ts";
 import { replay } from "../run.ts";
 import { Store } from "../store.ts";
 import { EXPLANATION } from "../stored_formats.ts";
@@ -35,7 +35,7 @@ Deno.test("explanation: a failed run is read with or without it", async (t) => {
   });
 
   await t.step("the stored explanation reaches the report", async () => {
-    new Store(folder).writeExplanation(explanation);
+    new Store(folder).writeExplanation(stringifyExplanation(explanation));
     const run = await unpack(await pack(await readStoredRun(folder)));
     assert.deepEqual(run.explanation, explanation);
   });

@@ -14,12 +14,8 @@ import {
   type StageResult,
 } from "@glomers/search/exercises";
 import { type Explanation } from "@glomers/analysis/explanation";
-import {
-  inOrder,
-  messageLimit,
-  type SeedJob,
-  type Seeds,
-} from "@glomers/search";
+import { inOrder, type SeedJob, type Seeds } from "@glomers/search";
+import { messageLimit } from "@glomers/search/storms";
 import {
   type ErrorReport,
   type Job,
