@@ -69,6 +69,8 @@ const headerShape = object({
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true });
 const NEWLINE = 10;
+/** The smallest unit that a disk writes, in bytes. */
+const SECTOR = 512;
 /**
  * The length of a line's prefix, which holds the JSON's length and checksum.
  * Each is 8 hexadecimal digits followed by a space.
@@ -83,6 +85,10 @@ const PREFIX = 18;
  * Damaged lines at the end of the file are removed, because a crash may have
  * interrupted the write. Removing a damaged line in the middle would leave a
  * gap in the log, so such a line causes a {@linkcode DiskError} instead.
+ *
+ * A power failure may also leave a sector of zeros among the unsynced records.
+ * As in etcd, the log ends at such a sector, so it cannot detect a disk that
+ * replaces a whole synced sector with zeros.
  *
  * @example
  * ```ts
@@ -176,7 +182,10 @@ export class DiskLog<T> {
       await this.rewrite(initial);
       return { records: initial, isDamaged: false };
     }
-    const { values, end, isDamaged } = parseLines(bytes, this.#options);
+    const { values, end, isDamaged } = parseLines(
+      bytes.subarray(0, writtenLength(bytes)),
+      this.#options,
+    );
     const [header, ...records] = values;
     const wasDamaged = checkHeader(header, this.#options);
     if (!records.every((value) => record.test(value))) {
@@ -356,6 +365,20 @@ function damageError<T>(
   }: DiskLogOptions<T>,
 ): DiskError {
   return new DiskError(`${file} of ${owner} is damaged ${where}: ${ifDamaged}`);
+}
+
+/**
+ * Returns the number of bytes before the first write that never reached the
+ * disk. Such a write leaves zeros from the start of a line or sector to the end
+ * of that sector. No record contains a zero.
+ */
+function writtenLength(bytes: Uint8Array): number {
+  for (let at = bytes.indexOf(0); at >= 0; at = bytes.indexOf(0, at + 1)) {
+    if (at % SECTOR !== 0 && bytes[at - 1] !== NEWLINE) continue;
+    const rest = bytes.subarray(at, at - at % SECTOR + SECTOR);
+    if (rest.every((byte) => byte === 0)) return at;
+  }
+  return bytes.length;
 }
 
 /**

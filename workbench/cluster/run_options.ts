@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { type FileSystem } from "./disk/file_systems.ts";
 import { type FaultScript } from "./nemeses/fault_script.ts";
 
 /** Everything that determines a run, except for the node program. */
@@ -93,6 +94,10 @@ export interface RunOptions {
   readonly diskSize: number | "unbounded";
   /** The probability that a kill flips a bit on the node's simulated disk. */
   readonly pCorrupt: number;
+  /** The rules for power failures. @default "ordered" */
+  readonly fileSystem: FileSystem | undefined;
+  /** A number that selects other losses for the same seed. It has no flag. */
+  readonly lossVariant?: number;
   /**
    * The probability that a kill injected by a nemesis is a process crash rather
    * than a power failure. Runs stored by earlier releases lack this option,

@@ -32,6 +32,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     downQueue: 10,
     pLoss: 0,
     pCorrupt: 0,
+    fileSystem: undefined,
     pCrash: undefined,
     requestMix: undefined,
     freshReads: undefined,

@@ -9,10 +9,11 @@ import { type Disk, DiskError } from "@glomers/maelstrom";
 import { type Random } from "../clock/random.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { type DataLoss } from "./data_loss.ts";
+import { type FileSystemOptions, lossRandom, rulesOf } from "./file_systems.ts";
 import { flipRandomBit, SimulatedFile, sizeOf } from "./simulated_file.ts";
 
 /** The properties of the simulated disks in a run. */
-export interface DiskOptions {
+export interface DiskOptions extends FileSystemOptions {
   /**
    * The mean duration of a sync, in ms. An individual sync may be up to 50%
    * shorter or longer.
@@ -24,7 +25,7 @@ export interface DiskOptions {
   readonly pCorrupt: number;
   /** Whether killing the node deletes all of its files. */
   readonly wipe: boolean;
-  /** Called when a sync begins, with its duration in ms. */
+  /** Called when a sync or a delayed file call begins, with its duration in ms. */
   readonly onSync?: (ms: number) => void;
 }
 
@@ -68,11 +69,14 @@ class File extends SimulatedFile {
 /** A node's files, which persist across restarts. */
 export class SimulatedDisk {
   readonly #files = new Map<string, File>();
+  readonly #lossRandom: Random;
 
   constructor(
     private readonly random: Random,
     private readonly options: DiskOptions,
-  ) {}
+  ) {
+    this.#lossRandom = lossRandom(random, options);
+  }
 
   /**
    * Opens the disk for one incarnation of the node, which lasts until the node
@@ -180,7 +184,7 @@ export class SimulatedDisk {
     path: string,
     losses: DataLoss[],
   ): File | undefined {
-    const { random } = this;
+    const random = this.#lossRandom;
     const { length, unsynced, successor, unsyncedRename } = file;
     if (successor !== undefined && random.chance(1 / 2)) {
       file.replace(successor);
@@ -198,7 +202,7 @@ export class SimulatedDisk {
       losses.push({ path, lost, size: successor.length });
       if (lost === "creation") return undefined;
     }
-    const content = file.tear(random);
+    const content = file.tear(random, rulesOf(this.options));
     if (content) losses.push({ path, lost: "content", ...content });
     file.successor = undefined;
     file.unsyncedRename = undefined;

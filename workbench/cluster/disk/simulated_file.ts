@@ -6,6 +6,11 @@
  */
 import { type Random } from "../clock/random.ts";
 import { type ByteRange, type LostContent, mergeRanges } from "./data_loss.ts";
+import { type Rules, rulesOf, SECTOR } from "./file_systems.ts";
+import { applySurvivors, type PendingChange } from "./reordered_writes.ts";
+
+/** The share of power failures that keep a prefix although they need not. */
+const IN_ORDER_SHARE = 1 / 2;
 
 /**
  * The maximum number of unsynced changes. When it is exceeded, the older half
@@ -29,7 +34,7 @@ interface Change {
 }
 
 export class SimulatedFile {
-  /** The size of the aligned blocks within which an overwrite is atomic. */
+  /** The unit of an atomic overwrite, if the file system orders writes. */
   protected readonly sector: number = 1;
   /** The file's content, followed by zeros. */
   #buffer = new Uint8Array(256);
@@ -38,6 +43,10 @@ export class SimulatedFile {
   #changes: Change[] = [];
   /** The total number of steps of all changes, synced or not. */
   #steps = 0;
+  /** The completed syncs of ranges, each with the steps that preceded it. */
+  #rangeSyncs: { readonly range: ByteRange; readonly steps: number }[] = [];
+  /** The number of steps at the start of the last sync of a range. */
+  #rangeSyncStart = 0;
 
   get bytes(): Uint8Array<ArrayBuffer> {
     return this.#buffer.subarray(0, this.#length);
@@ -55,6 +64,11 @@ export class SimulatedFile {
   /** The number of steps that a power failure may revert. */
   get unsynced(): number {
     return this.#changes.reduce((sum, { steps }) => sum + steps, 0);
+  }
+
+  /** Whether a power failure may revert a change of the size. */
+  get hasUnsyncedSize(): boolean {
+    return this.#changes.some(({ length }) => length !== this.#length);
   }
 
   write(at: number, bytes: Uint8Array): void {
@@ -82,11 +96,27 @@ export class SimulatedFile {
   /**
    * Begins a sync, which does not cover later changes.
    *
+   * @param range the bytes to sync, by default all
    * @returns the function that completes the sync
    */
-  beginSync(): () => void {
+  beginSync(range?: ByteRange): () => void {
     const { steps } = this;
-    return () => this.sync(steps);
+    const coversAll = range === undefined ||
+      this.#changes.every(({ at, steps, isResize }) =>
+        isResize || range[0] <= at && at + steps <= range[1]
+      );
+    if (coversAll) return () => this.sync(steps);
+    this.#rangeSyncStart = steps;
+    return () => {
+      this.#rangeSyncs.push({ range, steps });
+      this.#forgetRangeSyncs();
+    };
+  }
+
+  /** Forgets the syncs of ranges that precede all unsynced changes. */
+  #forgetRangeSyncs(): void {
+    const durable = this.#steps - this.unsynced;
+    this.#rangeSyncs = this.#rangeSyncs.filter(({ steps }) => steps > durable);
   }
 
   /** Makes the first `until` steps durable, or all steps by default. */
@@ -109,12 +139,54 @@ export class SimulatedFile {
   }
 
   /**
-   * Simulates a power failure by keeping a random prefix of the unsynced steps.
+   * Simulates a power failure by keeping a random part of the unsynced steps.
    *
    * @returns what was lost, if anything
    */
-  tear(random: Random): LostContent | undefined {
-    const { unsynced, length: sizeBefore } = this;
+  tear(random: Random, rules: Rules = rulesOf({})): LostContent | undefined {
+    const sizeBefore = this.#length;
+    this.#forgetRangeSyncs();
+    const isInOrder = rules.ordersWrites ||
+      this.#rangeSyncs.length === 0 && random.chance(IN_ORDER_SHARE);
+    const ranges = isInOrder
+      ? this.#keepPrefix(random, rules.ordersWrites ? this.sector : SECTOR)
+      : this.#keepSectors(random, rules);
+    this.#changes = [];
+    const sizeAfter = this.#length;
+    if (ranges.length === 0 && sizeAfter === sizeBefore) return undefined;
+    return { ranges: mergeRanges(ranges), sizeBefore, sizeAfter };
+  }
+
+  /** Reverts all changes, repeats some, and returns the lost ranges. */
+  #keepSectors(random: Random, rules: Rules): ByteRange[] {
+    const pending: PendingChange[] = [];
+    let step = this.#steps;
+    for (const change of this.#changes.toReversed()) {
+      const { at, steps, length, isResize } = change;
+      step -= steps;
+      // An append may have absorbed a later extension, whose bytes are zeros.
+      const end = at < length ? at + steps : this.#length;
+      pending.push({
+        at,
+        bytes: isResize ? undefined : this.bytes.slice(at, end),
+        sizeBefore: length,
+        sizeAfter: this.#length,
+        synced: this.#rangeSyncs.filter((sync) => sync.steps > step)
+          .map(({ range }) => range),
+      });
+      this.#undo(change, 0);
+    }
+    const file = {
+      put: (at: number, bytes: Uint8Array) => this.#put(at, bytes),
+      resize: (size: number) => this.#resize(size),
+      size: () => this.#length,
+    };
+    return applySurvivors(pending.reverse(), file, rules, random);
+  }
+
+  /** Reverts the steps after a random one, and returns the lost ranges. */
+  #keepPrefix(random: Random, sector: number): ByteRange[] {
+    const { unsynced } = this;
     let lost = unsynced - random.integer(unsynced + 1);
     const ranges: ByteRange[] = [];
     for (const change of this.#changes.toReversed()) {
@@ -122,15 +194,12 @@ export class SimulatedFile {
       const { at, steps, length, isResize } = change;
       const undone = Math.min(lost, steps);
       let cut = at + steps - undone;
-      if (cut < length) cut = Math.max(at, cut - cut % this.sector);
+      if (cut < length) cut = Math.max(at, cut - cut % sector);
       this.#undo(change, cut - at);
       if (!isResize) ranges.push([cut, at + steps]);
       lost -= undone;
     }
-    this.#changes = [];
-    const sizeAfter = this.#length;
-    if (ranges.length === 0 && sizeAfter === sizeBefore) return undefined;
-    return { ranges: mergeRanges(ranges), sizeBefore, sizeAfter };
+    return ranges;
   }
 
   #undo({ at, before, length }: Change, kept: number): void {
@@ -139,11 +208,12 @@ export class SimulatedFile {
   }
 
   #remember(change: Change): void {
+    const followsRangeSync = this.#steps === this.#rangeSyncStart;
     this.#steps += change.steps;
     const last = this.#changes.at(-1);
     const isAppended = last !== undefined && last.before.length === 0 &&
       change.at === change.length && last.at + last.steps === change.at;
-    if (isAppended) {
+    if (isAppended && !followsRangeSync) {
       const steps = last.steps + change.steps;
       this.#changes[this.#changes.length - 1] = {
         ...last,

@@ -1,46 +1,24 @@
 /**
- * A simulated disk with folders and renames, for WASI programs.
+ * A simulated disk with folders and renames, for WASI programs and executables.
  *
  * @module
  */
 import { type Random } from "../clock/random.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
-import { type DataLoss } from "./data_loss.ts";
+import { CallDelays } from "./call_delays.ts";
+import { type ByteRange, type DataLoss } from "./data_loss.ts";
+import { lossRandom, type Rules, rulesOf } from "./file_systems.ts";
+import { type Entry, Folder, NameLog, type Naming } from "./name_log.ts";
 import { type DiskOptions } from "./simulated_disk.ts";
 import { flipRandomBit, SimulatedFile, sizeOf } from "./simulated_file.ts";
-
-/**
- * The maximum number of unsynced folder changes. When it is exceeded, the older
- * half of the changes becomes durable.
- */
-const MAX_UNSYNCED = 1000;
-
-export class Folder {
-  readonly entries: Map<string, Entry> = new Map();
-}
-
-export type Entry = Folder | SimulatedFile;
-
-/**
- * A binding of a name in a folder to a file or subfolder. If the entry is
- * undefined, the name is removed.
- */
-export interface Naming {
-  readonly folder: Folder;
-  readonly name: string;
-  readonly entry: Entry | undefined;
-}
 
 /** A node's files and folders, which persist across restarts. */
 export class SimulatedFolders {
   readonly root: Folder = new Folder();
-  /**
-   * The undo log. For each unsynced change, it stores the previous bindings of
-   * the affected names.
-   */
-  #changes: (readonly Naming[])[] = [];
-  /** The total number of changes, synced or not. */
-  #changeCount = 0;
+  readonly rules: Rules;
+  readonly #names: NameLog;
+  readonly #delays: CallDelays;
+  readonly #lossRandom: Random;
   /** The modification times, in ns since 1970 on the node's clock. */
   readonly modified: WeakMap<Entry, bigint> = new WeakMap();
   readonly #ids = new WeakMap<Entry, number>();
@@ -54,6 +32,10 @@ export class SimulatedFolders {
     private readonly options: DiskOptions,
     private readonly folders: readonly string[],
   ) {
+    this.rules = rulesOf(options);
+    this.#names = new NameLog(this.rules);
+    this.#delays = new CallDelays(random.fork("delays"));
+    this.#lossRandom = lossRandom(random, options);
     this.#format();
   }
 
@@ -66,16 +48,7 @@ export class SimulatedFolders {
 
   /** Applies several name assignments atomically. */
   name(...names: readonly Naming[]): void {
-    const before = names.map(({ folder, name }) => ({
-      folder,
-      name,
-      entry: folder.entries.get(name),
-    }));
-    this.#changeCount++;
-    if (this.#changes.push(before) > MAX_UNSYNCED) {
-      this.#changes.splice(0, MAX_UNSYNCED / 2);
-    }
-    names.forEach(assign);
+    this.#names.apply(names);
   }
 
   /**
@@ -103,33 +76,31 @@ export class SimulatedFolders {
     return ms;
   }
 
-  /** Makes the content and the name of a file or folder durable. */
-  sync(entry: Entry): void {
-    if (entry instanceof SimulatedFile) entry.sync();
-    this.beginNameSync(entry)();
+  /** Draws the duration of a call that changes the disk at `now`, in ms. */
+  callDelay(now: number): number {
+    const ms = this.rules.callsTakeTime ? this.#delays.draw(now) : 0;
+    if (ms > 0) this.options.onSync?.(ms);
+    return ms;
   }
 
   /**
-   * Begins a sync of the folder changes that involve an entry, or by default of
-   * all folder changes. They reach the disk in order, as in a journaling file
-   * system, so the sync also covers all earlier changes.
+   * Begins a sync of a folder, a file or a range of a file.
    *
    * @returns the function that completes the sync
    */
-  beginNameSync(entry?: Entry): () => void {
-    const last = this.#changes.findLastIndex((names) =>
-      entry === undefined ||
-      names.some(({ folder, name, entry: before }) =>
-        folder === entry || before === entry ||
-        folder.entries.get(name) === entry
-      )
-    );
-    const until = this.#durableCount + last + 1;
-    return () => this.#changes.splice(0, until - this.#durableCount);
+  beginSync(entry: Entry, range?: ByteRange): () => void {
+    if (entry instanceof Folder) return this.beginNameSync(entry);
+    const { ordersWrites, fileSyncCommitsJournal } = this.rules;
+    const syncs = [entry.beginSync(ordersWrites ? undefined : range)];
+    if (fileSyncCommitsJournal) {
+      syncs.push(this.beginNameSync(entry.hasUnsyncedSize ? undefined : entry));
+    }
+    return () => syncs.forEach((complete) => complete());
   }
 
-  get #durableCount(): number {
-    return this.#changeCount - this.#changes.length;
+  /** Begins a sync of names, as {@linkcode NameLog.beginSync} does. */
+  beginNameSync(entry?: Entry): () => void {
+    return this.#names.beginSync(entry);
   }
 
   /**
@@ -144,7 +115,7 @@ export class SimulatedFolders {
     const { random, options: { wipe, pCorrupt } } = this;
     if (wipe) {
       this.#format();
-      this.#changes = [];
+      this.#names.clear();
       this.isCorrupted = false;
     } else if (kind === "power-failure") {
       losses = this.#dropPageCache();
@@ -158,21 +129,18 @@ export class SimulatedFolders {
   }
 
   /**
-   * Simulates a power failure by keeping only a random prefix of the unsynced
+   * Simulates a power failure by keeping only a random part of the unsynced
    * folder changes, and of each file's unsynced writes.
    */
   #dropPageCache(): DataLoss[] {
-    const { random } = this;
+    const random = this.#lossRandom;
     const before = new Map(pathsIn(this.root));
-    const kept = random.integer(this.#changes.length + 1);
-    for (const names of this.#changes.slice(kept).reverse()) {
-      names.forEach(assign);
-    }
-    this.#changes = [];
+    this.#names.tear(random);
     const after = new Map(pathsIn(this.root));
     const losses = lostNames(before, after);
     for (const [path, entry] of after) {
-      const content = entry instanceof SimulatedFile && entry.tear(random);
+      const content = entry instanceof SimulatedFile &&
+        entry.tear(random, this.rules);
       if (content) losses.push({ path, lost: "content", ...content });
     }
     return losses;
@@ -197,11 +165,6 @@ function lostNames(
     if (!before.has(path)) losses.push({ path, lost: "removal" });
   }
   return losses;
-}
-
-function assign({ folder, name, entry }: Naming): void {
-  if (entry === undefined) folder.entries.delete(name);
-  else folder.entries.set(name, entry);
 }
 
 /** Lists all entries below a folder. A folder precedes its own entries. */

@@ -13,15 +13,11 @@ import { Buffer } from "node:buffer";
 import { readdirSync } from "node:fs";
 import { posix } from "node:path";
 import { type Random } from "../clock/random.ts";
-import { type DataLoss } from "../disk/data_loss.ts";
+import { type ByteRange, type DataLoss } from "../disk/data_loss.ts";
+import { type Rules } from "../disk/file_systems.ts";
+import { type Entry, Folder, type Naming } from "../disk/name_log.ts";
 import { type DiskOptions } from "../disk/simulated_disk.ts";
-import {
-  type Entry,
-  Folder,
-  type Naming,
-  pathsIn,
-  SimulatedFolders,
-} from "../disk/simulated_folders.ts";
+import { pathsIn, SimulatedFolders } from "../disk/simulated_folders.ts";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { DATA_FOLDER } from "../run_options.ts";
 import {
@@ -36,6 +32,7 @@ import { TracerLimit } from "./linux/libc.ts";
 import { type SharedMapping } from "./linux/mappings.ts";
 import { decodePath } from "./linux/path_bytes.ts";
 import { MAX_FILE_SIZE, MirroredFile, type RealFile } from "./mirrored_file.ts";
+import { Staging } from "./mirrored_staging.ts";
 
 /** The properties of an entry's real counterpart. */
 interface Inode {
@@ -61,12 +58,13 @@ export class MirroredDisk {
    */
   readonly #entries = new Map<string, Entry>();
   readonly #inodes = new WeakMap<Entry, Inode>();
+  readonly #staging: Staging | undefined;
 
   /** @param root the real data folder */
   constructor(
     root: string,
     random: Random,
-    private readonly options: Pick<DiskOptions, "wipe" | "pCorrupt">,
+    private readonly options: Omit<DiskOptions, "diskLatency" | "diskSize">,
   ) {
     this.#root = toBytes(root);
     this.#disk = new SimulatedFolders(
@@ -74,7 +72,29 @@ export class MirroredDisk {
       { ...options, diskLatency: 0, diskSize: Infinity },
       [],
     );
+    this.#staging = this.rules.hasHostShortcuts ? undefined : new Staging();
     this.#index();
+  }
+
+  get rules(): Rules {
+    return this.#disk.rules;
+  }
+
+  /** Draws the duration of a call that changes the disk at `now`, in ms. */
+  callDelay(now: number): number {
+    return this.#disk.callDelay(now);
+  }
+
+  /** Starts to follow a file that the node has opened, if that file is new. */
+  followIfNew(path: string): void {
+    const status = statusOf(path);
+    if (status?.type !== FILE_TYPE.REGULAR || status.size > 0) return;
+    const id = idOf(status);
+    // A file on another file system cannot be moved into the data folder.
+    const isMovable = status.fileSystem === statusOf(this.#root)?.fileSystem;
+    if (isMovable && !this.#entries.has(id)) {
+      this.#staging?.files.set(id, new MirroredFile());
+    }
   }
 
   #entryAt(path: string): Entry | undefined {
@@ -82,11 +102,12 @@ export class MirroredDisk {
     return status && this.#entries.get(idOf(status));
   }
 
-  /** Returns the file at a real path, if it is on this disk. */
+  /** Returns the file at a real path, if this disk follows it. */
   fileAt(path: string): [MirroredFile, RealFile] | undefined {
     const status = statusOf(path);
     if (status?.type !== FILE_TYPE.REGULAR) return undefined;
-    const file = this.#entries.get(idOf(status));
+    const id = idOf(status);
+    const file = this.#entries.get(id) ?? this.#staging?.files.get(id);
     return file instanceof MirroredFile
       ? [file, { path, size: status.size }]
       : undefined;
@@ -113,7 +134,10 @@ export class MirroredDisk {
     const replaced: (Entry | undefined)[] = [];
     for (const path of paths) {
       const folder = this.#entryAt(posix.dirname(path));
-      if (!(folder instanceof Folder)) continue;
+      if (!(folder instanceof Folder)) {
+        this.#stage(path);
+        continue;
+      }
       const name = posix.basename(path);
       const previous = folder.entries.get(name);
       const entry = this.#addName(path);
@@ -123,6 +147,23 @@ export class MirroredDisk {
     for (const entry of replaced) this.#dropName(entry);
     if (namings.length > 0) this.#disk.name(...namings);
     return namings.length > 0;
+  }
+
+  /** Records a new name outside the data folder. */
+  #stage(path: string): void {
+    const folder = statusOf(posix.dirname(path));
+    const status = linkStatusOf(path);
+    if (folder === undefined || status === undefined) return;
+    this.#staging?.addName(idOf(folder), posix.basename(path));
+    // An entry that leaves the data folder keeps its history, as it may return.
+    const entry = this.#entries.get(idOf(status));
+    const moved = entry instanceof Folder
+      ? new Map(pathsIn(entry)).values()
+      : [entry];
+    for (const file of moved) {
+      if (!(file instanceof MirroredFile)) continue;
+      this.#staging?.files.set(this.#inodes.get(file)!.id, file);
+    }
   }
 
   /** Counts a real path as a name of its entry, and returns that entry. */
@@ -157,24 +198,27 @@ export class MirroredDisk {
     for (const child of entry.entries.values()) this.#dropName(child);
   }
 
-  /**
-   * Creates the entry for a new inode. If it was moved here from another
-   * folder, its history is unknown, so its content counts as synced.
-   */
-  #adopt(path: string, { type, size }: FileStatus): Entry | undefined {
+  /** Creates the entry for an inode that is new, or was moved here. */
+  #adopt(path: string, status: FileStatus): Entry | undefined {
+    const { type, size } = status;
+    const id = idOf(status);
     if (type === FILE_TYPE.FOLDER) {
       const folder = new Folder();
       for (const name of readdirSync(toText(path)).sort().map(toBytes)) {
         const child = this.#addName(`${path}/${name}`);
-        if (child !== undefined) folder.entries.set(name, child);
+        if (child === undefined) continue;
+        if (this.#staging?.takeName(id, name)) {
+          this.#disk.name({ folder, name, entry: child });
+        } else folder.entries.set(name, child);
       }
       return folder;
     }
     if (type === FILE_TYPE.LINK) return new MirroredFile();
     if (type !== FILE_TYPE.REGULAR) return undefined;
-    const file = new MirroredFile();
+    const file = this.#staging?.files.get(id) ?? new MirroredFile();
+    this.#staging?.files.delete(id);
     file.copyDifferences({ path, size });
-    file.sync();
+    if (this.rules.hasHostShortcuts) file.sync();
     return file;
   }
 
@@ -184,25 +228,41 @@ export class MirroredDisk {
   }
 
   /**
-   * Begins a sync of the file or folder at a real path. The sync of a file does
-   * not cover its name.
+   * Begins a sync of the file or folder at a real path.
    *
    * @returns the function that completes the sync
    */
   beginSync(path: string): () => void {
     const entry = this.#entryAt(path);
-    if (entry instanceof Folder) return this.#disk.beginNameSync(entry);
+    if (entry instanceof Folder) return this.#disk.beginSync(entry);
+    const status = entry === undefined ? statusOf(path) : undefined;
+    if (this.#staging && status?.type === FILE_TYPE.FOLDER) {
+      return this.#staging.beginFolderSync(idOf(status));
+    }
+    if (status?.type === FILE_TYPE.REGULAR) {
+      this.#staging?.files.getOrInsertComputed(
+        idOf(status),
+        () => new MirroredFile(),
+      );
+    }
     const found = this.fileAt(path);
     if (found === undefined) return () => {};
     const [file, real] = found;
     if (file.isMapped) file.copyDifferences(real);
-    return file.beginSync();
+    else if (!this.rules.hasHostShortcuts) file.compareBeforeSync(real);
+    return this.#disk.beginSync(file);
+  }
+
+  /** Begins a sync of a range, and returns the function that completes it. */
+  beginRangeSync(file: MirroredFile, range: ByteRange): () => void {
+    return this.#disk.beginSync(file, range);
   }
 
   /** Begins a sync of everything, and returns the function that completes it. */
   beginFullSync(): () => void {
     const syncs = [...this.#paths().keys()].map((path) => this.beginSync(path));
     syncs.push(this.#disk.beginNameSync());
+    if (this.#staging) syncs.push(this.#staging.beginFullSync());
     return () => syncs.forEach((complete) => complete());
   }
 
@@ -214,7 +274,7 @@ export class MirroredDisk {
   /**
    * Applies a kill to the real files, after the node's processes have ended.
    *
-   * @throws {TracerLimit} if a file is too large to be mirrored
+   * @throws {TracerLimit} if a file could not be mirrored
    */
   crash(kind: KillKind = "power-failure"): DataLoss[] {
     const { wipe, pCorrupt } = this.options;
@@ -223,6 +283,8 @@ export class MirroredDisk {
     for (const path of wipe ? [] : before.keys()) this.#catchUp(path);
     this.#index();
     const losses = this.#disk.crash(kind);
+    // Whatever a node can read after a power failure is durable.
+    if (kind === "power-failure") this.#staging?.beginFullSync()();
     this.#restore(before);
     this.#index();
     return losses.map((loss) => ({
@@ -236,12 +298,22 @@ export class MirroredDisk {
     const found = this.fileAt(path);
     if (found === undefined) return;
     const [file, real] = found;
+    const name = DATA_FOLDER + toText(path.slice(this.#root.length));
     // Without a mapping, the change came from an interface that the tracer does
-    // not follow, such as `io_submit`, which may also have synced it.
-    if (file.copyDifferences(real) && !file.isMapped) file.sync();
+    // not follow, such as `io_submit`.
+    if (file.copyDifferences(real) && !file.isMapped) {
+      if (this.rules.hasHostShortcuts) file.sync();
+      else if (file.mayLackSyncedChanges) {
+        throw new TracerLimit(
+          `it changed ${name} through an interface such as io_submit, so ` +
+            "the simulator cannot tell which bytes are synced. Use ordinary " +
+            "writes, or pass --p-process-crash 1",
+        );
+      }
+    }
     if (!file.isTooLarge) return;
     throw new TracerLimit(
-      `its file ${DATA_FOLDER}${toText(path.slice(this.#root.length))} has ` +
+      `its file ${name} has ` +
         `exceeded ${MAX_FILE_SIZE / 2 ** 30} GiB, which is the limit for ` +
         "power failures and --p-corrupt. Use smaller files, or pass " +
         "--p-process-crash 1",

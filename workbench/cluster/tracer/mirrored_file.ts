@@ -4,13 +4,14 @@
  * @module
  */
 import { Buffer } from "node:buffer";
+import { SECTOR } from "../disk/file_systems.ts";
 import { SimulatedFile } from "../disk/simulated_file.ts";
 import { readRange } from "./linux/files.ts";
 
 /** The size of the largest file whose content is mirrored, in bytes. */
 export const MAX_FILE_SIZE = 2 ** 30;
-/** The unit that a disk overwrites either completely or not at all. */
-const SECTOR = 512;
+/** The size up to which a sync looks for unannounced changes, in bytes. */
+const MAX_COMPARED_SIZE = 2 ** 17;
 /** The number of bytes that are compared at once. */
 const CHUNK = 128 * SECTOR;
 
@@ -26,6 +27,15 @@ export class MirroredFile extends SimulatedFile {
   isMapped = false;
   /** Whether the file has exceeded the maximum size, which ends mirroring. */
   isTooLarge = false;
+  /** Whether a sync may have covered changes that this copy lacks. */
+  mayLackSyncedChanges = false;
+
+  /** Records the changes that no call has announced, unless that is costly. */
+  compareBeforeSync(real: RealFile): void {
+    if (real.size <= MAX_COMPARED_SIZE || real.size !== this.length) {
+      this.copyDifferences(real);
+    } else this.mayLackSyncedChanges = true;
+  }
 
   /** Records the size of the real file. */
   copySize({ size }: RealFile): void {

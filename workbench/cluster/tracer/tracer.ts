@@ -119,6 +119,9 @@ export class Tracer implements Launcher, Disposable {
         ? new MirroredDisk(data, options.random.fork("disk"), {
           wipe,
           pCorrupt,
+          fileSystem: this.run.fileSystem,
+          lossVariant: this.run.lossVariant,
+          onSync: options.onSync,
         })
         : undefined,
       wiped: wipe ? join(data, encodeURIComponent(id)) : undefined,

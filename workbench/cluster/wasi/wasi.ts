@@ -19,7 +19,7 @@ import {
   openedAs,
 } from "./wasi_abi.ts";
 import { OutputStalls } from "./output_stalls.ts";
-import { WasiFiles } from "./wasi_files.ts";
+import { CHANGING_CALLS, WasiFiles } from "./wasi_files.ts";
 import { BusyLoopDetector, unknownImport } from "./wasi_limits.ts";
 
 /**
@@ -144,6 +144,7 @@ export class Wasi {
     this.#stalls = new OutputStalls(timing.fork("stalls"), () => world.time());
     this.#files = disk && new WasiFiles(this.#memory, disk, {
       now: () => this.#time(0),
+      time: () => world.time(),
       sleep: (ms, then) => this.#until(then, ms, false),
     });
   }
@@ -219,7 +220,11 @@ export class Wasi {
   #imports(module: WebAssembly.Module): WebAssembly.Imports {
     const forFiles = new Map(Object.entries(this.#files?.calls ?? {}));
     const forStreams = new Map(Object.entries(this.#calls()));
-    const waiting = this.#files ? [...WAITING, ...WAITING_FOR_DISK] : WAITING;
+    const waiting = [
+      ...WAITING,
+      ...this.#files ? WAITING_FOR_DISK : [],
+      ...this.world.disk?.rules.callsTakeTime ? CHANGING_CALLS : [],
+    ];
     const link = (name: string, forStream = forStreams.get(name)) => {
       const perform = dispatchByDescriptor(forStream, forFiles.get(name)) ??
         (() => {

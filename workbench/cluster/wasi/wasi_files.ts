@@ -3,14 +3,12 @@
  *
  * @module
  */
-import {
-  type Entry,
-  Folder,
-  type Naming,
-  type SimulatedFolders,
-} from "../disk/simulated_folders.ts";
+import { type ByteRange } from "../disk/data_loss.ts";
+import { type Entry, Folder, type Naming } from "../disk/name_log.ts";
+import { type SimulatedFolders } from "../disk/simulated_folders.ts";
 import { SimulatedFile } from "../disk/simulated_file.ts";
 import {
+  type Call,
   type Calls,
   errno,
   kind,
@@ -29,6 +27,8 @@ class WasiError extends Error {
 export interface FilesWorld {
   /** Returns the time in ns since 1970. */
   now(): bigint;
+  /** Returns the simulation's time, in ms. */
+  time(): number;
   /** Suspends the module for `ms` milliseconds, then calls `then`. */
   sleep(ms: number, then: () => number): Promise<number>;
 }
@@ -52,6 +52,20 @@ const ROOT = 3;
 const [CREATE, FOLDER, EXCLUSIVE, TRUNCATE] = [1, 2, 4, 8];
 /** The size of a `dirent` header, which precedes the entry's name. */
 const DIRENT_SIZE = 24;
+
+/** The calls that may change the disk, and may then suspend the module. */
+export const CHANGING_CALLS: readonly string[] = [
+  "fd_write",
+  "fd_pwrite",
+  "fd_allocate",
+  "fd_filestat_set_size",
+  "path_open",
+  "path_create_directory",
+  "path_unlink_file",
+  "path_remove_directory",
+  "path_rename",
+  "path_link",
+];
 
 const encoder = new TextEncoder();
 
@@ -134,7 +148,8 @@ export class WasiFiles {
         if (opened.flags & openedAs.append) opened.at = file.length;
         const size = this.#write(file, list, count, opened.at);
         opened.at += size;
-        return this.#written(opened, returnU32(at, size));
+        returnU32(at, size);
+        return this.#written(opened, opened.at - size, size);
       },
       fd_pwrite: (
         fd: number,
@@ -144,7 +159,8 @@ export class WasiFiles {
         at: number,
       ) => {
         const size = this.#write(this.#file(fd), list, count, Number(from));
-        return this.#written(this.#descriptor(fd), returnU32(at, size));
+        returnU32(at, size);
+        return this.#written(this.#descriptor(fd), Number(from), size);
       },
       fd_seek: (fd: number, by: bigint, from: number, at: number) => {
         const opened = this.#descriptor(fd);
@@ -264,8 +280,23 @@ export class WasiFiles {
       path_readlink: () => errno.invalid, // Symlinks are not supported.
     };
     return Object.fromEntries(
-      Object.entries(calls).map(([name, call]) => [name, withErrno(call)]),
+      Object.entries(calls).map((
+        [name, call],
+      ) => [
+        name,
+        withErrno(CHANGING_CALLS.includes(name) ? this.#delayed(call) : call),
+      ]),
     );
+  }
+
+  /** Wraps a call so that time may pass after it has succeeded. */
+  #delayed(call: Call): Call {
+    return (...args) => {
+      const result = call(...args);
+      if (result !== errno.ok) return result;
+      const ms = this.disk.callDelay(this.world.time());
+      return ms === 0 ? result : this.world.sleep(ms, () => errno.ok);
+    };
   }
 
   #descriptor(fd: number): Opened {
@@ -363,17 +394,21 @@ export class WasiFiles {
     return total;
   }
 
-  /** Syncs a file after a write if it was opened with a sync flag. */
+  /** Syncs the bytes of a write if the file was opened with a sync flag. */
   #written(
     { entry, flags }: Opened,
-    code: number,
+    start: number,
+    size: number,
   ): number | Promise<number> {
-    return flags & openedAs.synced ? this.#sync(entry) : code;
+    return flags & openedAs.synced
+      ? this.#sync(entry, [start, start + size])
+      : errno.ok;
   }
 
-  #sync(entry: Entry): number | Promise<number> {
+  #sync(entry: Entry, range?: ByteRange): number | Promise<number> {
     const then = () => {
-      this.disk.sync(entry);
+      this.disk.beginSync(entry, range)();
+      if (this.disk.rules.hasHostShortcuts) this.disk.beginNameSync(entry)();
       return errno.ok;
     };
     const ms = this.disk.latency();

@@ -66,6 +66,7 @@ const claimFlags = {
     virtualTimeFlags["p-corrupt"],
     "highest probability that a kill flips one bit on the node's disk",
   ),
+  "file-system": { ...virtualTimeFlags["file-system"], defaultText: "`posix`" },
   "disk-size": virtualTimeFlags["disk-size"],
   "recovers-within": described(
     workbenchRunFlags["recovers-within"],

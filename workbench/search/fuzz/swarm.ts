@@ -290,6 +290,7 @@ export function drawJob(
     seed,
     requestMix: base.requestMix ?? "probing",
     timedRandomness: true,
+    fileSystem: base.fileSystem ?? (base.disk ? "posix" : undefined),
     own: draw.workloadFlags(),
     ...draw.timing(timeScale, maxLatency),
     ...draw.randomFaults(checksLiveness),

@@ -28,6 +28,7 @@ class Caller {
     this.memory.set(new WebAssembly.Memory({ initial: 1 }));
     this.#calls = new WasiFiles(this.memory, disk, {
       now: () => 5n,
+      time: () => 0,
       sleep: (_, then) => Promise.resolve(then()),
     }).calls;
   }

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { MILLISECOND } from "../clock.ts";
 import { descriptorInfo, linkTarget } from "../linux/file_status.ts";
 import { OPEN } from "../linux/libc.ts";
 import { sharedMappingsOf } from "../linux/mappings.ts";
@@ -28,6 +29,8 @@ const MS = { ASYNC: 1, SYNC: 4 } as const;
 /** The flags of `pwritev2`. */
 const RWF = { DSYNC: 2, SYNC: 4, APPEND: 0x10 } as const;
 const FALLOC_FL_KEEP_SIZE = 1;
+/** The bit that distinguishes `O_TMPFILE` from `O_DIRECTORY`. */
+const O_TMPFILE = 0o20000000;
 
 const descriptorPath = ({ tid }: Thread, fd: number): string =>
   `/proc/${tid}/fd/${fd}`;
@@ -63,6 +66,13 @@ function waitForSync(
   };
 }
 
+/** Holds a thread after a finished call, so that a kill can precede the next. */
+function delayAfterChange(thread: Thread, { disk, clock }: System): void {
+  const ms = disk?.callDelay(clock.now / MILLISECOND) ?? 0;
+  if (ms === 0) return;
+  thread.wait = { until: clock.now + ms * MILLISECOND, isSync: true };
+}
+
 const fsync: Handler = (thread, system) => {
   const path = descriptorPath(thread, thread.intArgument(0));
   waitForSync(thread, system, system.disk?.beginSync(path));
@@ -85,12 +95,10 @@ const msync: Handler = (thread, system) => {
     const found = start < to && from < end && system.disk?.fileOf(mapping);
     if (!found) return [];
     const [file, real] = found;
-    file.copyDifferences(
-      real,
-      offset + Math.max(from, start) - start,
-      offset + Math.min(to, end) - start,
-    );
-    return [file.beginSync()];
+    const first = offset + Math.max(from, start) - start;
+    const last = offset + Math.min(to, end) - start;
+    file.copyDifferences(real, first, last);
+    return system.disk?.beginRangeSync(file, [first, last]) ?? [];
   });
   if (syncs.length === 0) return thread.finish(0);
   waitForSync(thread, system, () => syncs.forEach((complete) => complete()));
@@ -102,8 +110,13 @@ const mmap: Handler = (thread, system) => {
   // A mapping without any access is a reservation, which may become writable.
   const isReadOnly =
     (thread.intArgument(2) & (PROT.READ | PROT.WRITE)) === PROT.READ;
-  const found = isSharedFile && !isReadOnly && fileOf(thread, system, 4);
-  if (found) found[0].isMapped = true;
+  const found = isSharedFile && fileOf(thread, system, 4);
+  if (found) {
+    // `mprotect` can make a mapping writable if its descriptor allows writes.
+    found[0].isMapped ||= !isReadOnly || !system.disk?.rules.hasHostShortcuts &&
+        (descriptorInfo(thread.tid, thread.intArgument(4)).flags &
+            OPEN.RDWR) !== 0;
+  }
   thread.pass();
 };
 
@@ -136,8 +149,11 @@ const writing = (call: WriteCall): Handler => (thread, system) => {
   file.copyWrite({ path, size: Math.max(size, end) }, start, end);
   // `O_SYNC` includes the bit of `O_DSYNC`.
   if (info.flags & OPEN.DSYNC || flags & (RWF.DSYNC | RWF.SYNC)) {
-    waitForSync(thread, system, file.beginSync(), result);
-  } else thread.finish(result);
+    const complete = system.disk?.beginRangeSync(file, [start, end]);
+    return waitForSync(thread, system, complete, result);
+  }
+  thread.finish(result);
+  delayAfterChange(thread, system);
 };
 
 const offsetArgument = (thread: Thread): number => thread.argument(3);
@@ -159,12 +175,14 @@ const resizing: Handler = (thread, system) => {
     (thread.intArgument(1) & ~FALLOC_FL_KEEP_SIZE) !== 0;
   thread.finish(thread.perform(thread.call));
   copySize(system, found[1].path, hasNewContent);
+  delayAfterChange(thread, system);
 };
 
 const truncate: Handler = (thread, system) => {
   const result = performWithPaths(thread, system, [[0]]);
   if (result === 0) copySize(system, visiblePath(thread, system, [0]));
   thread.finish(result);
+  if (result === 0) delayAfterChange(thread, system);
 };
 
 /** Returns a handler for a call that may create or truncate a file. */
@@ -175,7 +193,7 @@ const opening = (
 ): Handler =>
 (thread, system) => {
   const flags = flagsOf(thread);
-  if ((flags & (OPEN.CREAT | OPEN.TRUNC)) === 0) {
+  if ((flags & (OPEN.CREAT | OPEN.TRUNC | OPEN.DSYNC | O_TMPFILE)) === 0) {
     return pathCalls[name]!(thread, system);
   }
   const fd = performWithPaths(thread, system, [path]);
@@ -183,8 +201,13 @@ const opening = (
   if (fd < 0) return;
   const opened = descriptorPath(thread, fd);
   const target = linkTarget(opened);
+  system.disk?.followIfNew(opened);
   if (flags & OPEN.CREAT && target) system.disk?.copyNames([target]);
   if (flags & OPEN.TRUNC) copySize(system, opened);
+  const found = system.disk?.fileAt(opened);
+  if (found === undefined) return;
+  if (flags & OPEN.DSYNC) found[0].mayLackSyncedChanges = true;
+  delayAfterChange(thread, system);
 };
 
 /**
@@ -200,11 +223,12 @@ const naming =
     thread.finish(result);
     if (result < 0) return;
     const paths = changed.map((path) => visiblePath(thread, system, path));
-    // SQLite commits by deleting its journal, and by default it does not sync
-    // the folder afterward.
+    const { disk } = system;
+    if (!disk?.copyNames(paths)) return;
     const isDeletion = thread.call === SYS.unlink ||
       thread.call === SYS.unlinkat || thread.call === SYS.rmdir;
-    if (system.disk?.copyNames(paths) && isDeletion) system.disk.commitNames();
+    if (isDeletion && disk.rules.hasHostShortcuts) disk.commitNames();
+    delayAfterChange(thread, system);
   };
 
 /** The calls that take virtual time even if the node has no disk. */

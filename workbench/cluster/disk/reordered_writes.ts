@@ -1,0 +1,84 @@
+/**
+ * Chooses the changes to a file that survive a power failure, if the file
+ * system writes sectors in any order.
+ *
+ * @module
+ */
+import { type Random } from "../clock/random.ts";
+import { type ByteRange } from "./data_loss.ts";
+import { type Rules, SECTOR } from "./file_systems.ts";
+
+/** The probabilities of losing a sector, of which each file draws one. */
+const LOSS_RATES = [0.1, 0.5, 0.5];
+
+/** A write or a resize that no sync of the whole file has covered. */
+export interface PendingChange {
+  readonly at: number;
+  /** The bytes that were written, or undefined for a resize. */
+  readonly bytes: Uint8Array | undefined;
+  readonly sizeBefore: number;
+  readonly sizeAfter: number;
+  /** The ranges of the file that were synced after this change. */
+  readonly synced: readonly ByteRange[];
+}
+
+/** The content of a file on the disk itself. */
+interface DurableFile {
+  put(at: number, bytes: Uint8Array): void;
+  resize(size: number): void;
+  size(): number;
+}
+
+/** Splits a range at the boundaries of sectors. */
+function* piecesOf(start: number, end: number): Generator<ByteRange> {
+  while (start < end) {
+    const next = Math.min(end, start - start % SECTOR + SECTOR);
+    yield [start, next];
+    start = next;
+  }
+}
+
+/**
+ * Applies a random part of some changes to the synced state of their file. Each
+ * sector keeps a prefix of the writes to it.
+ *
+ * @returns the ranges whose writes were lost
+ */
+export function applySurvivors(
+  changes: readonly PendingChange[],
+  file: DurableFile,
+  { ordersAppends }: Rules,
+  random: Random,
+): ByteRange[] {
+  const lossRate = random.pick(LOSS_RATES);
+  const lost: ByteRange[] = [];
+  const staleSectors = new Set<number>();
+  /** The offset beyond which writes depend on a lost change of the size. */
+  let limit = Infinity;
+  for (const { at, bytes, sizeBefore, sizeAfter, synced } of changes) {
+    if (bytes === undefined) {
+      const survives = synced.length > 0 ||
+        limit === Infinity && !random.chance(lossRate);
+      if (survives) file.resize(sizeAfter);
+      else if (ordersAppends) limit = Math.min(limit, at);
+      continue;
+    }
+    for (const [start, end] of piecesOf(at, at + bytes.length)) {
+      const sector = start - start % SECTOR;
+      const survives = synced.some(([from, to]) =>
+        from < sector + SECTOR && sector < to
+      ) ||
+        end <= limit && !staleSectors.has(sector) && !random.chance(lossRate);
+      if (survives) {
+        file.put(start, bytes.subarray(start - at, end - at));
+        continue;
+      }
+      staleSectors.add(sector);
+      lost.push([start, end]);
+      if (end <= sizeBefore) continue;
+      if (ordersAppends) limit = Math.min(limit, file.size());
+      else if (random.chance(1 / 2)) file.resize(Math.max(end, file.size()));
+    }
+  }
+  return lost;
+}
