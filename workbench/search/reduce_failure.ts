@@ -8,6 +8,7 @@ import { type Explanation } from "@glomers/analysis/explanation";
 import { type FaultPlan } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { explainFailure } from "./explanation/explain_failure.ts";
+import { compareWithExt4 } from "./explanation/gentler_file_system.ts";
 import { minimize, withScript } from "./fuzz/minimize.ts";
 import { hasFixedSettings, type SearchSpace } from "./fuzz/search_space.ts";
 import { type Seeds } from "./seeds.ts";
@@ -156,7 +157,14 @@ export async function reduceFailure(
       (stoppedBy === "time" ? undefined : await runOne(recorder, job)) ??
         (spare && await runOne(spare, job)),
   });
-  return { ...explained, runs: total.runs, stoppedBy };
+  const comparer = stoppedBy === "time"
+    ? spare && new ShrinkBudget(spare, Infinity, Infinity, signal)
+    : recorder;
+  const explanation = explained.explanation && {
+    ...explained.explanation,
+    onExt4: comparer && await compareWithExt4(explained, comparer),
+  };
+  return { ...explained, explanation, runs: total.runs, stoppedBy };
 }
 
 /** Looks for the same failure with fewer nodes, less time and fewer faults. */

@@ -55,6 +55,7 @@ const explanationShape: Shape<Explanation> = object({
   timeline: array(entryShape),
   omittedMessages: natural,
   twin: optional(string),
+  onExt4: optional(object({ fails: boolean, replays: natural })),
 });
 
 /** Returns an explanation as JSON. A fault that never ended has no `until`. */

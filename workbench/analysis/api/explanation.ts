@@ -3,9 +3,14 @@
  *
  * @module
  */
-export type { Explanation, TimelineEntry } from "../explanation/explanation.ts";
+export type {
+  Explanation,
+  FileSystemComparison,
+  TimelineEntry,
+} from "../explanation/explanation.ts";
 export {
   faultsHeading,
+  fileSystemNote,
   formatTime,
   pathHeading,
   randomChoicesNote,

@@ -47,6 +47,13 @@ export interface TimelineEntry {
   readonly isMinor?: boolean;
 }
 
+/** The result of replaying a failure on another file system. */
+export interface FileSystemComparison {
+  /** Whether a replay had the same failure. */
+  readonly fails: boolean;
+  readonly replays: number;
+}
+
 /** An account of one failing run. */
 export interface Explanation {
   /** The faults of the run, described by their effects. */
@@ -61,4 +68,6 @@ export interface Explanation {
   readonly omittedMessages: number;
   /** The comparison with a run that lacks the last fault, if that run passes. */
   readonly twin?: string;
+  /** The result on ext4, if nodes were killed under the rules of POSIX. */
+  readonly onExt4?: FileSystemComparison;
 }

@@ -63,3 +63,13 @@ export function pathHeading(
 /** Formats a virtual time that is given in ms. */
 export const formatTime = (time: number): string =>
   `${(time / 1000).toFixed(3)} s`;
+
+/** Says whether a failure under the rules of POSIX also occurs on ext4. */
+export function fileSystemNote({ onExt4 }: Explanation): string | undefined {
+  if (onExt4 === undefined) return undefined;
+  return onExt4.fails
+    ? "The failure also occurs under the gentler rules of --file-system ext4."
+    : "The failure occurs on a disk that does all that POSIX permits, but " +
+      `not in ${onExt4.replays} replays under the gentler rules of ext4. To ` +
+      "search under those rules, pass --file-system ext4.";
+}

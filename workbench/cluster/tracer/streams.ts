@@ -18,8 +18,8 @@ import { type FileKind, type Thread } from "./thread.ts";
 const RANDOM_DEVICES = [0x108, 0x109];
 
 /**
- * Input goes through a real pipe, so that the program can poll it. Output never
- * enters its pipes, because the tracer copies it from the program's memory.
+ * Input goes through a real pipe, so that the program can poll it. Writes never
+ * enter the output pipes, because the tracer copies them from memory.
  */
 export class Streams implements StandardStreams {
   readonly stdin = new Pipe();

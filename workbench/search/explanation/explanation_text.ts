@@ -7,6 +7,7 @@ import { counted, type Finding } from "@glomers/checkers/findings";
 import {
   type Explanation,
   faultsHeading,
+  fileSystemNote,
   formatTime,
   pathHeading,
   randomChoicesNote,
@@ -36,7 +37,9 @@ export function formatExplanation(
     finding.steps.some(({ facts }) =>
       facts?.some(({ kind }) => kind === "dropped")
     );
-  if (isTraced && !verbose) return [];
+  const diskNote = fileSystemNote(explanation);
+  const diskNotes = diskNote ? [diskNote] : [];
+  if (isTraced && !verbose) return diskNotes;
   const timeline = shownEntries(explanation, verbose);
   const note = randomChoicesNote(explanation);
   const list = faults.map(({ at, fault, text }) =>
@@ -54,7 +57,7 @@ export function formatExplanation(
       ]
       : [],
   ];
-  return [lines.join("\n"), ...twin && verbose ? [twin] : []];
+  return [lines.join("\n"), ...twin && verbose ? [twin] : [], ...diskNotes];
 }
 
 /** Counts the faults instead of listing them, because the timeline has them. */

@@ -9,6 +9,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import {
   type Explanation,
   faultsHeading,
+  fileSystemNote,
   formatTime,
   pathHeading,
   randomChoicesNote,
@@ -53,6 +54,7 @@ export function ExplanationView({ explanation, foldsFaults, ...links }: Props) {
   );
   const hasMore = twin !== undefined ||
     timeline.some(({ isMinor, allDetails }) => isMinor || allDetails);
+  const diskNote = fileSystemNote(explanation);
   const note = randomChoicesNote(explanation);
   return (
     <section class="explanation" aria-label="Explanation" tabIndex={0}>
@@ -75,6 +77,7 @@ export function ExplanationView({ explanation, foldsFaults, ...links }: Props) {
           <Path entries={entries} {...links} />
         </>
       )}
+      {diskNote && <p>{diskNote}</p>}
       {isVerbose && twin && <p class="path-twin">{twin}</p>}
       {hasMore && (
         <p>

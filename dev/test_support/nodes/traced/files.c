@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -48,6 +49,12 @@ static void sync_path(const char *path) {
 static void *sync_file(void *unused) {
   ok(fsync(fd));
   return unused;
+}
+
+static void *write_later(void *end) {
+  usleep(5000);
+  ok(write(*(int *)end, "z", 1));
+  return 0;
 }
 
 #define ON(name) else if (strcmp(operation, name) == 0)
@@ -96,6 +103,19 @@ static void execute(const char *operation) {
     ok(pwritev2(fd, &bytes, 1, number(), RWF_DSYNC));
   }
   ON("copy") ok(copy_file_range(open(word(), O_RDONLY), 0, fd, 0, 99, 0));
+  ON("sendfile") ok(sendfile(fd, open(word(), O_RDONLY), 0, 99));
+  ON("sendfile-to-stderr") ok(sendfile(2, open(word(), O_RDONLY), 0, 99));
+  ON("splice") {
+    static int ends[2];
+    pthread_t thread;
+    ok(pipe(ends));
+    pthread_create(&thread, 0, write_later, &ends[1]);
+    ok(splice(ends[0], 0, fd, 0, 99, 0));
+  }
+  ON("mprotect") {
+    map = mmap(0, 8192, PROT_READ, MAP_SHARED, fd, 0);
+    ok(mprotect(map, 8192, PROT_READ | PROT_WRITE));
+  }
   ON("mmap") map = mmap(0, 8192, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
   ON("munmap") ok(munmap(map, 8192));
   ON("store") {

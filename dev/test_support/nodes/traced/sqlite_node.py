@@ -16,6 +16,9 @@ for line in sys.stdin:
     if body["type"] == "init":
         folder = os.path.join(data, body["node_id"])
         os.makedirs(folder, exist_ok=True)
+        if "synchronous=EXTRA" in pragmas or "synchronous=FULL" in pragmas:
+            # SQLite syncs its own folder, but not that folder's name.
+            os.fsync(os.open(data, os.O_RDONLY))
         db = sqlite3.connect(os.path.join(folder, "set.db"), isolation_level=None)
         for pragma in pragmas:
             db.execute("PRAGMA " + pragma)

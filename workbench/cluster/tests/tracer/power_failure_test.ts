@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { parseSimulateOptions } from "@glomers/cli/commands";
+import { TRIES_ALL } from "@glomers/test-support";
 import { compiled, folderWith, testWithC } from "@glomers/test-support/system";
 import { Random } from "../../clock/random.ts";
 import { VirtualScheduler } from "../../clock/scheduler.ts";
@@ -15,6 +16,8 @@ import { LogBudget } from "../../nodes/log_limit.ts";
 
 /** The number of nodes, each of which draws its own outcome. */
 const NODES = 24;
+/** The same number for the file systems that have more outcomes. */
+const MORE_NODES = 64;
 /** The duration of an incarnation, in ms. */
 const UPTIME = 1000;
 /** A flag with which no sync completes before the node is killed. */
@@ -57,7 +60,8 @@ async function run(
   const { Tracer } = await import("../../tracer/tracer.ts");
   const scheduler = new VirtualScheduler();
   const problems: string[] = [];
-  const ids = Array.from({ length: NODES }, (_, i) => `n${i}`);
+  const length = options.fileSystem ? MORE_NODES : NODES;
+  const ids = Array.from({ length }, (_, i) => `n${i}`);
   const losses = ids.map((): DataLoss[] => []);
   {
     using tracer = new Tracer(options, store.path);
@@ -73,9 +77,12 @@ async function run(
       });
       // A deletion makes the new folder durable without waiting for the disk.
       let setup = `mkdir data/${id} open data/${id}/x unlink data/${id}/x`;
+      if (options.fileSystem) setup += " sync";
       for (const [operations, kill] of incarnations) {
         node.start();
-        const text = `" ${setup} cd data/${id} ${operations} "`;
+        const text = `" ${setup} cd data/${id} ${
+          operations.replaceAll("OUTSIDE", `../../${id}`)
+        } "`;
         node.deliver(new Packet(0, "n99", id, undefined, text));
         await new Promise<void>((resolve) => scheduler.after(UPTIME, resolve));
         node.kill(kill);
@@ -137,6 +144,8 @@ const RULES: readonly (readonly [string, string, ...string[]])[] = [
   ["fallocate needs a sync", `${A} fallocate 2`, "a=", "a=__"],
   ["a hole needs a sync", `${A} write xy fsync punch 1`, "a=xy", "a=_y"],
   ["copy_file_range needs a sync", `${AB} copy b`, "a=x b=y", "a=xy b=y"],
+  ["sendfile needs a sync", `${AB} sendfile b`, "a=x b=y", "a=xy b=y"],
+  ["splice waits for its pipe, and needs a sync", `${A} splice`, "a=", "a=z"],
   ["munmap does not sync", `${MAPPED} store x 0 munmap`, "a=8192_", "a=x8191_"],
   ["MS_ASYNC does not sync", `${MAPPED} store x 0 msync-async`, "a=8192_", "a=x8191_"],
   ["msync covers only its pages", `${MAPPED} store x 0 store y 8191 msync 4096`, "a=8191_y", "a=x8190_y"],
@@ -163,6 +172,43 @@ for (const [rule, operations, ...expected] of RULES) {
     () => assertOutcomes([[operations]], expected),
   );
 }
+
+/** Each case, its outcomes on ext4, and the others that POSIX permits. */
+// deno-fmt-ignore
+const NAMED_RULES: readonly (readonly [string, string, string[], string[]])[] = [
+  ["a deletion and a creation", `${A} open b unlink a`, ["a=", "a= b=", "b="], [""]],
+  ["two overwrites", `${MAPPED} pwrite x 0 pwrite y 8191`, ["a=8192_", "a=x8191_", "a=8191_y", "a=x8190_y"], []],
+  ["a file that is moved in", "open OUTSIDE write x fsync pwrite y 0 rename OUTSIDE a fsync-path .", ["a=x", "a=y"], []],
+  ["a folder that is moved in", "mkdir OUTSIDE open OUTSIDE/a fsync-path OUTSIDE open OUTSIDE/b rename OUTSIDE d fsync-path .", ["d/ d/a= d/b="], ["d/ d/a="]],
+  ["an append", `${A} write x`, ["a=", "a=x"], ["a=_"]],
+  ["the sync of a new file", "open a write x fsync", ["a=x"], [""]],
+  ["the sync of a new folder", "mkdir d fsync-path d", ["d/"], [""]],
+  ["a replacement", `${A} open b write y rename b a fsync-path .`, ["a=y"], ["a=", "a=_"]],
+  ["a synced write after another", `${MAPPED} pwrite x 0 pwrite-dsync y 8191`, ["a=8191_y", "a=x8190_y"], []],
+  ["a mapping that becomes writable", `${A} ftruncate 8192 mprotect store x 0 fsync store y 0`, ["a=x8191_", "a=y8191_"], []],
+];
+
+for (
+  const [name, operations, onExt4, others] of TRIES_ALL
+    ? NAMED_RULES
+    : NAMED_RULES.slice(0, 2)
+) {
+  testWithC(`power failure: ext4 and posix after ${name}`, async () => {
+    await assertOutcomes([[operations]], onExt4, "--file-system ext4");
+    await assertOutcomes(
+      [[operations]],
+      [...onExt4, ...others],
+      "--file-system posix",
+    );
+  });
+}
+
+testWithC("sendfile to stderr reaches the node's log", async () => {
+  await assert.rejects(
+    run([["open a write copied sendfile-to-stderr a"]]),
+    /copied/,
+  );
+});
 
 testWithC("power failure: an incomplete sync guarantees nothing", async () => {
   for (const sync of ["open a write x fsync", "open-sync a write x"]) {

@@ -27,6 +27,13 @@ for (
   const [mode, pragmas] of [
     ["its default mode", ""],
     ["WAL mode", "-- journal_mode=WAL synchronous=FULL"],
+    ...(TRIES_ALL ? ["posix", "ext4"] : []).flatMap((name) => [
+      [`EXTRA mode on ${name}`, `--file-system ${name} -- synchronous=EXTRA`],
+      [
+        `WAL mode on ${name}`,
+        `--file-system ${name} -- journal_mode=WAL synchronous=FULL`,
+      ],
+    ]),
   ]
 ) {
   const name = `SQLite survives power failures in ${mode}`;

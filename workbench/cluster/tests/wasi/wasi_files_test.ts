@@ -240,3 +240,30 @@ Deno.test("WASI files: a write is cut short when the disk fills up, and later wr
   node.call("fd_seek", fd, 0n, 0, RESULT);
   assert.equal(node.write(fd, "abcdefgh"), errno.ok);
 });
+
+Deno.test("WASI files: calls take time, and a file sync covers the name on ext4 but not on posix", async () => {
+  for (const fileSystem of ["posix", "ext4"]) {
+    let hasLostName = false;
+    for (let seed = 0; seed < 20; seed++) {
+      const disk = diskOf(`${seed}`, { fileSystem });
+      const node = new Caller(disk);
+      const path = node.text("data/a");
+      const opening: unknown = node.call(
+        "path_open",
+        ROOT,
+        0,
+        ...path,
+        CREATE,
+        0n,
+        0n,
+        0,
+        RESULT,
+      );
+      assert.ok(opening instanceof Promise);
+      assert.equal(await opening, errno.ok);
+      assert.equal(node.call("fd_sync", node.result), errno.ok);
+      hasLostName ||= disk.crash().some(({ lost }) => lost === "creation");
+    }
+    assert.equal(hasLostName, fileSystem === "posix");
+  }
+});

@@ -21,6 +21,12 @@ import {
   performWithPaths,
   visiblePath,
 } from "./paths.ts";
+import {
+  performTransfer,
+  SENDFILE,
+  SPLICE,
+  transferring,
+} from "./transfers.ts";
 
 const PAGE = 4096;
 const MAP = { SHARED: 1, ANONYMOUS: 0x20 } as const;
@@ -158,6 +164,11 @@ const writing = (call: WriteCall): Handler => (thread, system) => {
 
 const offsetArgument = (thread: Thread): number => thread.argument(3);
 
+function offsetAtPointer(thread: Thread): number {
+  const address = thread.argument(3);
+  return address === 0 ? -1 : thread.memory.peek(address, 8).word(0);
+}
+
 /** Copies the size of the file at a path, and optionally all of its content. */
 function copySize({ disk }: System, path: string, hasNewContent = false): void {
   const found = disk?.fileAt(path);
@@ -245,13 +256,19 @@ export const diskCalls: Handlers = {
   pwrite64: writing({ offset: offsetArgument }),
   pwritev: writing({ offset: offsetArgument }),
   pwritev2: writing({ offset: offsetArgument, flags: 5 }),
-  copy_file_range: writing({
-    descriptor: 2,
-    offset(thread) {
-      const address = thread.argument(3);
-      return address === 0 ? -1 : thread.memory.peek(address, 8).word(0);
-    },
-  }),
+  copy_file_range: writing({ descriptor: 2, offset: offsetAtPointer }),
+  sendfile: transferring(
+    SENDFILE,
+    writing({ otherwise: performTransfer(SENDFILE) }),
+  ),
+  splice: transferring(
+    SPLICE,
+    writing({
+      descriptor: SPLICE.target,
+      offset: offsetAtPointer,
+      otherwise: performTransfer(SPLICE),
+    }),
+  ),
   truncate,
   ftruncate: resizing,
   fallocate: resizing,

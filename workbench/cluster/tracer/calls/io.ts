@@ -29,7 +29,7 @@ const CLOSE_RANGE_CLOEXEC = 4;
 /**
  * The number of bytes that a pipe accepts without blocking once it is ready.
  */
-const PIPE_BUF = 4096;
+export const PIPE_BUF = 4096;
 /** The kernel's limit on the number of buffers in one call. */
 const IOV_MAX = 1024;
 /** The most bytes that one emulated call transfers. Callers retry the rest. */

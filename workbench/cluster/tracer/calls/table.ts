@@ -14,6 +14,7 @@ import { processCalls } from "./processes.ts";
 import { signalCalls } from "./signals.ts";
 import { timeCalls } from "./time.ts";
 import { timerCalls } from "./timers.ts";
+import { transferCalls } from "./transfers.ts";
 
 /** The handlers by call number. Calls without a handler are not trapped. */
 export type HandlerTable = ReadonlyMap<number, Handler>;
@@ -34,6 +35,7 @@ export const handlers: HandlerTable = byNumber(
   signalCalls,
   syncCalls,
   timerCalls,
+  transferCalls,
 );
 
 /** The handlers of a node that has a disk. */

@@ -51,11 +51,16 @@ export class Pipe {
     retryInterrupted("read", () => libc.read(this.readEnd, count.bytes, 1n));
   }
 
-  /** Reads the available bytes as text. */
-  readText(): string {
+  /** Reads the available bytes. */
+  readBytes(): Uint8Array {
     const bytes = new Uint8Array(this.available);
     if (bytes.length > 0) libc.read(this.readEnd, bytes, BigInt(bytes.length));
-    return new TextDecoder().decode(bytes);
+    return bytes;
+  }
+
+  /** Reads the available bytes as text. */
+  readText(): string {
+    return new TextDecoder().decode(this.readBytes());
   }
 
   close(): void {

@@ -28,9 +28,6 @@ const SIZEOF_SOCK_FPROG = 16;
 const REJECTED: readonly (readonly [call: number, errno: number])[] = [
   [SYS.io_uring_setup, ERRNO.NOSYS],
   [SYS.futex_waitv, ERRNO.NOSYS],
-  [SYS.sendfile, ERRNO.INVAL],
-  [SYS.splice, ERRNO.INVAL],
-  [SYS.tee, ERRNO.INVAL],
   [SYS.vmsplice, ERRNO.INVAL],
 ];
 

@@ -1,0 +1,36 @@
+/**
+ * Checks whether a failure under the rules of POSIX also occurs on ext4.
+ *
+ * @module
+ */
+import { type FileSystemComparison } from "@glomers/analysis/explanation";
+import { type Seeds } from "../seeds.ts";
+import { type FailingRun, showsSameFailure } from "../shrink/failing_run.ts";
+import { runOne } from "../shrink/isolator.ts";
+
+/** The number of replays. One is not enough, because the losses are random. */
+const REPLAYS = 16;
+
+/**
+ * Replays a failure on ext4, with different losses each time.
+ *
+ * @returns undefined if the file system is irrelevant or the work was cut off
+ */
+export async function compareWithExt4(
+  { run, verdict }: FailingRun,
+  seeds: Seeds,
+): Promise<FileSystemComparison | undefined> {
+  const mayKill = run.nemesis.length > 0 ||
+    run.faultScript?.steps.some((step) => step.do === "kill");
+  if (!run.disk || run.fileSystem !== "posix" || !mayKill) return undefined;
+  for (let lossVariant = 0; lossVariant < REPLAYS; lossVariant++) {
+    const replay = await runOne(seeds, {
+      run: { ...run, fileSystem: "ext4", lossVariant },
+    });
+    if (replay === undefined) return undefined;
+    if (showsSameFailure(verdict, replay)) {
+      return { fails: true, replays: lossVariant + 1 };
+    }
+  }
+  return { fails: false, replays: REPLAYS };
+}
