@@ -10,6 +10,8 @@ import { type Rules, SECTOR } from "./file_systems.ts";
 
 /** The probabilities of losing a sector, of which each file draws one. */
 const LOSS_RATES = [0.1, 0.5, 0.5];
+/** The share of power failures in which later changes overtake a single one. */
+const OVERTAKING_SHARE = 2 / 3;
 
 /** A write or a resize that no sync of the whole file has covered. */
 export interface PendingChange {
@@ -38,6 +40,20 @@ function* piecesOf(start: number, end: number): Generator<ByteRange> {
   }
 }
 
+/** Returns a function that decides whether a piece of a change is lost. */
+function drawLosses(
+  changes: readonly PendingChange[],
+  random: Random,
+): (change: PendingChange) => boolean {
+  // This pattern is the likeliest to expose a missing sync between two writes.
+  if (changes.length > 1 && random.chance(OVERTAKING_SHARE)) {
+    const overtaken = random.pick(changes.slice(0, -1));
+    return (change) => change === overtaken;
+  }
+  const rate = random.pick(LOSS_RATES);
+  return () => random.chance(rate);
+}
+
 /**
  * Applies a random part of some changes to the synced state of their file. Each
  * sector keeps a prefix of the writes to it.
@@ -50,15 +66,16 @@ export function applySurvivors(
   { ordersAppends }: Rules,
   random: Random,
 ): ByteRange[] {
-  const lossRate = random.pick(LOSS_RATES);
+  const isLost = drawLosses(changes, random);
   const lost: ByteRange[] = [];
   const staleSectors = new Set<number>();
   /** The offset beyond which writes depend on a lost change of the size. */
   let limit = Infinity;
-  for (const { at, bytes, sizeBefore, sizeAfter, synced } of changes) {
+  for (const change of changes) {
+    const { at, bytes, sizeBefore, sizeAfter, synced } = change;
     if (bytes === undefined) {
       const survives = synced.length > 0 ||
-        limit === Infinity && !random.chance(lossRate);
+        limit === Infinity && !isLost(change);
       if (survives) file.resize(sizeAfter);
       else if (ordersAppends) limit = Math.min(limit, at);
       continue;
@@ -68,7 +85,7 @@ export function applySurvivors(
       const survives = synced.some(([from, to]) =>
         from < sector + SECTOR && sector < to
       ) ||
-        end <= limit && !staleSectors.has(sector) && !random.chance(lossRate);
+        end <= limit && !staleSectors.has(sector) && !isLost(change);
       if (survives) {
         file.put(start, bytes.subarray(start - at, end - at));
         continue;

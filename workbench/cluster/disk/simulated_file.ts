@@ -9,8 +9,11 @@ import { type ByteRange, type LostContent, mergeRanges } from "./data_loss.ts";
 import { type Rules, rulesOf, SECTOR } from "./file_systems.ts";
 import { applySurvivors, type PendingChange } from "./reordered_writes.ts";
 
-/** The share of power failures that keep a prefix although they need not. */
-const IN_ORDER_SHARE = 1 / 2;
+/**
+ * The share of power failures that keep a prefix although they need not, for a
+ * file with one unsynced change and for a file with several.
+ */
+const IN_ORDER_SHARE = { ONE: 1 / 2, SEVERAL: 1 / 4 } as const;
 
 /**
  * The maximum number of unsynced changes. When it is exceeded, the older half
@@ -146,8 +149,9 @@ export class SimulatedFile {
   tear(random: Random, rules: Rules = rulesOf({})): LostContent | undefined {
     const sizeBefore = this.#length;
     this.#forgetRangeSyncs();
+    const share = IN_ORDER_SHARE[this.#changes.length > 1 ? "SEVERAL" : "ONE"];
     const isInOrder = rules.ordersWrites ||
-      this.#rangeSyncs.length === 0 && random.chance(IN_ORDER_SHARE);
+      this.#rangeSyncs.length === 0 && random.chance(share);
     const ranges = isInOrder
       ? this.#keepPrefix(random, rules.ordersWrites ? this.sector : SECTOR)
       : this.#keepSectors(random, rules);

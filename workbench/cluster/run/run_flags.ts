@@ -16,7 +16,7 @@ import {
   type FaultStep,
   parseFaultScript,
 } from "../nemeses/fault_script.ts";
-import { FILE_SYSTEMS } from "../disk/file_systems.ts";
+import { FILE_SYSTEMS, type FileSystem } from "../disk/file_systems.ts";
 import { latencies } from "../latencies/by_name.ts";
 import { faults } from "../nemeses/by_name.ts";
 import { createServices } from "../network/services.ts";
@@ -430,7 +430,7 @@ export const virtualTimeFlags = {
     help: "capacity of each node's disk",
     default: "unbounded",
   }, 'a number of bytes, or "unbounded"'),
-  "file-system": optional(oneOf(FILE_SYSTEMS, {
+  "file-system": optional(oneOf<FileSystem>(FILE_SYSTEMS, {
     value: "NAME",
     help: "what a power failure may do to unsynced data: all that `posix` " +
       "permits, what `ext4` does by default, or only lose the latest " +
