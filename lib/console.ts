@@ -34,7 +34,7 @@ export function redirectConsole(
 ): void {
   const print = console.log.bind(console);
   console.log = console.info = console.debug = (...values: unknown[]) => {
-    if (isProtocol(values, nodeId())) print(...values);
+    if (printedMessages(values, nodeId())) print(...values);
     else log(...values);
   };
   let onStderr: Console | undefined;
@@ -57,18 +57,24 @@ function createStderrConsole(): Console | undefined {
 }
 
 /**
- * Checks whether the arguments of `console.log` are messages to send. A message
- * that another sender addressed to this node is being printed for debugging.
+ * Returns the lines that `console.log` would print, if they are messages to
+ * send. A message that another sender addressed to this node is being printed
+ * for debugging.
  */
-function isProtocol([first, ...rest]: readonly unknown[], id: string): boolean {
-  if (typeof first !== "string" || !/^\s*[{%]/.test(first)) return false;
+export function printedMessages(
+  [first, ...rest]: readonly unknown[],
+  id: string,
+): string[] | undefined {
+  if (typeof first !== "string" || !/^\s*[{%]/.test(first)) return undefined;
   try {
-    return format(first, rest).trim().split("\n").every((line) => {
+    const lines = format(first, rest).trim().split("\n");
+    const areMessages = lines.every((line) => {
       const value: unknown = JSON.parse(line);
       return envelope.test(value) && (value.src === id || value.dest !== id);
     });
+    return areMessages ? lines : undefined;
   } catch {
-    return false; // The text is not JSON.
+    return undefined; // The text is not JSON.
   }
 }
 

@@ -39,6 +39,8 @@ export function buildGlomers(): void {
   );
   bundleEntries(["dev/package/quick_check.ts"], ["--minify"]);
   for (const name of readdirSync(`${dist}/bin`)) {
+    // The compiler supports Node.js already, and is slow to transpile.
+    if (name.startsWith("typescript-")) continue;
     const path = `${dist}/bin/${name}`;
     writeFileSync(path, forNode(name, readFileSync(path, "utf8")));
   }
@@ -74,6 +76,8 @@ function bundleEntries(
     "--quiet",
     "--platform",
     "deno",
+    // The TypeScript compiler names this package but does not need it.
+    "--external=source-map-support",
     "--code-splitting",
     "--outdir",
     `${dist}/bin`,

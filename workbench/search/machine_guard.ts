@@ -13,7 +13,11 @@
 import { registerHooks, syncBuiltinESMExports } from "node:module";
 import process from "node:process";
 import { Script } from "node:vm";
-import { installVirtualGlobals, replace } from "@glomers/cluster/simulation";
+import {
+  hostFeatures,
+  installVirtualGlobals,
+  replace,
+} from "@glomers/cluster/simulation";
 import { virtualBuiltIns } from "@glomers/cluster/run";
 import { simulatedLibrary } from "@glomers/cluster/loader";
 import {
@@ -240,6 +244,12 @@ export function install(): void {
   registerHooks({
     resolve(specifier, context, next) {
       const name = `node:${specifier.replace(/^node:/, "")}`;
+      if (name === "node:async_hooks") {
+        // Binding slows timers down, so it begins only when it is needed.
+        const { AsyncLocalStorage } = process.getBuiltinModule(name);
+        hostFeatures.bindContext = (callback) =>
+          AsyncLocalStorage.bind(callback);
+      }
       if (guardedModules.has(name)) {
         return { url: prefix + encodeURIComponent(name), shortCircuit: true };
       }

@@ -17,9 +17,12 @@ import {
   type Namespace,
   simulatedLibrary,
 } from "@glomers/cluster/loader";
+import { importTypeScript, transpile } from "@glomers/cluster/transpilers";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { RunError } from "@glomers/cluster/errors";
 import { importInTime } from "@glomers/cluster/user-modules";
+import { requireOwn } from "./common_js.ts";
+import { type Alias } from "./dependencies.ts";
 
 const LIBRARY_FOLDER = `${INSTALLATION}lib/`;
 
@@ -41,8 +44,23 @@ export async function loadProgramFile(
   return await loadProgram(path, { ...fileHost, breakpoints });
 }
 
+let aliases: readonly Alias[] = [];
+
+/** Sets the imports that Deno redirects, which a worker cannot find itself. */
+export function setAliases(found: readonly Alias[]): void {
+  aliases = found;
+}
+
+function withoutAlias(specifier: string, importer: string): string {
+  const { href } = pathToFileURL(importer);
+  return aliases.find((alias) =>
+    alias.specifier === specifier && alias.importer === href
+  )?.url ?? specifier;
+}
+
 /** Returns the path of a specifier that names a file. */
-function fileOf(specifier: string, importer: string): string | undefined {
+function fileOf(name: string, importer: string): string | undefined {
+  const specifier = withoutAlias(name, importer);
   const isPath = /^(?:\.{0,2}\/|file:)/.test(specifier);
   return isPath
     ? fileURLToPath(new URL(specifier, pathToFileURL(importer)))
@@ -62,9 +80,7 @@ const fileHost: ModuleHost = {
   isLibrary(specifier, importer) {
     const file = fileOf(specifier, importer);
     if (file === undefined) return LIBRARY_NAMES.includes(specifier);
-    // A user's repository may have its own copy of the library.
-    return file.startsWith(LIBRARY_FOLDER) ||
-      file.endsWith("/lib/maelstrom.ts");
+    return file.startsWith(LIBRARY_FOLDER);
   },
   isBuiltIn: isBuiltin,
   resolve(specifier, importer) {
@@ -72,6 +88,8 @@ const fileHost: ModuleHost = {
     return file === undefined || NOT_SOURCE.test(file) ? undefined : file;
   },
   read: (file) => readFileSync(file, "utf8"),
+  transpile: async (text, file) =>
+    transpile(await importTypeScript(), text, file),
   // The name is a path and not a URL. Otherwise, if a custom workload imported
   // the same file, Deno would apply that module's source map to this code.
   define: (filename, code) => runInThisContext(`(${code})`, { filename }),
@@ -90,7 +108,11 @@ const fileHost: ModuleHost = {
       fileOf(specifier, importer) === `${LIBRARY_FOLDER}maelstrom.ts`;
     if (isOwnLibrary) return simulatedLibrary;
     const options = type === undefined ? undefined : { with: { type } };
-    return await importerIn(importer)(specifier, options);
+    return await importerIn(importer)(
+      withoutAlias(specifier, importer),
+      options,
+    );
   },
+  requireOwn,
   importUncompiled: (file) => importInTime(file),
 };

@@ -7,13 +7,19 @@ import { reported, textDraft } from "@glomers/checkers/findings";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { linesOf, parseJson } from "@glomers/checkers/util";
 import { LOG_LIMIT, logLimitAt } from "@glomers/cluster/simulation";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { RunError, UnsupportedError } from "@glomers/cluster/errors";
 import { signalGroup, Watchdog } from "@glomers/cluster/system";
+import {
+  type Alias,
+  compilerFolders,
+  configFlags,
+  findDependencies,
+} from "./dependencies.ts";
 import { afterCpuTime } from "./cpu_time.ts";
 import {
   explainTimeout,
@@ -24,7 +30,7 @@ import {
 import { inOrder, type SeedRunner } from "./seeds.ts";
 import { reportSharedModules } from "./shared_modules.ts";
 import { type SeedJob, type Unusable, type Verdict } from "./verdict.ts";
-import { v8Flags } from "./worker_flags.ts";
+import { MAX_HEAP, v8Flags } from "./worker_flags.ts";
 import { WorkerLog } from "./worker_log.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
@@ -99,6 +105,7 @@ export class SeedPool implements SeedRunner {
   readonly #files: Promise<readonly string[]>;
   /** The `TMPDIR` of workers that trace executables. */
   readonly #temporaryFolder: string | undefined;
+  #aliases: readonly Alias[] = [];
   #closed = false;
 
   /** @throws {RunError} if the temporary folder cannot be created */
@@ -110,9 +117,12 @@ export class SeedPool implements SeedRunner {
       : join(project, "workbench/search/seed_worker.ts");
     this.#config = join(project ?? INSTALLATION, "deno.json");
     this.#files = Promise.all([
-      cachePackages(this.#worker),
-      ...options.programs.map((program) => filesOf(program, this.#config)),
-    ]).then(([, ...files]) => [...new Set(files.flat())]);
+      cachePackages(this.#worker)?.then(() => compilerFolders(this.#config)),
+      findDependencies(options.programs, this.#config),
+    ]).then(([compiler = [], { files, aliases }]) => {
+      this.#aliases = aliases;
+      return [...files, ...compiler];
+    });
     this.#temporaryFolder = options.tracesExecutables
       ? makeTemporaryFolder()
       : undefined;
@@ -219,7 +229,7 @@ export class SeedPool implements SeedRunner {
   }
 
   async #verdict(process: SeedProcess, job: SeedJob): Promise<Verdict> {
-    const verdict = await process.perform(job);
+    const verdict = await process.perform(job, this.#aliases);
     if (this.#closed) throw new Error("interrupted");
     if ("unusable" in verdict) {
       throw verdict.isUnsupported
@@ -279,10 +289,6 @@ function siblingModule(name: string): string {
   return existsSync(source) ? source : source.replace(/ts$/, "js");
 }
 
-/** Selects a clone's configuration. The npm package has none. */
-const configFlags = (config: string): string[] =>
-  existsSync(config) ? ["--config", config] : [];
-
 /** The download of the packages of each worker module that has been used. */
 const downloads = new Map<string, Promise<unknown>>();
 
@@ -306,33 +312,6 @@ function cachePackages(worker: string): Promise<unknown> | undefined {
         `packages from npm. Deno reported: ${new TextDecoder().decode(stderr)}`,
     );
   });
-}
-
-/**
- * Lists a module's file and the dependencies that `deno info` can find
- * statically.
- */
-async function filesOf(module: string, config: string): Promise<string[]> {
-  const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: [
-      "info",
-      "--quiet",
-      "--json",
-      "--no-lock",
-      ...configFlags(config),
-      pathToFileURL(module).href,
-    ],
-    stderr: "null",
-  }).output();
-  const { modules = [] }: {
-    modules?: readonly { specifier: string; local?: string }[];
-  } = JSON.parse(new TextDecoder().decode(stdout) || "{}");
-  // A module that is missing or malformed has no `local` path. It is listed
-  // anyway, so that the worker reports its error and not a denied access.
-  const files = modules.flatMap(({ specifier, local }) =>
-    local ?? (specifier.startsWith("file:") ? fileURLToPath(specifier) : [])
-  );
-  return [module, ...files];
 }
 
 /**
@@ -424,7 +403,10 @@ class SeedProcess {
 
   #ready: Promise<unknown> | undefined;
 
-  async perform(job: SeedJob): Promise<Verdict | Unusable> {
+  async perform(
+    job: SeedJob,
+    aliases: readonly Alias[],
+  ): Promise<Verdict | Unusable> {
     // The worker's startup does not count toward the time limit.
     await (this.#ready ??= this.#lines.next());
     const { timeout, inspect } = this.options;
@@ -441,7 +423,7 @@ class SeedProcess {
       this.kill();
     });
     const send = new TextEncoder().encode(
-      `${JSON.stringify(this.#withBuilt(job))}\n`,
+      `${JSON.stringify({ ...this.#withBuilt(job), aliases })}\n`,
     );
     this.#writer.write(send).catch(() => {}); // an exit is detected below
     const { value, reach, silence } = await this.#answer();
@@ -473,6 +455,11 @@ class SeedProcess {
     if (hasFlooded) {
       cause =
         `The program's console output exceeded the log limit. ${LOG_LIMIT}`;
+    } else if (this.#log.isOutOfMemory) {
+      cause =
+        `The run ran out of memory: its limit is ${MAX_HEAP} MB for all ` +
+        "nodes together. Look for a collection that grows without bound, or " +
+        "use a shorter --time-limit.";
     } else if (hasTimedOut) {
       cause = `The run did not end within ${timeout} s. ${
         explainTimeout(reach, silence)

@@ -20,6 +20,8 @@ import {
 import { RunError, UnsupportedError } from "@glomers/cluster/errors";
 import {
   canSuspend,
+  currentScope,
+  hostFeatures,
   NodeScope,
   type SimulatedProgram,
   type Simulation,
@@ -34,7 +36,8 @@ import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
 import { MessageStorm, StormDetector } from "./storm_detector.ts";
 import { StuckNodeWatcher } from "./stuck_node.ts";
 import { armBreakpoint, findBreakpoint } from "./message_breakpoint.ts";
-import { loadProgramFile } from "./program_file.ts";
+import { createLogConsole } from "./log_console.ts";
+import { loadProgramFile, setAliases } from "./program_file.ts";
 import { EventRecorder } from "./run_events.ts";
 import { figuresOfRun } from "./run_figures.ts";
 import { replay } from "@glomers/store/run";
@@ -283,6 +286,13 @@ async function performGuarded(
     }
     if (denied) return { unusable: whyDenied(options.program, denied) };
   }
+  if (!hasFailed && "shared" in program && program.uncompiled?.length) {
+    return {
+      unusable: "The run has no verdict, because all nodes shared a file of " +
+        `the program, which can hide a bug.\n${program.uncompiled.join("\n")}`,
+      isUnsupported: true,
+    };
+  }
   const diagnosed = hasFailed && document !== undefined
     ? { ...result, ...document.diagnoseResult(options, result, history) }
     : result;
@@ -334,20 +344,30 @@ export async function work(): Promise<void> {
     if (rejections.length < MAX_REJECTIONS) rejections.push(text);
     console.error(text);
   });
-  // Report a denied access in the verdict instead of crashing the worker.
+  // As in a process, an uncaught error is logged and the node keeps running. A
+  // denied access is reported in the verdict.
   globalThis.addEventListener("error", (event) => {
     const { error } = event;
-    if (!(error instanceof Deno.errors.NotCapable)) return;
+    const output = error instanceof Deno.errors.NotCapable
+      ? console
+      : currentScope()?.console;
+    if (output === undefined) return;
     event.preventDefault();
-    detectDenial(error.message);
-    console.error(error.stack);
+    const text = `uncaught: ${error?.stack ?? error}`;
+    detectDenial(text);
+    output.error(text);
   });
   const watcher = new StuckNodeWatcher();
   const report = (reach: SeedProgress) => answer({ reach });
   answer("ready");
   for await (const line of linesOf(process.stdin)) {
     try {
-      answer(await perform(JSON.parse(line), report, watcher));
+      const { aliases = [], ...job } = JSON.parse(line);
+      setAliases(aliases);
+      // With --log-stderr, the node's log is printed already.
+      hostFeatures.createConsole = (log) =>
+        createLogConsole(log, !job.run.logStderr);
+      answer(await perform(job, report, watcher));
     } catch (error) {
       const text = error instanceof Error ? error.stack : `${error}`;
       answer(abortedVerdict(`${text}`));

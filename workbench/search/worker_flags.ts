@@ -6,7 +6,7 @@
 import { MAX_PAGES_PER_MODULE } from "@glomers/cluster/simulation";
 
 /** The heap limit of a worker, in MB. */
-const MAX_HEAP = 2048;
+export const MAX_HEAP = 2048;
 
 /**
  * The flags of a worker that saves memory, with sizes in MB. Its heap may grow

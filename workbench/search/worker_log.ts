@@ -11,6 +11,10 @@ import { print } from "@glomers/terminal";
 /** The number of trailing characters that are kept to explain a crash. */
 const TAIL = 2000;
 
+/** Matches the beginning of V8's report that the heap is exhausted. */
+const OUT_OF_MEMORY =
+  /^(?:<--- Last few GCs --->|# Fatal JavaScript out of memory)/m;
+
 /**
  * Reads a worker's stderr, and either prints it or keeps its last characters.
  */
@@ -19,6 +23,8 @@ export class WorkerLog {
    * The last characters of the output. Empty if the output is printed instead.
    */
   tail = "";
+  /** Whether the heap was exhausted. The dump that follows is not shown. */
+  isOutOfMemory = false;
   /** Resolves when the stream has ended and all of it has been handled. */
   readonly ended: Promise<void>;
   /** Bytes read so far. */
@@ -53,10 +59,16 @@ export class WorkerLog {
     const lines = new LogLines();
     const decoder = new TextDecoder();
     for await (const bytes of stream) {
-      if (this.isShown) show(lines.add(bytes));
-      else {
-        const text = decoder.decode(bytes, { stream: true });
-        this.tail = (this.tail + text).slice(-TAIL);
+      if (this.isOutOfMemory) continue;
+      if (this.isShown) {
+        const added = lines.add(bytes);
+        const dump = added.findIndex((line) => OUT_OF_MEMORY.test(line));
+        this.isOutOfMemory = dump >= 0;
+        show(dump < 0 ? added : added.slice(0, dump));
+      } else {
+        const text = this.tail + decoder.decode(bytes, { stream: true });
+        this.isOutOfMemory = OUT_OF_MEMORY.test(text);
+        this.tail = text.slice(-TAIL);
       }
       this.#size += bytes.length;
       if (this.#limit !== undefined && this.#size > this.#limit.size) {
@@ -64,7 +76,7 @@ export class WorkerLog {
         this.#limit = undefined;
       }
     }
-    show(lines.flush());
+    if (!this.isOutOfMemory) show(lines.flush());
   }
 }
 

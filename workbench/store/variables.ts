@@ -12,6 +12,7 @@ import {
   type SimulatedProgram,
   type Simulation,
 } from "@glomers/cluster/simulation";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { VARIABLES } from "./stored_formats.ts";
 
 /** The number of messages above which a run is not replayed. */
@@ -40,7 +41,13 @@ export async function recordVariables(
     };
   }
   const steps: StateStep[] = [];
-  const again = await replay((step) => steps.push(step));
+  let again: Run;
+  try {
+    again = await replay((step) => steps.push(step));
+  } catch (error) {
+    const note = `The variables could not be recorded: ${messageOf(error)}`;
+    return { steps: [], note };
+  }
   return fingerprint(again) === fingerprint(run) ? { steps } : {
     steps: [],
     note: "The variables are not shown, because the replay that recorded " +

@@ -8,7 +8,13 @@
 import { readFileSync } from "node:fs";
 import { type RegisterHooksOptions } from "node:module";
 import { fileURLToPath } from "node:url";
-import { transform } from "sucrase";
+import { parse } from "acorn";
+import {
+  importTypeScript,
+  ProgramError,
+  transpile,
+  transpileQuickly,
+} from "@glomers/cluster/transpilers";
 import { libraryUrls } from "../library_urls.ts";
 
 type Next<C, R> = (specifier: string, context: C) => Promise<R>;
@@ -44,8 +50,8 @@ export function load<C, R>(
   url: string,
   context: C,
   next: Next<C, R>,
-): Promise<R> | LoadedModule {
-  return TYPESCRIPT_URL.test(url) ? withoutTypes(url) : next(url, context);
+): Promise<R | LoadedModule> {
+  return TYPESCRIPT_URL.test(url) ? transpiled(url) : next(url, context);
 }
 
 /** The same hooks in synchronous form, which Deno requires. */
@@ -63,10 +69,29 @@ export const denoHooks: RegisterHooksOptions = {
 };
 
 function withoutTypes(url: string): LoadedModule {
-  const { code } = transform(readFileSync(fileURLToPath(url), "utf8"), {
-    transforms: ["typescript"],
-    disableESTransforms: true,
-    preserveDynamicImport: true,
-  });
+  const file = fileURLToPath(url);
+  const code = transpileQuickly(readFileSync(file, "utf8"), file);
   return { format: "module", source: code, shortCircuit: true };
+}
+
+/** Loads the TypeScript compiler only if the fast transpiler is not enough. */
+async function transpiled(url: string): Promise<LoadedModule> {
+  const file = fileURLToPath(url);
+  try {
+    const module = withoutTypes(url);
+    // Node.js 20 lacks later syntax, such as `using`.
+    parse(module.source, { ecmaVersion: 2025, sourceType: "module" });
+    return module;
+  } catch (error) {
+    if (!(error instanceof ProgramError || error instanceof SyntaxError)) {
+      throw error;
+    }
+    const source = transpile(
+      await importTypeScript(),
+      readFileSync(file, "utf8"),
+      file,
+    );
+    if (source === undefined) throw error;
+    return { format: "module", source, shortCircuit: true };
+  }
 }

@@ -52,7 +52,12 @@ export const checkRecipe = (timeout: number = TIMEOUT): Recipe =>
 export const simulationRecipe = (timeout: number = TIMEOUT): Recipe =>
   recipeOf(SIMULATION_BUNDLE, timeout, {
     // A node's stack traces include the library's frames, so they need a map.
-    flags: ["--platform=deno", "--sourcemap=linked"],
+    flags: [
+      "--platform=deno",
+      "--sourcemap=linked",
+      // The TypeScript compiler names this package but does not need it.
+      "--external=source-map-support",
+    ],
     otherEntries: [`${import.meta.dirname}/simulation/seed_worker.ts`],
   });
 

@@ -8,13 +8,14 @@ export { afterPromiseJobs, eventLoopTurn } from "../clock/promise_jobs.ts";
 export { RealScheduler, TimeQueue } from "../clock/scheduler.ts";
 export { Cluster } from "../cluster.ts";
 export { SimulatedDisk } from "../disk/simulated_disk.ts";
-export { NodeScope } from "../globals/node_scope.ts";
+export { currentScope, NodeScope } from "../globals/node_scope.ts";
 export {
   holderOf,
   prototypeOf,
   replace,
   replaceGetter,
 } from "../globals/patch.ts";
+export { hostFeatures } from "../globals/host_features.ts";
 export { installVirtualGlobals } from "../globals/virtual_globals.ts";
 export { type PauseSite } from "../loader/pause_site.ts";
 export { MAX_HOLD, Network } from "../network/network.ts";

@@ -1,13 +1,36 @@
 /**
- * The `console` of a simulated node. Its output bypasses the node's log, except
- * for failed assertions, which must end the run as they do in a real process.
+ * The `console` of a simulated node. As in a process, its output goes to the
+ * node's log, except for protocol messages, which are sent.
  *
  * @module
  */
+import { type Message, type Runtime } from "@glomers/maelstrom";
+import { printedMessages } from "@glomers/maelstrom/basics";
+import { parseJson, stringifyJson } from "@glomers/checkers/util";
 import { reportsAssertion } from "../nodes/assertions.ts";
+import { hostFeatures } from "./host_features.ts";
 
-/** Creates a console that passes failed assertions to a node's log. */
-export function createNodeConsole(log: (text: string) => void): Console {
+/** A node's connection to the network. */
+export interface Sender extends Pick<Runtime, "send"> {
+  readonly id: string;
+}
+
+/** Creates the console of one incarnation. */
+export function createNodeConsole(
+  log: (text: string) => void,
+  sender?: Sender,
+): Console {
+  // The lab captures the global console instead.
+  const output = hostFeatures.createConsole?.(log) ?? console;
+  const sending =
+    (method: "log" | "info" | "debug") => (...values: unknown[]) => {
+      const lines = sender && printedMessages(values, sender.id);
+      if (lines === undefined) return output[method](...values);
+      for (const line of lines) {
+        const { src, dest, body } = parseJson(line) as Message;
+        sender?.send(src, dest, stringifyJson(body));
+      }
+    };
   const report = (values: readonly unknown[]): void => {
     const frames = (new Error().stack ?? "").replace(/^Error\n/, "");
     log(`${format(values)}\n${frames}`);
@@ -17,9 +40,12 @@ export function createNodeConsole(log: (text: string) => void): Console {
     const isReport = typeof first === "string" && reportsAssertion(first) &&
       reportsAssertion(format(values));
     if (isReport) report(values);
-    else console[method](...values);
+    else output[method](...values);
   };
-  return Object.assign(Object.create(console), {
+  return Object.assign(Object.create(output), {
+    log: sending("log"),
+    info: sending("info"),
+    debug: sending("debug"),
     error: watched("error"),
     warn: watched("warn"),
     assert(condition: unknown, ...values: unknown[]): void {

@@ -15,7 +15,7 @@ import { type Runtime } from "@glomers/maelstrom";
 import { START_DATE } from "../clock/start_date.ts";
 import { type Random } from "../clock/random.ts";
 import { GlobalVariables } from "./global_variables.ts";
-import { createNodeConsole } from "./node_console.ts";
+import { createNodeConsole, type Sender } from "./node_console.ts";
 import { Timers } from "./timers.ts";
 
 /** The names of the global object. */
@@ -67,10 +67,12 @@ export class NodeScope {
   /**
    * @param runtime the clock and timers, which implement the node's faults
    * @param parentRandom the stream from which the scope forks its own
+   * @param sender the destination of the messages that the program prints
    */
   constructor(
     private readonly runtime: Pick<Runtime, "now" | "setTimer" | "log">,
     private readonly parentRandom: Random,
+    private readonly sender?: Sender,
   ) {
     this.timers = new Timers(runtime);
     this.#startedAt = this.#lastReading = runtime.now();
@@ -97,12 +99,16 @@ export class NodeScope {
       this.#variables ??= new GlobalVariables();
     }
     const value: unknown = name === "console"
-      ? this.#console ??= createNodeConsole(this.runtime.log)
+      ? this.console
       : Reflect.get(globalThis, name);
     return () => {
       this.enter();
       return value;
     };
+  }
+
+  get console(): Console {
+    return this.#console ??= createNodeConsole(this.runtime.log, this.sender);
   }
 
   /** A stream that is independent of `node.random()`. */

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { allowRepeatedExtensions } from "./built_in_extensions.ts";
 import { currentScope, type NodeScope } from "./node_scope.ts";
 import {
   holderOf,
@@ -25,6 +26,7 @@ export function installVirtualGlobals(): void {
   installDate();
   installTemporal();
   installRandomness();
+  allowRepeatedExtensions();
 }
 
 /**
@@ -113,7 +115,7 @@ function installConsoleTimers(): void {
     virtualize(console, name, (scope, label: string = "default") => {
       const start = starts.get(scope)?.get(label);
       if (start === undefined) return;
-      console.error(`${label}: ${(scope.uptime() - start).toFixed(3)}ms`);
+      scope.console.error(`${label}: ${(scope.uptime() - start).toFixed(3)}ms`);
       if (name === "timeEnd") starts.get(scope)?.delete(label);
     });
   }

@@ -33,7 +33,7 @@ import { ProgramError } from "./program_error.ts";
 import { findRegistrations } from "./registrations.ts";
 import { SourceEdits } from "./source_edits.ts";
 import { sourceMapComment } from "./source_map.ts";
-import { stripTypes } from "./strip_types.ts";
+import { transpileQuickly } from "./strip_types.ts";
 
 export interface CompiledModule
   extends
@@ -54,11 +54,23 @@ const INSTANCE = "$glomers";
 
 const COMMON_JS_NAMES: readonly string[] = ["module", "exports", "require"];
 
+/** The error for a file that is CommonJS instead of an ES module. */
+export class CommonJsError extends ProgramError {}
+
+/** Returns an ES module that exports the given names of a CommonJS file. */
+export const facadeOfCommonJs = (names: readonly string[]): string =>
+  `const exports=${INSTANCE}.require();export{exports as default};` +
+  names.filter((name) => name !== "default" && name !== "module.exports")
+    .map((name) => JSON.stringify(name))
+    .map((name, i) => `const $${i}=exports[${name}];export{$${i} as ${name}};`)
+    .join("");
+
 /**
  * Compiles TypeScript or JavaScript.
  *
  * @param isLibrary checks whether a specifier refers to the node library, whose
  * exports are constants that need no accessors
+ * @param transpiled the JavaScript of a text that `transpileQuickly` cannot translate
  * @throws {ProgramError} if the text is not an ES module in supported syntax
  */
 export function compileModule(
@@ -66,8 +78,10 @@ export function compileModule(
   file: string,
   isLibrary: (specifier: string) => boolean,
   instrumentation?: Instrumentation,
+  transpiled?: string,
 ): CompiledModule {
-  const code = stripTypes(text.replace(/^\uFEFF?#!/, "//"), file);
+  const code = transpiled ??
+    transpileQuickly(text.replace(/^\uFEFF?#!/, "//"), file);
   const tree = parseModule(code, file);
   const scopes = analyze(tree as never, {
     ecmaVersion: 2022,
@@ -84,9 +98,9 @@ export function compileModule(
   );
   const hasModuleSyntax = requests.length + exports.size > 0;
   if (!hasModuleSyntax && COMMON_JS_NAMES.some((name) => globals.has(name))) {
-    throw ProgramError.at(
+    throw new CommonJsError(
+      `${file}: the simulator does not compile CommonJS. Use import and export.`,
       { file },
-      "the simulator does not compile CommonJS. Use import and export.",
     );
   }
 
@@ -99,10 +113,16 @@ export function compileModule(
     if (isConstant) continue;
     accessors.set(variable, moduleScope.set.get(variable)?.references ?? []);
   }
+  const isDebugged = typeof instrumentation === "object";
   for (const [name, references] of globals) {
     const isAssigned = references.some((reference) => reference.isWrite());
     if (!SCOPED_GLOBALS.has(name) || isAssigned) continue;
-    declarations.push(`const ${name}=${INSTANCE}.global("${name}");`);
+    // In a debugger's console, the name must still refer to the global.
+    const suffix = isDebugged ? INSTANCE : "";
+    for (const identifier of new Set(references.map((use) => use.identifier))) {
+      edits.insert((identifier as AnyNode).end, suffix);
+    }
+    declarations.push(`const ${name}${suffix}=${INSTANCE}.global("${name}");`);
     accessors.set(name, references);
   }
   const getters = [...exports].map(([name, source]) => {
@@ -120,7 +140,6 @@ export function compileModule(
       exposeVariables(tree, scopes, edits, `${INSTANCE}.probe`, file),
     );
   }
-  const isDebugged = typeof instrumentation === "object";
   if (isDebugged) {
     const condition = `${INSTANCE}.shouldPause`;
     insertBreakpoints(tree, edits, file, instrumentation, condition);

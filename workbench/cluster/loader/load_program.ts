@@ -58,9 +58,10 @@ async function compile(
   if (!exportedNames(module).includes("default")) throw noProgram();
   return {
     shared: [...graph.shared],
+    uncompiled: graph.uncompiled,
     files: graph.registrations,
     instantiate(scope, probe) {
-      const registry = new ModuleRegistry(host, scope, probe);
+      const registry = new ModuleRegistry(host, graph, scope, probe);
       const defaultExport = (): Program => {
         const value = registry.getterOf(module, "default")();
         if (typeof value !== "function") throw noProgram();

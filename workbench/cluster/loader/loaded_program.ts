@@ -14,6 +14,8 @@ export interface LoadedProgram {
    * library and the runtime's built-in modules.
    */
   readonly shared: readonly string[];
+  /** The entries of `shared` that are the user's own files. */
+  readonly uncompiled?: readonly string[];
   /**
    * Evaluates fresh copies of the modules, and returns the default export. The
    * result is a promise only if a module waits at its top level.

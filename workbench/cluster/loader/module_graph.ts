@@ -8,8 +8,10 @@
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type Breakpoints } from "./breakpoints.ts";
 import {
+  CommonJsError,
   type CompiledModule,
   compileModule,
+  facadeOfCommonJs,
   type Instrumentation,
 } from "./compile_module.ts";
 import { type Registrations } from "./loaded_program.ts";
@@ -35,6 +37,11 @@ export interface ModuleHost {
   /** Returns the file of a specifier, if the file belongs to the program. */
   resolve(specifier: string, importer: string): string | undefined;
   read(file: string): string;
+  /**
+   * Translates the syntax that the fast transpiler rejects. Returns undefined if
+   * the text is invalid.
+   */
+  transpile?(text: string, file: string): Promise<string | undefined>;
   /** Evaluates a function expression as code of the given file. */
   define(file: string, code: string): ModuleFunction | Promise<ModuleFunction>;
   /** Returns a module's `import.meta`. */
@@ -53,6 +60,8 @@ export interface ModuleHost {
    * method, such a file is an error.
    */
   importUncompiled?(file: string): Promise<Namespace>;
+  /** Evaluates a CommonJS file, unless the incarnation's cache has it. */
+  requireOwn?(file: string, cache: Map<string, { exports: unknown }>): unknown;
   /** If set, the program is compiled for a debugger, with source maps. */
   readonly breakpoints?: Breakpoints;
 }
@@ -84,6 +93,8 @@ export class ModuleGraph {
    * runtime's built-in modules.
    */
   readonly shared: Set<string> = new Set();
+  /** The reasons why files of the program itself are shared. */
+  readonly uncompiled: string[] = [];
   /** The registrations of each module, if its variables are exposed. */
   readonly registrations: Map<string, Registrations> = new Map();
   readonly #modules = new Map<string, Module>();
@@ -106,6 +117,36 @@ export class ModuleGraph {
     return module;
   }
 
+  /** Returns the module of a specifier, if its file has been loaded. */
+  find(specifier: string, importer: string): Module | undefined {
+    const file = this.host.resolve(specifier, importer);
+    return file === undefined ? undefined : this.#modules.get(file);
+  }
+
+  async #compile(text: string, file: string): Promise<CompiledModule> {
+    const { host, instrumentation } = this;
+    const isLibrary = (specifier: string) => host.isLibrary(specifier, file);
+    try {
+      return compileModule(text, file, isLibrary, instrumentation);
+    } catch (error) {
+      if (!(error instanceof ProgramError)) throw error;
+      const code = error instanceof CommonJsError
+        ? await this.#facadeOf(file)
+        : await host.transpile?.(text, file);
+      if (code === undefined) throw error;
+      return compileModule(text, file, isLibrary, instrumentation, code);
+    }
+  }
+
+  async #facadeOf(file: string): Promise<string | undefined> {
+    const { requireOwn, importUncompiled } = this.host;
+    if (!requireOwn || !importUncompiled || !file.endsWith("js")) {
+      return undefined;
+    }
+    // The runtime decides which names the file exports.
+    return facadeOfCommonJs(Object.keys(await importUncompiled(file)));
+  }
+
   async #loadFile(file: string, type?: string): Promise<Module> {
     const known = this.#modules.get(file);
     if (known !== undefined) return known;
@@ -113,11 +154,9 @@ export class ModuleGraph {
     const text = host.read(file);
     let compiled: CompiledModule;
     try {
-      compiled = compileModule(
+      compiled = await this.#compile(
         type === "json" ? moduleOfJson(text) : text,
         file,
-        (specifier) => host.isLibrary(specifier, file),
-        this.instrumentation,
       );
     } catch (error) {
       if (!(error instanceof ProgramError && host.importUncompiled)) {
@@ -125,6 +164,7 @@ export class ModuleGraph {
       }
       const module = { namespace: await host.importUncompiled(file) };
       this.shared.add(error.message);
+      this.uncompiled.push(error.message);
       this.#modules.set(file, module);
       return module;
     }

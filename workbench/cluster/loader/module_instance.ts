@@ -10,6 +10,7 @@ import { type PauseSite } from "./pause_site.ts";
 import {
   exportedNames,
   type Module,
+  type ModuleGraph,
   type ModuleHost,
   type Namespace,
   type OwnModule,
@@ -20,10 +21,12 @@ type Getter = () => unknown;
 
 /** The module instances of one incarnation. */
 export class ModuleRegistry {
+  readonly commonJs: Map<string, { exports: unknown }> = new Map();
   readonly #instances = new Map<OwnModule, ModuleInstance>();
 
   constructor(
     readonly host: ModuleHost,
+    readonly graph: ModuleGraph,
     readonly scope: NodeScope,
     readonly probe?: ProgramProbe,
   ) {}
@@ -145,6 +148,12 @@ class ModuleInstance {
     return false;
   }
 
+  /** Returns the exports of the module, if its file is CommonJS. */
+  require(): unknown {
+    const { host, commonJs } = this.registry;
+    return host.requireOwn?.(this.module.file, commonJs);
+  }
+
   finish(): void {
     this.#state = "finished";
   }
@@ -173,7 +182,8 @@ class ModuleInstance {
     options?: { readonly with?: Pick<ModuleRequest, "type"> },
   ): Promise<unknown> {
     const { registry, module: { file, dynamicDependencies } } = this;
-    const dependency = dynamicDependencies.get(specifier);
+    const dependency = dynamicDependencies.get(specifier) ??
+      registry.graph.find(`${specifier}`, file);
     if (dependency === undefined) {
       const request = { specifier: `${specifier}`, type: options?.with?.type };
       return await registry.host.importShared(request, file);

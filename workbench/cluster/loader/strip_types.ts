@@ -5,45 +5,60 @@
  * @module
  */
 import { decode } from "@jridgewell/sourcemap-codec";
-import { transform, type TransformResult } from "sucrase";
+// With this path, a bundle has only one copy of Sucrase's parser.
+// @ts-types="sucrase"
+import { transform, type TransformResult } from "sucrase/dist/index.js";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { ProgramError } from "./program_error.ts";
-
-/**
- * Matches a namespace that exports a value. Sucrase would silently remove the
- * namespace as if it contained only types.
- */
-const VALUE_NAMESPACE =
-  /^(?:export )?namespace [\w$.]+\s*\{(?:(?!^\})[^])*?(?<!\n)\bexport (?!type|interface)/m;
+import { inspectSyntax } from "./typescript_syntax.ts";
 
 /** Matches the message of a Sucrase error, which ends with a position. */
 const SYNTAX_ERROR = /^(?:Error transforming .*?: )?(.*) \((\d+):(\d+)\)$/s;
 
+const JAVASCRIPT = /\.m?js$/;
+
 /**
- * Removes the types from a module. A JavaScript file is returned unchanged.
+ * Translates a module with the meaning that it has in Deno.
  *
- * @throws {ProgramError} if the text is invalid or uses unsupported syntax
+ * @throws {ProgramError} if the text is invalid or needs a complete transpiler
  */
-export function stripTypes(text: string, file: string): string {
-  if (/\.m?js$/.test(file)) return text;
-  const namespace = VALUE_NAMESPACE.exec(text);
-  if (namespace !== null) {
-    const line = text.slice(0, namespace.index).split("\n").length;
+export function transpileQuickly(text: string, file: string): string {
+  if (JAVASCRIPT.test(file)) return text;
+  const { namespace, parameterProperties } = withPosition(
+    file,
+    () => inspectSyntax(text),
+  );
+  if (namespace !== undefined) {
     throw ProgramError.at(
-      { file, line },
+      { file, line: text.slice(0, namespace).split("\n").length },
       "the simulator does not compile namespaces that contain values. Use an object.",
     );
   }
+  return stripTypes(withFields(text, parameterProperties), file);
+}
+
+/**
+ * Removes the types and namespaces from a module. A JavaScript file is returned
+ * unchanged.
+ *
+ * @throws {ProgramError} if the text is invalid
+ */
+export function stripTypes(text: string, file: string): string {
+  if (JAVASCRIPT.test(file)) return text;
+  const result = withPosition(file, () =>
+    transform(text, {
+      transforms: ["typescript"],
+      disableESTransforms: true,
+      filePath: "module.ts",
+      sourceMapOptions: { compiledFilename: "module.js" },
+    }));
+  return withOriginalColumns(text, result);
+}
+
+/** Calls Sucrase, and converts its error to a {@linkcode ProgramError}. */
+function withPosition<T>(file: string, action: () => T): T {
   try {
-    return withOriginalColumns(
-      text,
-      transform(text, {
-        transforms: ["typescript"],
-        disableESTransforms: true,
-        filePath: "module.ts",
-        sourceMapOptions: { compiledFilename: "module.js" },
-      }),
-    );
+    return action();
   } catch (error) {
     const match = SYNTAX_ERROR.exec(messageOf(error));
     if (match === null) throw ProgramError.at({ file }, messageOf(error));
@@ -77,4 +92,17 @@ function withOriginalColumns(
     }
     return padded + line.slice(copied);
   }).join("\n");
+}
+
+/** Declares parameter properties before a class's other fields, as Deno does. */
+function withFields(
+  text: string,
+  fields: ReadonlyMap<number, readonly string[]>,
+): string {
+  let result = text;
+  for (const [offset, names] of [...fields].sort(([a], [b]) => b - a)) {
+    const declarations = names.map((name) => `"${name}";`).join("");
+    result = result.slice(0, offset) + declarations + result.slice(offset);
+  }
+  return result;
 }

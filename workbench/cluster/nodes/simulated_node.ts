@@ -6,6 +6,7 @@
 import { Node, type Program, type Runtime } from "@glomers/maelstrom";
 import { formatStartupError } from "@glomers/maelstrom/basics";
 import { stringifyJson } from "@glomers/checkers/util";
+import { hostFeatures } from "../globals/host_features.ts";
 import { NodeScope } from "../globals/node_scope.ts";
 import { type LoadedProgram } from "../loader/loaded_program.ts";
 import { ProgramError } from "../loader/program_error.ts";
@@ -26,6 +27,8 @@ import { type VirtualScheduler } from "../clock/scheduler.ts";
 export interface SimulatedOptions extends ClockOptions {
   /** The program. A plain function shares its modules with the other nodes. */
   readonly program: Program | LoadedProgram;
+  /** The ID by which `console.log` recognizes outgoing messages. */
+  readonly id?: string;
   readonly args: readonly string[];
   readonly random: Random;
   readonly log: (text: string) => void;
@@ -117,7 +120,8 @@ export class SimulatedNode implements NodeHost {
     const node = this.#node = recorder?.createNode(runtime) ??
       new Node(runtime);
     if (typeof program === "function") return this.#setUp(node, program);
-    const scope = this.#scope = new NodeScope(runtime, random);
+    const sender = { id: this.options.id ?? "", send: runtime.send };
+    const scope = this.#scope = new NodeScope(runtime, random, sender);
     scope.enter();
     let instance: Program | Promise<Program>;
     try {
@@ -214,12 +218,13 @@ export class SimulatedNode implements NodeHost {
       trigger: "timer" | "disk" = "timer",
     ) => {
       const origin = recorder?.origin();
+      const task = hostFeatures.bindContext?.(callback) ?? callback;
       return scheduler.after(ms, () => {
         if (!isAlive()) return;
         this.#unlessFrozen(() => {
           if (!isAlive()) return;
           recorder?.beginTimer(trigger, origin);
-          callback();
+          task();
         });
       });
     };

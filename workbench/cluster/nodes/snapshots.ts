@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { messageOf } from "@glomers/maelstrom/basics";
 import { type PrivateField } from "../loader/loaded_program.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -87,9 +88,14 @@ export class Snapshots {
         if (this.#ancestors.includes(value)) return "<cycle>";
         if (this.#ancestors.length === MAX_DEPTH) return MORE;
         this.#ancestors.push(value);
-        const copy = this.#object(value, previous);
-        this.#ancestors.pop();
-        return copy;
+        try {
+          return this.#object(value, previous);
+        } catch (error) {
+          // Examples are a detached buffer and a revoked proxy.
+          return `<unreadable: ${messageOf(error)}>`;
+        } finally {
+          this.#ancestors.pop();
+        }
       }
       default:
         return undefined;

@@ -308,6 +308,7 @@ async function runCluster(
           program: states?.program ?? program,
           record: states && (() => new IncarnationRecorder(states, id)),
           log: limitedLog(id, logBudget, nodeOptions.log, events.failed),
+          id,
           warn: nodeOptions.log,
           onRun: () => settings.onNodeRun?.(id, scheduler.now()),
           aroundReceive: settings.aroundReceive,

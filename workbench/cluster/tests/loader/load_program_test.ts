@@ -59,6 +59,43 @@ const assertLikeEngine = (files: Files): Promise<void> =>
   });
 
 const programs: Readonly<Record<string, Files>> = {
+  "a namespace after a comment, and the lines after it": {
+    "main.ts": `/** Text. */ namespace A.B { export let count = 0; }
+      interface Unused {
+        field: number;
+      }
+      export default () => [
+        ++A.B.count,
+        /main.ts:(\\d+)/.exec(new Error().stack)[1],
+      ];`,
+  },
+  "CommonJS files": {
+    "list.cjs": "module.exports = [];",
+    "add.cjs": 'exports.add = () => require("./list.cjs").push(1);',
+    "main.ts": `import { add } from "./add.cjs";
+      import list from "./list.cjs";
+      export default () => [add(), list];`,
+  },
+  "decorators and accessors": {
+    "main.ts": `let calls = 0;
+      const count = () => void calls++;
+      @count class A { @count accessor text = \`{\${calls}}\`; }
+      export default () => [new A().text, ++calls];`,
+  },
+  "the order of parameter properties and fields": {
+    "main.ts": `class A {
+        first = { a: 1 };
+        readonly second = 2;
+        constructor(public get = {}, private readonly b = 2, c = 3) {}
+      }
+      export default () => Object.keys(new A());`,
+  },
+  "a computed import of a loaded file": {
+    "state.ts": "export const list = [];",
+    "main.ts": `import { list } from "./state.ts";
+      const name = "./state.ts";
+      export default async () => (await import(name)).list === list;`,
+  },
   "top-level variables and static fields": {
     "main.ts": `let calls = 0;
       class Ids { static last = 0; }
@@ -228,10 +265,7 @@ Deno.test("loader: variables on globalThis belong to one incarnation", () =>
   }));
 
 const uncompiled: Readonly<Record<string, string>> = {
-  "namespace.ts": "namespace N { export const a = 1; }\nexport default N.a;",
-  "decorator.ts":
-    "const d = (c: unknown) => c;\n@d class A {}\nexport default 1;",
-  "common.cjs": "module.exports = 1;",
+  "common.cts": "module.exports = 1;",
 };
 
 for (const [name, text] of Object.entries(uncompiled)) {
@@ -242,6 +276,7 @@ for (const [name, text] of Object.entries(uncompiled)) {
     }, async (main) => {
       const program = await loadProgramFile(main);
       assert.equal(await resultOf(program), 1);
+      assert.deepEqual(program.uncompiled, program.shared);
       assert.equal(program.shared.length, 1);
       assert.ok(program.shared[0].includes(name), program.shared[0]);
     }));
@@ -266,3 +301,14 @@ Deno.test("loader: restoring the columns changes no token of the project's progr
     assert.deepEqual(tokensOf(stripTypes(text, file)), tokensOf(code), file);
   }
 });
+
+Deno.test("loader: a debugger's console sees the real globals", () =>
+  withFiles({
+    // A debugger evaluates its input as a direct `eval` does.
+    "main.ts": `export default () =>
+      [{ Math }.Math.abs(-1), eval("Math.max(1, 2)"), +new Date(3)];`,
+  }, async (main) => {
+    const breakpoints = { includes: () => true, shouldPause: () => false };
+    const program = await loadProgramFile(main, breakpoints);
+    assert.deepEqual(await resultOf(program), [1, 2, 3]);
+  }));

@@ -1,0 +1,15 @@
+/**
+ * The features of a node's globals that need built-in modules. A browser lacks
+ * those modules, so the worker process supplies the features.
+ *
+ * @module
+ */
+
+interface HostFeatures {
+  /** Creates a console that passes its formatted output to a node's log. */
+  createConsole?: (log: (text: string) => void) => Console;
+  /** Binds a callback to the current stores of `AsyncLocalStorage`. */
+  bindContext?: (callback: () => void) => () => void;
+}
+
+export const hostFeatures: HostFeatures = {};

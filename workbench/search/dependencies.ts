@@ -1,0 +1,125 @@
+/**
+ * Asks Deno which files a program imports, and how it resolves their names.
+ *
+ * @module
+ */
+import { existsSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+
+/** An import that a project's configuration redirects. */
+export interface Alias {
+  /** The URL of the importing module. */
+  readonly importer: string;
+  readonly specifier: string;
+  readonly url: string;
+}
+
+export interface Dependencies {
+  readonly files: readonly string[];
+  readonly aliases: readonly Alias[];
+}
+
+/** A module in the output of `deno info`. */
+interface ModuleInfo {
+  readonly specifier: string;
+  readonly local?: string;
+  readonly dependencies?: readonly {
+    readonly specifier: string;
+    readonly code?: { readonly specifier?: string };
+  }[];
+}
+
+/** Matches the names of the modules that the worker provides. */
+const PROVIDED = /^(?:glomers|@glomers|@gossip-glomers)(?:\/|$)/;
+const CONFIG_NAMES = ["deno.json", "deno.jsonc", "package.json"];
+
+/** Selects a clone's configuration. The npm package has none. */
+export const configFlags = (config: string): string[] =>
+  existsSync(config) ? ["--config", config] : [];
+
+/**
+ * Finds the static dependencies of programs.
+ *
+ * @param config the path of the worker's configuration
+ */
+export async function findDependencies(
+  programs: readonly string[],
+  config: string,
+): Promise<Dependencies> {
+  const graphs = await Promise.all(programs.flatMap((program) => {
+    const project = projectOf(resolve(program));
+    const hasOwnConfig = project !== undefined && project !== dirname(config);
+    return [
+      ...hasOwnConfig ? [modulesOf(program, [], project)] : [],
+      modulesOf(program, configFlags(config)),
+    ];
+  }));
+  const modules = graphs.flat();
+  // A module that is missing or malformed has no `local` path. It is listed
+  // anyway, so that the worker reports its error and not a denied access.
+  const files = modules.flatMap(({ specifier, local }) =>
+    local ?? (specifier.startsWith("file:") ? fileURLToPath(specifier) : [])
+  );
+  return {
+    files: [...new Set([...programs, ...files])],
+    aliases: modules.flatMap(aliasesOf),
+  };
+}
+
+/** Returns the nearest folder above a path that has a configuration file. */
+function projectOf(path: string): string | undefined {
+  const folder = dirname(path);
+  if (folder === path) return undefined;
+  return CONFIG_NAMES.some((name) => existsSync(join(folder, name)))
+    ? folder
+    : projectOf(folder);
+}
+
+async function modulesOf(
+  program: string,
+  flags: readonly string[],
+  cwd?: string,
+): Promise<readonly ModuleInfo[]> {
+  const { href } = pathToFileURL(program);
+  return (await denoInfo([...flags, href], cwd)).modules ?? [];
+}
+
+/**
+ * Locates the TypeScript compiler, which a worker that is not bundled reads on
+ * demand.
+ */
+export async function compilerFolders(config: string): Promise<string[]> {
+  const { npmPackages = {} } = await denoInfo([
+    ...configFlags(config),
+    "typescript",
+  ], dirname(config));
+  return Object.values(npmPackages).flatMap(({ name, localPath }) =>
+    name === "typescript" ? localPath ?? [] : []
+  );
+}
+
+interface Info {
+  readonly modules?: readonly ModuleInfo[];
+  readonly npmPackages?: Record<string, { name: string; localPath?: string }>;
+}
+
+async function denoInfo(args: readonly string[], cwd?: string): Promise<Info> {
+  const { stdout } = await new Deno.Command(Deno.execPath(), {
+    args: ["info", "--quiet", "--json", "--no-lock", ...args],
+    cwd,
+    stderr: "null",
+  }).output();
+  return JSON.parse(new TextDecoder().decode(stdout) || "{}");
+}
+
+function aliasesOf(module: ModuleInfo): Alias[] {
+  const { specifier: importer, dependencies = [] } = module;
+  return dependencies.flatMap(({ specifier, code }) => {
+    const url = code?.specifier;
+    if (url === undefined || PROVIDED.test(specifier)) return [];
+    const isLiteral = url === specifier ||
+      specifier.startsWith(".") && url === new URL(specifier, importer).href;
+    return isLiteral ? [] : [{ importer, specifier, url }];
+  });
+}
