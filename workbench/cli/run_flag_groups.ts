@@ -38,6 +38,7 @@ export const runFlagGroups: Command["flagGroups"] = {
     "down-queue",
     "p-loss",
     "p-duplicate",
+    "ordered-links",
   ],
   "Faults": ["nemesis", "nemesis-interval", "clock-skew", "fault-script"],
   "Disks": [

@@ -187,6 +187,7 @@ export class Cluster implements Victim {
     this.#paused.delete(id);
     this.hosts.get(id)?.kill(kind);
     this.network.takeDown(id);
+    this.network.breakLinksTo(id);
   }
 
   /**
@@ -197,6 +198,7 @@ export class Cluster implements Victim {
     this.#down.add(id);
     this.#paused.delete(id);
     this.network.takeDown(id);
+    this.network.breakLinksTo(id);
   }
 
   start(): void {

@@ -43,6 +43,8 @@ export interface RunOptions {
    */
   readonly latencyDist: string;
   readonly delivery: "maelstrom" | "independent";
+  /** Whether each link between servers keeps its order. @default false */
+  readonly orderedLinks?: boolean;
   /** The maximum number of messages that are queued for a node that is down. */
   readonly downQueue: number | "unbounded";
   readonly pLoss: number;

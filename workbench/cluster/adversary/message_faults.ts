@@ -17,6 +17,8 @@ import { type Phase, type Tactics } from "./tactics.ts";
 
 /** The share of the eligible messages that become stale. */
 const STALE_SHARE = 0.3;
+/** The same share on ordered links, where each one stalls its whole link. */
+const STALL_SHARE = 0.03;
 /** The probability that a node's message releases a stale message to it. */
 const RELEASE_CHANCE = 0.15;
 /** The longest age of a stale message, in units of the time scale. */
@@ -34,6 +36,7 @@ interface Held {
 export class MessageFaults {
   readonly #rates: ClaimedRates;
   readonly #maxHold: number;
+  readonly #staleShare: number;
   /** The messages that the current phase has blocked. */
   readonly #blocked: Held[] = [];
   /** The messages that may be released at any time, by recipient. */
@@ -48,6 +51,7 @@ export class MessageFaults {
   ) {
     this.#rates = new ClaimedRates(plan);
     this.#maxHold = plan.maxHold ?? MAX_HOLD;
+    this.#staleShare = network.hasOrderedLinks ? STALL_SHARE : STALE_SHARE;
   }
 
   /** Disposes of the messages that the previous phase has blocked. */
@@ -80,7 +84,7 @@ export class MessageFaults {
     } else if (isBlocked) {
       const held = this.#hold(packet, "delay", at, random);
       if (held !== undefined) this.#blocked.push(held);
-    } else if (tactics.mayBeStale(shape) && random.chance(STALE_SHARE)) {
+    } else if (tactics.mayBeStale(shape) && random.chance(this.#staleShare)) {
       this.#keep(this.#hold(packet, "delay", at, random));
       return true;
     } else if (
@@ -138,6 +142,12 @@ export class MessageFaults {
     const byType = Map.groupBy(ripe, ({ packet }) => packet.body.type);
     const held = random.pick(random.pick([...byType.values()]));
     stale.splice(stale.indexOf(held), 1);
+    if (this.network.hasOrderedLinks) {
+      // The link stays stalled while any of its messages is held back.
+      const isOnLink = ({ packet }: Held) => packet.src === held.packet.src;
+      this.#releaseInOrder(stale.filter(isOnLink));
+      this.#stale.set(node, stale.filter((other) => !isOnLink(other)));
+    }
     const time = now + this.network.latency * random.float();
     const arrival = this.#release(held, this.injector.instantAfter(time));
     if (arrival === undefined) return;

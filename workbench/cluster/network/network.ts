@@ -11,6 +11,7 @@
 import { type Body } from "@glomers/maelstrom";
 import { isClient } from "@glomers/checkers/history";
 import { involvesClient, type Journal, type Loss, Packet } from "./journal.ts";
+import { OrderedLinks } from "./ordered_links.ts";
 import { type Random } from "../clock/random.ts";
 import { type LatencyDistribution } from "../latencies/latency.ts";
 import { checkedLatency } from "../latencies/by_name.ts";
@@ -49,6 +50,12 @@ export interface NetworkOptions {
    * independently.
    */
   readonly delivery: "maelstrom" | "independent";
+  /**
+   * Whether each link between servers keeps its order, as TCP does. A delay
+   * then stalls the link, a loss includes the messages in flight behind the
+   * lost one, and nothing is duplicated. @default false
+   */
+  readonly orderedLinks?: boolean;
   /**
    * The maximum number of messages that are queued for a paused or killed node.
    * Further messages are lost. Infinity selects the behavior of Maelstrom
@@ -126,6 +133,7 @@ export class Network {
         this.scheduler,
         this.options.delivery === "maelstrom",
         this.options.downQueue,
+        this.hasOrderedLinks ? new OrderedLinks() : undefined,
         (src) =>
           this.#grudges.size > 0 && this.#isPartitioned(id, src) ||
           this.#cuts.size > 0 && this.isCut(id, src),
@@ -141,6 +149,16 @@ export class Network {
   /** The mean latency in ms. Client messages have no latency. */
   get latency(): number {
     return this.options.latency;
+  }
+
+  /** Whether each link between servers keeps its order. */
+  get hasOrderedLinks(): boolean {
+    return this.options.orderedLinks ?? false;
+  }
+
+  /** Loses the messages on the ordered links to a node that has terminated. */
+  breakLinksTo(id: string): void {
+    this.#endpoints.get(id)?.breakLinks();
   }
 
   /** Counts the messages that are in flight to the given receivers. */
@@ -295,6 +313,9 @@ export class Network {
       if (act === "duplicate" && involvesClient(packet)) {
         return skipped("client messages are never duplicated");
       }
+      if (act === "duplicate" && this.hasOrderedLinks) {
+        return skipped("an ordered link never duplicates a message");
+      }
       packet.markShared();
       done(packet);
       if (act === "drop") endpoint.dropMessage(message);
@@ -372,7 +393,7 @@ export class Network {
     const { pLoss, pDuplicate } = this.options;
     if (this.random.chance(pLoss)) this.journal.drop(now, packet, "lost");
     else endpoint.enqueue(packet, now + delay + this.#drawLatency());
-    if (this.random.chance(pDuplicate)) {
+    if (!this.hasOrderedLinks && this.random.chance(pDuplicate)) {
       packet.markShared();
       endpoint.enqueue(packet, now + delay + this.#drawLatency());
     }
@@ -439,6 +460,8 @@ class Endpoint {
    * they are due, because they would otherwise block the messages behind them.
    */
   readonly #delayed = new Map<Delivery, Timer>();
+  /** The messages that are due, but wait for an earlier one on their link. */
+  readonly #stalled = new Map<Packet, Delivery>();
   /** The ID of the message that must be received before any other. */
   #first: number | undefined;
   /** The messages that arrived ahead of that message. */
@@ -451,6 +474,7 @@ class Endpoint {
     private readonly scheduler: Scheduler,
     private readonly inOrder: boolean,
     private readonly downQueue: number,
+    private readonly links: OrderedLinks | undefined,
     private readonly isCutFrom: (src: string) => boolean,
     private readonly receive: (packet: Packet) => void,
     private readonly drop: (packet: Packet, why: Loss) => void,
@@ -459,7 +483,7 @@ class Endpoint {
   /** The number of messages that have not arrived, except the awaited one. */
   get #queued(): number {
     return this.#queue.size + this.#inFlight.size + this.#backlog.length +
-      this.#delayed.size;
+      this.#delayed.size + this.#stalled.size;
   }
 
   /** The number of messages that have not arrived. */
@@ -477,10 +501,13 @@ class Endpoint {
         `${packet.dest} is flooded: ${MAX_BACKLOG} messages are queued for it`,
       );
     }
+    this.links?.add(packet);
     this.#add(new Delivery(due, packet));
   }
 
   #add(delivery: Delivery): void {
+    // A link may break while its messages are being moved between queues.
+    if (this.links?.isSettled(delivery.packet)) return;
     if (this.inOrder || this.#isDown) {
       // Most messages find their receiver idle, so they can skip the queue.
       if (this.#isIdle && this.#queue.size === 0) return this.#await(delivery);
@@ -490,7 +517,7 @@ class Endpoint {
     const { time, packet } = delivery;
     const timer = this.scheduler.at(time, () => {
       this.#inFlight.delete(delivery);
-      if (this.isCutFrom(packet.src)) this.drop(packet, "cut off");
+      if (this.isCutFrom(packet.src)) this.#lose(packet, "cut off");
       else this.#handOver(packet);
     });
     this.#inFlight.set(delivery, timer);
@@ -502,13 +529,51 @@ class Endpoint {
 
   /** Passes a message to the receiver, unless another must precede it. */
   #handOver(packet: Packet): void {
-    if (this.#first === undefined) return this.receive(packet);
+    if (this.#first === undefined) return this.#receiveInOrder(packet);
     if (packet.id !== this.#first) return void this.#early.push(packet);
     this.#first = undefined;
     this.receive(packet);
     for (const early of this.#early.splice(0)) {
       this.#add(new Delivery(this.scheduler.now(), early));
     }
+  }
+
+  /** Receives a message, or stalls it until it is the first on its link. */
+  #receiveInOrder(packet: Packet): void {
+    const { links } = this;
+    if (links === undefined || involvesClient(packet)) {
+      return this.receive(packet);
+    }
+    const now = this.scheduler.now();
+    if (links.next(packet.src) !== packet) {
+      this.#stalled.set(packet, new Delivery(now, packet));
+      // A restarted node may need this message before it can answer `init`.
+      return this.releaseBacklog(({ src }) => src === packet.src);
+    }
+    links.remove(packet);
+    this.receive(packet);
+    const next = links.next(packet.src);
+    if (next !== undefined && this.#stalled.delete(next)) {
+      this.#add(new Delivery(now, next));
+    }
+  }
+
+  /** Drops a message in flight, and those behind it if its link is ordered. */
+  #lose(packet: Packet, why: Loss): void {
+    this.drop(packet, why);
+    if (this.links) this.#discard(this.links.breakAt(packet), why);
+  }
+
+  breakLinks(): void {
+    if (this.links) this.#discard(this.links.breakAll(), "undelivered");
+  }
+
+  #discard(packets: readonly Packet[], why: Loss): void {
+    if (packets.length === 0) return;
+    const lost = new Set(packets);
+    this.#remove(this.#deliveries(({ packet }) => lost.has(packet)));
+    for (const packet of packets) this.drop(packet, why);
+    this.#takeNext();
   }
 
   /** Whether the receiver is up and is not waiting for a message. */
@@ -531,7 +596,7 @@ class Endpoint {
    */
   #await(delivery: Delivery): void {
     const { time, packet } = delivery;
-    if (this.isCutFrom(packet.src)) return this.drop(packet, "cut off");
+    if (this.isCutFrom(packet.src)) return this.#lose(packet, "cut off");
     this.#awaited = delivery;
     this.#timer = this.scheduler.at(time, this.#arrived);
   }
@@ -553,13 +618,17 @@ class Endpoint {
 
   /** Returns the copies of a message that have not arrived. */
   #copies(id: number): Delivery[] {
-    const matches = ({ packet }: Delivery) => packet.id === id;
+    return this.#deliveries(({ packet }) => packet.id === id);
+  }
+
+  #deliveries(matches: (delivery: Delivery) => boolean): Delivery[] {
     return [
       ...(this.#awaited === undefined ? [] : [this.#awaited]).filter(matches),
       ...this.#queue.filter(matches),
       ...this.#inFlight.keys().filter(matches),
       ...this.#backlog.filter(matches),
       ...this.#delayed.keys().filter(matches),
+      ...this.#stalled.values().filter(matches),
     ];
   }
 
@@ -579,6 +648,7 @@ class Endpoint {
       } else if (copy.position >= 0) {
         this.#queue.remove(copy);
       }
+      this.#stalled.delete(copy.packet);
       for (const waiting of [this.#inFlight, this.#delayed]) {
         waiting.get(copy)?.cancel();
         waiting.delete(copy);
@@ -595,7 +665,7 @@ class Endpoint {
   dropMessage(id: number): void {
     const copies = this.#copies(id);
     this.#remove(copies);
-    for (const { packet } of copies) this.drop(packet, "dropped by hand");
+    for (const { packet } of copies) this.#lose(packet, "dropped by hand");
     this.#takeNext();
   }
 
@@ -687,10 +757,12 @@ class Endpoint {
     this.#backlog.push(...this.#drain());
   }
 
-  releaseBacklog(): void {
+  releaseBacklog(matches: (packet: Packet) => boolean = () => true): void {
+    const released = this.#backlog.filter(({ packet }) => matches(packet));
+    this.#backlog = this.#backlog.filter(({ packet }) => !matches(packet));
     const now = this.scheduler.now();
     // Queue the backlog behind newer messages, such as `init`.
-    for (const { time, packet } of this.#backlog.splice(0)) {
+    for (const { time, packet } of released) {
       this.#add(new Delivery(Math.max(time, now), packet));
     }
   }

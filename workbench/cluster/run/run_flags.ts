@@ -347,6 +347,11 @@ export const workbenchRunFlags = {
     see: "[the network](#the-network)",
     default: "maelstrom",
   }),
+  "ordered-links": optional(toggle(
+    "keep each link between servers in order, as TCP does: it may stall or " +
+      "break, but never reorders or duplicates messages",
+    "[the network](#the-network)",
+  )),
   "down-queue": numberOr("unbounded", "natural", {
     value: "N",
     help: "number of messages queued for a paused or killed node; further " +
@@ -569,6 +574,16 @@ export function runOptions(given: Arguments): RunOptions {
   checkNames(nodeIds);
   if (settings.wipe && !settings.disk) {
     throw new UsageError("--wipe-on-kill requires --disk");
+  }
+  if (settings.orderedLinks && settings.pDuplicate > 0) {
+    throw new UsageError(
+      "--ordered-links never duplicates a message; remove --p-duplicate",
+    );
+  }
+  if (settings.orderedLinks && settings.schedule !== undefined) {
+    throw new UsageError(
+      "--schedule sets the order of messages itself; remove --ordered-links",
+    );
   }
   const { faultScript } = settings;
   if (faultScript !== undefined) {

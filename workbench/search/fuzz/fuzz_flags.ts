@@ -53,6 +53,7 @@ const claimFlags = {
     "highest rate of random duplication that the node tolerates; any rate " +
       "above 0 also permits duplicating chosen messages",
   ),
+  "ordered-links": workbenchRunFlags["ordered-links"],
   "clock-skew": described(
     virtualTimeFlags["clock-skew"],
     "largest jump of a clock that the node tolerates, in ms",

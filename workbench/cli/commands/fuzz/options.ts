@@ -146,6 +146,7 @@ const RANDOM_ONLY_FLAGS = [
   "shrink-time",
   "request-mix",
   "p-duplicate",
+  "ordered-links",
   "clock-skew",
   "recovers-within",
   "time-limit",
