@@ -52,6 +52,12 @@ export class VirtualClock {
       CLOCK_PAGE.OFFSET,
       UPTIME_SECONDS * SECOND + offset,
     );
+    this.setReadCost(READ_COST);
+  }
+
+  /** Sets the time by which each reading advances the clock. */
+  setReadCost(cost: number): void {
+    this.page.block.setWord(CLOCK_PAGE.COST, cost);
   }
 
   /** The true time. Within a step, it may run slightly ahead of the cluster. */
@@ -68,7 +74,8 @@ export class VirtualClock {
 
   /** Reads a clock, which advances the time slightly. */
   read(clock: number): [seconds: number, nanoseconds: number] {
-    this.page.block.setWord(CLOCK_PAGE.NOW, this.now + READ_COST);
+    const { block } = this.page;
+    block.setWord(CLOCK_PAGE.NOW, this.now + block.word(CLOCK_PAGE.COST));
     const [seconds, nanoseconds] = split(this.now + this.#errorOf(clock));
     return [originOf(clock) + seconds, nanoseconds];
   }

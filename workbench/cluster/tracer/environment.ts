@@ -19,6 +19,9 @@ const FIXED: Readonly<Record<string, string>> = {
   // Without these settings, one run would leave caches that change the next.
   DENO_NO_UPDATE_CHECK: "1",
   PYTHONDONTWRITEBYTECODE: "1",
+  // The debugger thread of .NET would block while it opens a named pipe.
+  DOTNET_EnableDiagnostics: "0",
+  DOTNET_CLI_TELEMETRY_OPTOUT: "1",
   // The JVM names its performance data file after its process ID, which
   // parallel runs share. The optimizing compiler only slows short runs down.
   JAVA_TOOL_OPTIONS: "-XX:-UsePerfData -XX:TieredStopAtLevel=1",

@@ -54,7 +54,7 @@ const FILTER = assembleFilter(handlers.keys());
 const FILTER_WITH_DISK = assembleFilter(handlersWithDisk.keys());
 
 export interface MachineOptions
-  extends Pick<System, "output" | "folders" | "disk"> {
+  extends Pick<System, "output" | "folders" | "disk" | "rejections"> {
   /** The threads that are known to poll, which the nodes of a run share. */
   readonly provenLoops: Set<number>;
   readonly command: Command;
@@ -78,6 +78,7 @@ export class Machine implements System {
   readonly output: System["output"];
   readonly folders: PrivateFolders;
   readonly disk: System["disk"];
+  readonly rejections: System["rejections"];
   readonly polling: Polling;
   ioEvents = 0;
   watchesFiles = false;
@@ -110,6 +111,7 @@ export class Machine implements System {
     this.output = options.output;
     this.folders = options.folders;
     this.disk = options.disk;
+    this.rejections = options.rejections;
     this.polling = new Polling(this, options.provenLoops);
     this.#stalls = new Stalls(options.random);
     this.tree = new ProcessTree({
@@ -293,6 +295,7 @@ export class Machine implements System {
   #dispatch(thread: Thread): void {
     thread.isDispatched = true;
     thread.callTime = this.clock.now;
+    this.rejections.noteCall(thread);
     // The program's own seccomp filter could trap other calls.
     const handle = (this.disk ? handlersWithDisk : handlers).get(thread.call);
     if (handle === undefined) return thread.pass();

@@ -60,6 +60,13 @@ export class OpenRequests {
     return now - arrival >= OVERDUE ? arrival : undefined;
   }
 
+  /** Returns whether a request that followed the last reply is overdue. */
+  hasOverdue(now: number): boolean {
+    return this.#arrivals.values().some((arrival) =>
+      arrival >= this.#lastReply && now - arrival >= OVERDUE
+    );
+  }
+
   /**
    * Returns whether a wait that still lasts can explain an overdue request.
    * Either the node has answered nothing since the request arrived, or the wait

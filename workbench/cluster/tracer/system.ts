@@ -11,6 +11,7 @@ import { type MirroredDisk } from "./mirrored_disk.ts";
 import { type Polling } from "./polling.ts";
 import { type PrivateFolders } from "./private_folders.ts";
 import { type ProcessTree } from "./process_tree.ts";
+import { type Rejections } from "./rejections.ts";
 import { type Streams } from "./streams.ts";
 import { type Thread } from "./thread.ts";
 
@@ -19,6 +20,7 @@ export interface System {
   readonly tree: ProcessTree;
   readonly streams: Streams;
   readonly timers: KernelTimers;
+  readonly rejections: Rejections;
   readonly polling: Polling;
   readonly folders: PrivateFolders;
   /** The node's disk, if the run has `--disk`. */

@@ -19,6 +19,7 @@ import { MILLISECOND, VirtualClock } from "./clock.ts";
 import { TracerLimit } from "./linux/libc.ts";
 import { type Command, ExecError } from "./linux/spawn.ts";
 import { Machine, type MachineOptions } from "./machine.ts";
+import { Rejections } from "./rejections.ts";
 import { OpenRequests } from "./silence.ts";
 import { describePolling, describeUnmodeledWait } from "./unmodeled_waits.ts";
 
@@ -46,6 +47,9 @@ export class TracedNode implements NodeHost, Disposable {
   unmodeledWait: string | undefined;
   /** Whether the node has exited or violated the protocol. */
   hasFailed = false;
+  /** Whether it has done so although no rejected call was pending. */
+  hasFailedByItself = false;
+  readonly rejections: Rejections = new Rejections();
   /** Whether a power failure has reverted a change to a folder. */
   hasLostNames = false;
   #requests = new OpenRequests();
@@ -82,6 +86,7 @@ export class TracedNode implements NodeHost, Disposable {
         // Forwarding a request in the name of its client also disposes of it.
         if (isClient(src)) this.#noteReply(src, body?.msg_id);
         else if (isClient(dest)) this.#noteReply(dest, body?.in_reply_to);
+        if (isClient(dest)) this.rejections.noteReply(body);
         this.events.sent(src, dest, body, text);
       },
       (message) => this.#abort(message),
@@ -96,6 +101,7 @@ export class TracedNode implements NodeHost, Disposable {
       this.#machine = new Machine({
         ...options,
         clock: this.#clock,
+        rejections: this.rejections,
         random: options.random.fork(`${this.#starts}`),
         output(stream, bytes) {
           if (stream === "stdout") stdout.add(bytes);
@@ -137,6 +143,7 @@ export class TracedNode implements NodeHost, Disposable {
     const machine = this.#machine;
     if (machine === undefined || this.#isPaused) return;
     const now = this.scheduler.now();
+    if (this.#requests.hasOverdue(now)) this.rejections.noteFailure();
     for (const thread of machine.tree.threads) {
       // The node's clock is rounded to a nanosecond.
       const start = (thread.callTime + 1) / MILLISECOND;
@@ -177,8 +184,14 @@ export class TracedNode implements NodeHost, Disposable {
     else this.#exited(machine.exitStatus);
   }
 
-  #exited(status: number): void {
+  #noteFailure(): void {
     this.hasFailed = true;
+    this.hasFailedByItself ||= this.rejections.pending === undefined;
+    this.rejections.noteFailure();
+  }
+
+  #exited(status: number): void {
+    this.#noteFailure();
     this.#terminate();
     this.#stdout?.end();
     const when = this.#stdout?.hasPrinted
@@ -223,7 +236,7 @@ export class TracedNode implements NodeHost, Disposable {
 
   /** Fails the run from within a step. */
   #abort(finding: string): void {
-    this.hasFailed = true;
+    this.#noteFailure();
     this.#machine?.halt();
     this.events.failed(finding + this.evidence);
   }
@@ -239,6 +252,7 @@ export class TracedNode implements NodeHost, Disposable {
   }
 
   #terminate(): void {
+    this.rejections.settle();
     this.#cancelStep();
     this.#machine?.kill();
     this.#machine = undefined;

@@ -136,8 +136,28 @@ export class Tracer implements Launcher, Disposable {
       this.#nodes.some((node) => node.hasLostNames);
     return [
       ...needsAdvice ? [FOLDER_SYNC_ADVICE] : [],
+      ...this.#reviewRejections(result, history),
       ...this.#reviewWaits(result, history),
     ];
+  }
+
+  #reviewRejections(
+    { valid, findings }: ReviewedResult,
+    history: History,
+  ): string[] {
+    const node = this.#nodes.find(({ rejections }) => rejections.harmful) ??
+      this.#nodes.find(({ rejections }) => rejections.unreplaced);
+    if (valid === true || node === undefined) return [];
+    const { harmful, unreplaced } = node.rejections;
+    const text = `Node ${node.id} received an error from the system call ` +
+      `${harmful ?? unreplaced}, which the simulator does not support.`;
+    const isOnlyCause = harmful !== undefined &&
+      !this.#nodes.some((node) => node.hasFailedByItself) &&
+      findings.every((finding) => mayResultFromSilence(finding, history));
+    if (!isOnlyCause) return [text];
+    throw new UnsupportedError(
+      `${text} The node failed after that error, so it may be correct.`,
+    );
   }
 
   #reviewWaits(

@@ -522,6 +522,20 @@ static void observe_machine(const char *scenario) {
     }
   }
   SCENARIO("tick") start(tick);
+  SCENARIO("dotnet") {
+    int runtime = open("libcoreclr.so", O_CREAT | O_RDWR, 0600);
+    mmap(NULL, 1, PROT_READ, MAP_PRIVATE, runtime, 0);
+    cpu_set_t cores;
+    sched_getaffinity(0, sizeof cores, &cores);
+    struct timespec first, second;
+    clock_gettime(CLOCK_MONOTONIC, &first);
+    clock_gettime(CLOCK_MONOTONIC, &second);
+    report("ns", second.tv_nsec - first.tv_nsec);
+  }
+}
+
+static ssize_t splice_byte(void) {
+  return vmsplice(ends[1], &(struct iovec){"x", 1}, 1, 0);
 }
 
 static void exceed_limits(const char *scenario) {
@@ -540,6 +554,13 @@ static void exceed_limits(const char *scenario) {
   SCENARIO("flock") {
     flock(open("lock", O_CREAT | O_RDWR, 0600), LOCK_EX);
     flock(open("lock", O_RDWR), LOCK_EX);
+  }
+  SCENARIO("needs-splice") if (splice_byte() < 0) exit(1);
+  SCENARIO("splice-or-hang") if (splice_byte() < 0) pause();
+  SCENARIO("probe-then-crash") splice_byte();
+  SCENARIO("fallback-then-crash") {
+    if (splice_byte() < 0) write(ends[1], "x", 1);
+    exit(1);
   }
   SCENARIO("linger") {
     if (fork() == 0) {
@@ -614,6 +635,7 @@ int main(int argc, char **argv) {
     if (polls) poll_for_input(scenario);
     if (getline(&line, &capacity, stdin) <= 0) break;
     if (count == atoi(getenv("ANSWERS") ?: "2")) fall_silent(scenario);
+    SCENARIO("probe-then-crash") if (count == 1) exit(1);
     SCENARIO("skip-one") if (count == 2) continue;
     SCENARIO("loop-wrong-id") if (count > 0) *after(line, "\"msg_id\":") = '0';
     SCENARIO("wrong-then-accept") {

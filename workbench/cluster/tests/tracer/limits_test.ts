@@ -70,6 +70,25 @@ for (
   }, { isSlow });
 }
 
+for (
+  const [scenario, exitCode, namesCall] of [
+    ["needs-splice", 2, true],
+    ["splice-or-hang", 2, true],
+    ["probe-then-crash", 1, true],
+    ["fallback-then-crash", 1, false],
+  ] as const
+) {
+  testWithC(
+    `tracer: a rejected call in ${scenario} exits with ${exitCode}`,
+    async () => {
+      const { code, text } = await simulate(scenario);
+      assert.equal(code, exitCode, text);
+      assert.equal(/vmsplice/.test(text), namesCall, text);
+    },
+    { isSlow: scenario !== "needs-splice" },
+  );
+}
+
 /** Returns the IDs of the live processes that run `syscalls.c`. */
 function tracedProcesses(): number[] {
   const prefix = `${compiled("syscalls")}\0`;

@@ -271,3 +271,8 @@ testWithC("tracer: --wipe-on-kill erases a node's files", async () => {
   assert.ok(starts.length > 1, "the node never restarted");
   assert.deepEqual(starts, starts.map(() => 1));
 });
+
+testWithC("tracer: .NET measures over 1 µs between clock reads", async () => {
+  const [elapsed] = valuesOf(await logOf("dotnet"), "ns");
+  assert.ok(elapsed > 1000, `${elapsed} ns`);
+});

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { adaptClockToDotnet } from "../dotnet.ts";
 import { SYS } from "../linux/syscalls.ts";
 import { WAIT } from "../linux/wait.ts";
 import { type Handler, type Handlers, type System } from "../system.ts";
@@ -97,7 +98,9 @@ export const processCalls: Handlers = {
   sched_setparam: withRealIdAt(0),
   sched_getscheduler: withRealIdAt(0),
   sched_setscheduler: withRealIdAt(0),
-  sched_getaffinity(thread) {
+  sched_getaffinity(thread, { clock }) {
+    // .NET counts the cores before it runs any managed code.
+    adaptClockToDotnet(thread, clock);
     thread.memory.writeWords(thread.argument(2), 2 ** VIRTUAL_CORES - 1);
     thread.finish(8);
   },

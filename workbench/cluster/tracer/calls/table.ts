@@ -11,6 +11,7 @@ import { ioCalls } from "./io.ts";
 import { pathCalls } from "./paths.ts";
 import { pollCalls } from "./poll.ts";
 import { processCalls } from "./processes.ts";
+import { rejectedCalls } from "./rejected.ts";
 import { signalCalls } from "./signals.ts";
 import { timeCalls } from "./time.ts";
 import { timerCalls } from "./timers.ts";
@@ -26,6 +27,7 @@ const byNumber = (...groups: readonly Handlers[]): HandlerTable =>
   );
 
 export const handlers: HandlerTable = byNumber(
+  rejectedCalls,
   timeCalls,
   futexCalls,
   ioCalls,

@@ -6,7 +6,7 @@
  */
 import { errnoName, TracerLimit } from "./libc.ts";
 import { type Memory } from "./memory.ts";
-import { ERRNO, SYS } from "./syscalls.ts";
+import { SYS } from "./syscalls.ts";
 import { type Tracee } from "./tracee.ts";
 
 const PRCTL = { SET_SECCOMP: 22, SET_NO_NEW_PRIVS: 38 } as const;
@@ -15,21 +15,10 @@ const BPF = { LOAD_WORD: 0x20, JUMP_IF_AT_LEAST: 0x35, RETURN: 0x06 } as const;
 const ACTION = {
   ALLOW: 0x7fff0000,
   TRACE: 0x7ff00000,
-  ERRNO: 0x50000,
 } as const;
 /** Offsets in `struct seccomp_data`. */
 const DATA = { NUMBER: 0 } as const;
 const SIZEOF_SOCK_FPROG = 16;
-
-/**
- * Calls that would bypass the tracer's handling of I/O and locks. They fail as
- * they do where they are unavailable, so runtimes fall back to ordinary calls.
- */
-const REJECTED: readonly (readonly [call: number, errno: number])[] = [
-  [SYS.io_uring_setup, ERRNO.NOSYS],
-  [SYS.futex_waitv, ERRNO.NOSYS],
-  [SYS.vmsplice, ERRNO.INVAL],
-];
 
 /** The action for all calls from `first` up to the start of the next range. */
 interface Range {
@@ -59,13 +48,11 @@ function search(ranges: readonly Range[]): number[] {
 export function assembleFilter(
   trapped: Iterable<number>,
 ): Int32Array<ArrayBuffer> {
-  const actions = new Map<number, number>();
-  for (const [call, errno] of REJECTED) actions.set(call, ACTION.ERRNO | errno);
-  for (const call of trapped) actions.set(call, ACTION.TRACE);
+  const calls = new Set(trapped);
   const ranges: Range[] = [];
-  const end = Math.max(...actions.keys()) + 1;
+  const end = Math.max(...calls) + 1;
   for (let first = 0; first <= end; first++) {
-    const action = actions.get(first) ?? ACTION.ALLOW;
+    const action = calls.has(first) ? ACTION.TRACE : ACTION.ALLOW;
     if (action !== ranges.at(-1)?.action) ranges.push({ first, action });
   }
   return Int32Array.of(BPF.LOAD_WORD, DATA.NUMBER, ...search(ranges));

@@ -21,6 +21,8 @@ export const CLOCK_PAGE = {
   OFFSET: 1,
   /** A count of reads. A system call is made whenever its low byte wraps. */
   READS: 2,
+  /** The time that a read takes, in ns. */
+  COST: 3,
 } as const;
 
 /**
@@ -48,7 +50,7 @@ const ENTRY_SIZE = 8;
 // deno-fmt-ignore
 function clockGettime(page: number): number[] {
   const read = [
-    0xb8, ...int32(READ_COST),               // mov eax, READ_COST
+    0x48, 0x8b, 0x41, 8 * CLOCK_PAGE.COST,   // mov rax, [rcx + COST]
     0x48, 0x03, 0x01,                        // add rax, [rcx + NOW]
     0x48, 0x89, 0x01,                        // mov [rcx + NOW], rax
     0x48, 0x03, 0x41, 8 * CLOCK_PAGE.OFFSET, // add rax, [rcx + OFFSET]
