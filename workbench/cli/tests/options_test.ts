@@ -38,6 +38,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     freshReads: undefined,
     timedRandomness: undefined,
     pDuplicate: 0,
+    orderedLinks: undefined,
     nemesis: [],
     nemesisInterval: 10,
     availability: undefined,
