@@ -715,7 +715,7 @@ function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
       ...maelstromRunFlags,
       ...workbenchRunFlags,
       ...virtualTimeFlags,
-    }, run),
+    }, { ...run, orderedLinks: run.orderedLinks }),
     ...argumentsFor(knownWorkload(run.workload)?.flags ?? {}, run.own),
     ...(args.length > 0 ? ["--", ...args] : []),
   ];

@@ -153,7 +153,11 @@ export class Tracer implements Launcher, Disposable {
       `${harmful ?? unreplaced}, which the simulator does not support.`;
     const isOnlyCause = harmful !== undefined &&
       !this.#nodes.some((node) => node.hasFailedByItself) &&
-      findings.every((finding) => mayResultFromSilence(finding, history));
+      findings.every((finding) =>
+        mayResultFromSilence(finding, history) ||
+        finding.operations.length > 0 &&
+          finding.operations.every((index) => history[index].type !== "ok")
+      );
     if (!isOnlyCause) return [text];
     throw new UnsupportedError(
       `${text} The node failed after that error, so it may be correct.`,
