@@ -1,0 +1,52 @@
+import assert from "node:assert/strict";
+import { type Node } from "@glomers/maelstrom";
+import { parseRun } from "@glomers/cluster/options";
+import { assertMentions } from "@glomers/test-support";
+import { sequentialRunner } from "@glomers/test-support/runs";
+import { formatExplanation } from "../explanation/explanation_text.ts";
+import { reduceFailure } from "../reduce_failure.ts";
+
+const RECORD = new Uint8Array(600).fill(1);
+const FLAGS = "-w echo --program - --node-count 1 --rate 10 --time-limit 60 " +
+  "--disk --file-system posix --nemesis kill --nemesis-interval 0.5 --seed 1";
+
+/** Explains the failure of a node that makes an assumption about its file. */
+async function failsOnExt4(
+  isIntact: (bytes: Uint8Array) => boolean,
+): Promise<boolean | undefined> {
+  const runner = sequentialRunner((node: Node) => {
+    const disk = node.disk()!;
+    node.serve("echo", {
+      async echo({ echo }) {
+        const bytes = await disk.read("log") ?? RECORD;
+        node.assert(isIntact(bytes), "the log is damaged");
+        disk.append("log", RECORD);
+        return { type: "echo_ok", echo };
+      },
+    });
+  });
+  const run = parseRun(FLAGS.split(" "));
+  const verdict = await runner.run({ run });
+  assert.equal(verdict.valid, false);
+  const { explanation } = await reduceFailure({ run, verdict }, runner, {
+    runs: 50,
+  });
+  assert.ok(explanation);
+  const context = { finding: undefined, verbose: false };
+  assertMentions(
+    formatExplanation(explanation, context).join(),
+    "--file-system ext4",
+  );
+  return explanation.onExt4?.fails;
+}
+
+Deno.test("a failure that needs a hole in a file does not occur on ext4", async () => {
+  assert.equal(await failsOnExt4((bytes) => !bytes.includes(0)), false);
+});
+
+Deno.test("a failure that needs a torn append also occurs on ext4", async () => {
+  assert.equal(
+    await failsOnExt4(({ length }) => length % RECORD.length === 0),
+    true,
+  );
+});
