@@ -46,6 +46,7 @@ export const runFlagGroups: Command["flagGroups"] = {
     "wipe",
     "disk-latency",
     "disk-size",
+    "file-system",
     "p-corrupt",
     "p-crash",
   ],
