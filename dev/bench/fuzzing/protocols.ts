@@ -1,7 +1,7 @@
 /**
- * Measures how quickly the `fuzz` command finds the bugs of protocols that were
- * written without sight of it. A search is given only the faults that the
- * program tolerates, and no program has assertions.
+ * Measures how quickly the `fuzz` command finds the bugs planted in several
+ * protocols. A search is given only the faults that the program tolerates, and
+ * no program has assertions.
  *
  * @module
  */
@@ -84,6 +84,54 @@ const protocols: readonly Protocol[] = [{
     "transfer-truncate",
     "late-start-view",
     "forget-view",
+  ],
+  correct: ["none"],
+  target: 5,
+  limit: 30,
+}, {
+  name: "CASPaxos",
+  program: inTypeScript("cas_paxos.ts"),
+  claims: CLAIMS,
+  bugs: [
+    "no-write-back",
+    "refuse-early",
+    "accept-no-promise",
+    "promise-unsynced",
+    "popular-value",
+    "minority-aborted",
+  ],
+  correct: ["none"],
+  target: 5,
+  limit: 30,
+}, {
+  name: "Kafka's ISR",
+  program: inTypeScript("isr.ts"),
+  claims: "-w kafka --disk --nemesis partition,kill,pause",
+  bugs: [
+    "kip-101",
+    "kip-279",
+    "unclean",
+    "shrink-early",
+    "expand-late",
+    "kafka-7128",
+    "kip-320",
+  ],
+  correct: ["none"],
+  target: 6,
+  limit: 30,
+}, {
+  name: "Percolator",
+  program: inTypeScript("percolator.ts"),
+  claims: "-w txn-list-append --disk --nemesis partition,kill,pause " +
+    "--consistency-models strong-snapshot-isolation " +
+    "--p-loss 0.05 --p-duplicate 0.05",
+  bugs: [
+    "early-commit-ts",
+    "no-tombstone",
+    "collapse-rollback",
+    "undetermined",
+    "status-before-sync",
+    "gc-primary",
   ],
   correct: ["none"],
   target: 5,
