@@ -25,6 +25,7 @@ import { MessageShapes, mixHash } from "./message_shapes.ts";
 import { NodeFaults } from "./node_faults.ts";
 import { lastingPhase, type Phase, Tactics } from "./tactics.ts";
 import { CALM_SHARE, TimeScaleMeter } from "./time_scale.ts";
+import { Windows } from "./windows.ts";
 
 /** The faults that an adversary injected, and the events that it observed. */
 export interface AdversaryReport {
@@ -70,8 +71,9 @@ export class Adversary {
   #eventsLeft = Infinity;
   /** The nodes of the last event that ended a phase. */
   #involved: readonly string[];
-  /** The time at which each node's latest sync completes. */
-  readonly #syncEnds = new Map<string, number>();
+  readonly #windows: Windows;
+  /** The last message that each node sent while its disk was idle. */
+  readonly #lastSent = new Map<string, { shape: number; time: number }>();
   /** The nodes that the next phase restarts in addition to its own. */
   #victims: readonly string[] = [];
 
@@ -81,6 +83,7 @@ export class Adversary {
     private readonly scheduler: Scheduler,
   ) {
     this.#random = new Random(plan.seed).fork("instants");
+    this.#windows = new Windows(this.#random);
     this.#tactics = new Tactics(plan, options.nodeIds);
     this.#involved = options.nodeIds;
   }
@@ -117,6 +120,7 @@ export class Adversary {
     const { dest } = packet;
     if (type !== "recv" || !this.options.nodeIds.includes(dest)) return;
     this.#meter?.onInput(dest, this.scheduler.now());
+    this.#windows.onReceive(dest, this.scheduler.now());
     const event = mixHash(this.#shapes.of(packet.body), RECEIVED);
     this.#coverage.add(dest, event);
     this.#countMessage(event, packet);
@@ -126,7 +130,10 @@ export class Adversary {
   onSync(node: string, ms: number): void {
     this.#meter?.onInput(node, this.scheduler.now() + ms);
     this.#coverage.add(node, SYNC_BEGINS);
-    this.#syncEnds.set(node, this.scheduler.now() + ms);
+    this.#windows.onSync(node, this.scheduler.now() + ms);
+    // A node may send its message first, and then begin the sync.
+    const sent = this.#lastSent.get(node);
+    if (sent?.time === this.scheduler.now()) this.#aimAt(node, sent.shape);
     if (!this.#tactics.countsLocalEvents) return;
     this.#count(SYNC_BEGINS, [node], 0);
     this.#count(SYNC_ENDS, [node], ms);
@@ -212,6 +219,26 @@ export class Adversary {
     this.#coverage.add(src, event);
     if (!isBlocked) this.#countMessage(event, packet);
     if (phase && !isInternal && body.type !== "error") this.#onSuccess();
+    if (phase && !isBlocked) this.#aimAt(src, shape);
+  }
+
+  /** Ends the phase if a node's message opens the window of the run's focus. */
+  #aimAt(node: string, shape: number): void {
+    const { focus } = this.plan;
+    if (focus === undefined || this.#phase === undefined) return;
+    const windows = this.#windows;
+    const now = this.scheduler.now();
+    if (focus === "unsynced") {
+      if (!windows.isSyncing(node, now)) {
+        this.#lastSent.set(node, { shape, time: now });
+      } else if (windows.selects(shape)) this.#restart([node]);
+    } else if (focus === "timers" && windows.isInTimer(node, now)) {
+      const time = windows.aroundTimer(node, now);
+      if (this.#eventsLeft <= 0 || !windows.selects(shape)) return;
+      this.#involved = [node];
+      this.#eventsLeft = 0;
+      this.#endPhaseAt(time);
+    }
   }
 
   /** Handles a successful reply to a client. */
@@ -219,11 +246,16 @@ export class Adversary {
     if (!this.#tactics.testsDurability) return;
     const now = this.scheduler.now();
     const syncing = this.options.nodeIds
-      .filter((id) => (this.#syncEnds.get(id) ?? 0) > now);
+      .filter((id) => this.#windows.isSyncing(id, now));
     if (syncing.length === 0 || this.#random.chance(1 / 2)) return;
-    this.#victims = this.#involved = syncing;
+    this.#restart(syncing);
+  }
+
+  /** Restarts nodes at once, while their messages are still in flight. */
+  #restart(nodes: readonly string[]): void {
+    this.#victims = this.#involved = nodes;
     this.#eventsLeft = 0;
-    this.#endPhaseAt(now);
+    this.#endPhaseAt(this.scheduler.now());
   }
 
   #countMessage(event: number, packet: Packet): void {

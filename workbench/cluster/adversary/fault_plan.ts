@@ -37,6 +37,14 @@ export interface FaultPlan {
    * messages.
    */
   readonly variety: number;
+  /**
+   * The narrow window at which the faults are aimed. @default none
+   *
+   * - `unsynced`: a node restarts just after sending a message during a sync.
+   * - `timers`: a pause ends just before or after another node's timer fires.
+   * - `quorums`: the reachable majority changes within single requests.
+   */
+  readonly focus?: "unsynced" | "timers" | "quorums";
   /** The probability that a kill is a process crash. */
   readonly pCrash: number;
   /**

@@ -33,6 +33,11 @@ const MAX_EVENTS = 60;
 /** The same number if only some kinds of event count. */
 const MAX_AIMED_EVENTS = 6;
 
+/** The share of the phases without a barrier, if the focus needs a busy cluster. */
+const CONNECTED_SHARE = 0.7;
+/** The factor that shortens the phases if the focus is on quorums. */
+const QUORUM_DURATION = 0.1;
+
 /** A period in which the same messages are blocked. */
 export interface Phase {
   /** The nodes outside the group. */
@@ -112,10 +117,14 @@ export class Tactics {
       : others.length > 0 && random.chance(2 / 3)
       ? [random.pick(others)]
       : [...partition, ...others];
-    const staleShare = random.chance(STALE_RUN_SHARE)
-      ? drawFor("delay", [0.2, 0.2, 0.6])
-      : 0;
-    this.mayBeStale = randomSubset(random, staleShare);
+    const staleShare =
+      random.chance(STALE_RUN_SHARE) && plan.focus !== "unsynced"
+        ? drawFor("delay", [0.2, 0.2, 0.6])
+        : 0;
+    this.mayBeStale = randomSubset(
+      random,
+      plan.focus === "quorums" ? drawFor("delay", [0, 0.5, 1]) : staleShare,
+    );
     this.copyChance = uses() ? drawFor("duplicate", [0.02, 0.2]) : 0;
     this.releasesBlocked = random.chance(1 / 2);
     this.countsLocalEvents = uses();
@@ -138,8 +147,33 @@ export class Tactics {
    * @param involved the nodes of the event that ended the previous phase
    */
   phase(number: number, timeScale: number, involved: readonly string[]): Phase {
-    const { nodeIds } = this;
     const random = new Random(`${this.plan.seed}/${number}`);
+    const phase = this.#drawPhase(random, timeScale, involved);
+    switch (this.plan.focus) {
+      case "unsynced":
+        // A restarted node must reach its peers before they notice the restart.
+        return random.chance(CONNECTED_SHARE)
+          ? { ...lastingPhase(random), duration: phase.duration }
+          : { ...phase, events: Infinity };
+      case "timers":
+        return { ...phase, barrier: "pause", events: Infinity };
+      case "quorums":
+        // Timeouts would idle the clients, so brief delays do most of the work.
+        return {
+          ...random.chance(CONNECTED_SHARE) ? lastingPhase(random) : phase,
+          duration: phase.duration * QUORUM_DURATION,
+        };
+      case undefined:
+        return phase;
+    }
+  }
+
+  #drawPhase(
+    random: Random,
+    timeScale: number,
+    involved: readonly string[],
+  ): Phase {
+    const { nodeIds } = this;
     const someNode = () => random.pick(random.chance(0.8) ? involved : nodeIds);
     // The group consists of the first nodes in this order.
     const shuffled = random.shuffle(nodeIds);

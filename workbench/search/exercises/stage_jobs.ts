@@ -105,6 +105,8 @@ export function stageJob(
     seed,
     number,
     [1000 * base.timeLimit / SCALES_PER_RUN],
+    // A stage sets the load and the delays that a focus would change.
+    { mayFocus: false },
   );
   return {
     // The network is fast, so every run can demand the claimed availability.

@@ -7,6 +7,7 @@ import { type FaultKind, type FaultPlan } from "@glomers/cluster/faults";
 import { Random } from "@glomers/cluster";
 import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { type SeedJob } from "../verdict.ts";
+import { drawFocus, drawFocusedLatencies } from "./focus.ts";
 import { type ChosenSetting, type SearchSpace } from "./search_space.ts";
 import { drawArguments } from "./variations.ts";
 
@@ -36,11 +37,21 @@ const CLIENTS_PER_NODE = weighted({ 1: 1, 2: 2, 4: 1, 8: 2 });
  */
 const VARIETIES = [0, 0.15, 0.3, 0.6];
 
+/** The number of first runs that have no focus, since most bugs need none. */
+const ORDINARY_RUNS = 30;
+
 /** The number of requests in a run of the smallest size. */
 const SMALLEST_RUN = 100;
 /** The range of such a run's length, in units of the time scale. */
 const MIN_LENGTH = 24;
 const MAX_LENGTH = 120;
+/** The factors for the length and the requests of a run whose requests overlap. */
+const DENSE_LENGTH = 1 / 5;
+const DENSE_REQUESTS = 2;
+/** The number of clients per node in such a run. */
+const DENSE_CLIENTS = 8;
+/** The longest extra delay if the focus is on quorums, in mean latencies. */
+const BRIEF_HOLD = 10;
 /**
  * The largest number of requests for executables, which run much more slowly.
  */
@@ -121,9 +132,10 @@ class RunDraw {
   constructor(
     private readonly space: SearchSpace,
     private readonly random: Random,
+    private readonly focus: FaultPlan["focus"],
   ) {
     this.#base = space.base;
-    this.variety = random.pick(VARIETIES);
+    this.variety = focus === "unsynced" ? 0 : random.pick(VARIETIES);
   }
 
   /** Decides whether the run uses an optional technique or setting. */
@@ -144,21 +156,24 @@ class RunDraw {
       number,
       Math.log2(maxRequests / SMALLEST_RUN),
     );
+    const isDense = this.focus === "unsynced" || this.focus === "quorums";
     const length = timeScale * random.logUniform(MIN_LENGTH, MAX_LENGTH) *
-      2 ** (doublings / 4);
+      2 ** (doublings / 4) * (isDense ? DENSE_LENGTH : 1);
     const timeLimit = unlessFixed(
       this.space,
       "timeLimit",
       rounded(length / 1000),
     );
-    const rate = rounded(SMALLEST_RUN * 2 ** doublings / timeLimit);
+    const requests = SMALLEST_RUN * 2 ** doublings;
+    const denseRequests = Math.min(maxRequests, DENSE_REQUESTS * requests);
+    const rate = rounded((isDense ? denseRequests : requests) / timeLimit);
     const nodeIds = unlessFixed(
       this.space,
       "nodeIds",
       numberedNodeIds(random.pick(NODE_COUNTS)),
     );
     const clientsPerNode = space.clientsPerNode ??
-      random.pick(CLIENTS_PER_NODE);
+      (isDense ? DENSE_CLIENTS : random.pick(CLIENTS_PER_NODE));
     return {
       nodeIds,
       concurrency: unlessFixed(
@@ -176,7 +191,8 @@ class RunDraw {
     const { recoversWithin, availability } = this.#base;
     const isClaimed = recoversWithin !== undefined ||
       availability !== undefined;
-    return isClaimed && this.random.chance(LIVENESS_SHARE);
+    return isClaimed && this.focus === undefined &&
+      this.random.chance(LIVENESS_SHARE);
   }
 
   /** Draws the nemeses that run beside the adversary. */
@@ -194,14 +210,16 @@ class RunDraw {
   }
 
   /** Draws the timing of the network and the disks. */
-  timing(timeScale: number, maxLatency: number) {
+  timing(timeScale: number, rate: number, maxLatency: number) {
     const { random } = this;
     const { disk, diskLatency, downQueue } = this.#base;
+    const limited = (ms: number) => rounded(Math.min(maxLatency, ms));
     const drawLatency = (lowest: number, highest: number) =>
-      rounded(
-        Math.min(maxLatency, timeScale * random.logUniform(lowest, highest)),
-      );
-    const latency = !this.#uses()
+      limited(timeScale * random.logUniform(lowest, highest));
+    const focused = drawFocusedLatencies(this.focus, 1000 / rate, random);
+    const latency = focused
+      ? limited(focused.latency)
+      : !this.#uses()
       ? drawLatency(1 / 400, 1 / 20)
       : random.chance(NO_LATENCY_SHARE)
       ? 0
@@ -211,7 +229,9 @@ class RunDraw {
       latencyDist: unlessFixed(
         this.space,
         "latencyDist",
-        random.pick(["constant", "uniform", "exponential"]),
+        this.focus === "quorums"
+          ? "exponential"
+          : random.pick(["constant", "uniform", "exponential"]),
       ),
       delivery: unlessFixed(this.space, "delivery", "independent"),
       downQueue: unlessFixed(
@@ -222,9 +242,11 @@ class RunDraw {
       diskLatency: unlessFixed(
         this.space,
         "diskLatency",
-        disk
-          ? drawLatency(1 / 1000, this.#uses() ? 1 / 2 : 1 / 20)
-          : diskLatency,
+        !disk
+          ? diskLatency
+          : focused
+          ? limited(focused.diskLatency)
+          : drawLatency(1 / 1000, this.#uses() ? 1 / 2 : 1 / 20),
       ),
     };
   }
@@ -257,7 +279,9 @@ class RunDraw {
   /** Draws the probability that a kill is a process crash. */
   crashShare(): number {
     // The kinds of kill differ only on a simulated disk.
-    const drawn = this.#base.disk ? this.random.pick([0, 0, 0.5, 0.9]) : 0;
+    const drawn = this.#base.disk && this.focus !== "unsynced"
+      ? this.random.pick([0, 0, 0.5, 0.9])
+      : 0;
     return unlessFixed(this.space, "pCrash", drawn) ?? 0;
   }
 }
@@ -273,10 +297,14 @@ export function drawJob(
   seed: string,
   number: number,
   measured: readonly number[],
+  { mayFocus = true }: { readonly mayFocus?: boolean } = {},
 ): FuzzJob {
   const { base, fixed } = space;
   const random = new Random(seed).fork("swarm");
-  const draw = new RunDraw(space, random);
+  const focus = mayFocus && number > ORDINARY_RUNS
+    ? drawFocus(base, seed)
+    : undefined;
+  const draw = new RunDraw(space, random, focus);
   const timeScale = drawTimeScale(measured, random);
   const checksLiveness = draw.checksLiveness();
   const maxRate = checksLiveness ? MAX_LIVENESS_RATE : Infinity;
@@ -292,7 +320,7 @@ export function drawJob(
     timedRandomness: true,
     fileSystem: base.fileSystem ?? (base.disk ? "posix" : undefined),
     own: draw.workloadFlags(),
-    ...draw.timing(timeScale, maxLatency),
+    ...draw.timing(timeScale, load.rate, maxLatency),
     ...draw.randomFaults(checksLiveness),
     nemesis,
     nemesisInterval: nemesis.length > 0
@@ -317,6 +345,8 @@ export function drawJob(
       kinds: permittedFaults(base.nemesis, maxShares, mayDelay),
       maxShares,
       variety: draw.variety,
+      ...focus && { focus },
+      ...focus === "quorums" && { maxHold: BRIEF_HOLD * run.latency },
       pCrash: draw.crashShare(),
       ...base.isExecutable && { maxKills: MAX_TRACED_KILLS },
       seed: `${seed}/faults`,
