@@ -21,9 +21,17 @@ import { Timers } from "./timers.ts";
 /** The names of the global object. */
 const GLOBAL_OBJECT: readonly string[] = ["globalThis", "self", "global"];
 
+/** The methods that the global object has as an event target. */
+export const EVENT_METHODS = [
+  "addEventListener",
+  "dispatchEvent",
+  "removeEventListener",
+] as const;
+
 /** The globals through which a program can reach its scope. */
 export const SCOPED_GLOBALS: ReadonlySet<string> = new Set([
   ...GLOBAL_OBJECT,
+  ...EVENT_METHODS,
   "AbortSignal",
   "Date",
   "Intl",
@@ -59,6 +67,7 @@ export class NodeScope {
   #random: Random | undefined;
   #variables: GlobalVariables | undefined;
   #console: Console | undefined;
+  #events: EventTarget | undefined;
   #lastReading: number;
   /** How far the readings have run ahead of the node's clock, in ms. */
   #lead = 0;
@@ -109,6 +118,11 @@ export class NodeScope {
 
   get console(): Console {
     return this.#console ??= createNodeConsole(this.runtime.log, this.sender);
+  }
+
+  /** The target of the events that the node dispatches globally. */
+  get events(): EventTarget {
+    return this.#events ??= new EventTarget();
   }
 
   /** A stream that is independent of `node.random()`. */

@@ -8,6 +8,7 @@
  * @module
  */
 import { allowRepeatedExtensions } from "./built_in_extensions.ts";
+import { installGlobalEvents } from "./global_events.ts";
 import { currentScope, type NodeScope } from "./node_scope.ts";
 import {
   holderOf,
@@ -26,6 +27,7 @@ export function installVirtualGlobals(): void {
   installDate();
   installTemporal();
   installRandomness();
+  installGlobalEvents();
   allowRepeatedExtensions();
 }
 

@@ -210,3 +210,17 @@ Deno.test("virtual globals: a search names a shared package once", async () => {
     await Deno.remove(file);
   }
 });
+
+Deno.test("virtual globals: each node has its own global event listeners", () =>
+  assertChecksPass(
+    `let count = 0;
+    const listener = () => count++;
+    addEventListener("tick", listener);`,
+    `await node.sleep(10);
+    dispatchEvent(new Event("tick"));
+    globalThis.dispatchEvent(new Event("tick"));
+    await node.sleep(100);
+    removeEventListener("tick", listener);
+    dispatchEvent(new Event("tick"));
+    assert.equal(count, 2);`,
+  ));
