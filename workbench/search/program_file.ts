@@ -22,6 +22,7 @@ import { INSTALLATION } from "@glomers/bundles/installation";
 import { RunError } from "@glomers/cluster/errors";
 import { importInTime } from "@glomers/cluster/user-modules";
 import { requireOwn } from "./common_js.ts";
+import { isEmbeddedSource, readDataUrl } from "./data_url.ts";
 import { type Alias } from "./dependencies.ts";
 
 const LIBRARY_FOLDER = `${INSTALLATION}lib/`;
@@ -51,8 +52,12 @@ export function setAliases(found: readonly Alias[]): void {
   aliases = found;
 }
 
+/** Returns the URL of one of the program's modules. */
+const urlOf = (file: string): string =>
+  isEmbeddedSource(file) ? file : pathToFileURL(file).href;
+
 function withoutAlias(specifier: string, importer: string): string {
-  const { href } = pathToFileURL(importer);
+  const href = urlOf(importer);
   return aliases.find((alias) =>
     alias.specifier === specifier && alias.importer === href
   )?.url ?? specifier;
@@ -63,7 +68,7 @@ function fileOf(name: string, importer: string): string | undefined {
   const specifier = withoutAlias(name, importer);
   const isPath = /^(?:\.{0,2}\/|file:)/.test(specifier);
   return isPath
-    ? fileURLToPath(new URL(specifier, pathToFileURL(importer)))
+    ? fileURLToPath(new URL(specifier, urlOf(importer)))
     : undefined;
 }
 
@@ -72,7 +77,7 @@ const importerIn = (
   file: string,
 ): (specifier: string, options?: object) => Promise<Namespace> =>
   runInThisContext("(specifier, options) => import(specifier, options)", {
-    filename: pathToFileURL(file).href,
+    filename: urlOf(file),
     importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
   });
 
@@ -84,20 +89,22 @@ const fileHost: ModuleHost = {
   },
   isBuiltIn: isBuiltin,
   resolve(specifier, importer) {
+    const url = withoutAlias(specifier, importer);
+    if (isEmbeddedSource(url)) return new URL(url).href;
     const file = fileOf(specifier, importer);
     return file === undefined || NOT_SOURCE.test(file) ? undefined : file;
   },
-  read: (file) => readFileSync(file, "utf8"),
+  read: (file) =>
+    isEmbeddedSource(file) ? readDataUrl(file) : readFileSync(file, "utf8"),
   transpile: async (text, file) =>
     transpile(await importTypeScript(), text, file),
   // The name is a path and not a URL. Otherwise, if a custom workload imported
   // the same file, Deno would apply that module's source map to this code.
   define: (filename, code) => runInThisContext(`(${code})`, { filename }),
   metaOf: (file) => ({
-    url: pathToFileURL(file).href,
+    url: urlOf(file),
     main: false,
-    filename: file,
-    dirname: dirname(file),
+    ...!isEmbeddedSource(file) && { filename: file, dirname: dirname(file) },
     resolve(specifier: string) {
       const path = fileOf(specifier, file);
       return path === undefined ? specifier : pathToFileURL(path).href;
@@ -114,5 +121,6 @@ const fileHost: ModuleHost = {
     );
   },
   requireOwn,
-  importUncompiled: (file) => importInTime(file),
+  importUncompiled: (file) =>
+    isEmbeddedSource(file) ? importerIn(file)(file) : importInTime(file),
 };

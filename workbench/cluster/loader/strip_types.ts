@@ -15,7 +15,7 @@ import { inspectSyntax } from "./typescript_syntax.ts";
 /** Matches the message of a Sucrase error, which ends with a position. */
 const SYNTAX_ERROR = /^(?:Error transforming .*?: )?(.*) \((\d+):(\d+)\)$/s;
 
-const JAVASCRIPT = /\.m?js$/;
+const JAVASCRIPT = /\.m?js$|^data:\w+\/(?:x-)?(?:java|ecma)script/;
 
 /**
  * Translates a module with the meaning that it has in Deno.
