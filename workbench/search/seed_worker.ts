@@ -99,7 +99,7 @@ function compiled(path: string): WebAssembly.Module {
 
 /**
  * A description of the program's most recent denied access to a resource, such
- * as a file.
+ * as a file, with advice.
  */
 let denied: string | undefined;
 
@@ -119,14 +119,19 @@ function detectDenial(text: string): void {
   const refusal = machineGuard.refusals().find((entry) =>
     text.includes(entry.text)
   );
-  denied = refusal ? `${refusal.text}, ${refusal.where}` : found ?? denied;
+  // A refusal already names its own alternative.
+  if (refusal) denied = `${refusal.text}, ${refusal.where}.`;
+  else if (found) denied = `${found}.\n${PERMISSION_ADVICE}`;
 }
 
-const whyDenied = (path: string, access: string) =>
-  `${path} used a resource that the simulation does not provide: ${access}.\n` +
+const PERMISSION_ADVICE =
   "A simulated program cannot use files, the network, processes or " +
   "environment variables, because a seed cannot reproduce them. Use the " +
-  "node's messages, disk and arguments instead. Or make the file executable " +
+  "node's messages, disk and arguments instead.";
+
+const whyDenied = (path: string, access: string) =>
+  `${path} used a resource that the simulation does not provide: ${access}\n` +
+  "To keep using this resource, make the file executable " +
   "with a shebang line, and pass it to --bin, which starts it as a process.";
 
 /**

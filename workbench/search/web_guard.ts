@@ -27,6 +27,7 @@ export type Alternative = string | undefined;
 
 export const CLOCK = "performance.now()";
 const TIMER = "setTimeout() or node.sleep()";
+const CALLBACK = "setImmediate(), with structuredClone() to copy a value";
 export const MESSAGES = "node.send(), node.rpc() or a service client";
 
 /** Functions and classes to guard, grouped by the object that holds them. */
@@ -39,7 +40,8 @@ export type Functions = readonly (readonly [
 
 const functions: Functions = [
   [globalThis, "", "fetch WebSocket EventSource BroadcastChannel", MESSAGES],
-  [globalThis, "", "Worker MessageChannel prompt alert confirm", undefined],
+  [globalThis, "", "Worker prompt alert confirm", undefined],
+  [globalThis, "", "MessageChannel", CALLBACK],
   [globalThis, "", "close", undefined],
   [
     prototypeOf("Performance"),

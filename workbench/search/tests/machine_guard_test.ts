@@ -129,6 +129,15 @@ for (const [place, programOf] of Object.entries(places)) {
   });
 }
 
+Deno.test("machine guard: MessageChannel has its own advice", async (t) => {
+  const message = await wording.rejects(
+    t,
+    runProgram(places["a handler"]("new MessageChannel()")),
+    { name: "UnusableProgram" },
+  );
+  assertMentions(message, "new MessageChannel()", "setImmediate()");
+});
+
 Deno.test("machine guard: deterministic APIs are allowed", async () => {
   const verdict = await runProgram(
     `import { createHash } from "node:crypto";
