@@ -14,6 +14,8 @@ export interface LostContent {
   readonly ranges: readonly ByteRange[];
   readonly sizeBefore: number;
   readonly sizeAfter: number;
+  /** The smallest size to which a surviving, unsynced truncation cut the file. */
+  readonly truncatedTo?: number;
 }
 
 /**
@@ -72,14 +74,17 @@ export function describeLoss(loss: DataLoss): string {
   const { path } = loss;
   if (loss.lost === "removal") return `the removal of the name ${path}`;
   if (loss.lost === "content") {
-    const { ranges, sizeBefore, sizeAfter } = loss;
-    return ranges.length > 0
+    const { ranges, sizeBefore, sizeAfter, truncatedTo } = loss;
+    const lost = ranges.length > 0
       ? `${describeRanges(ranges)} of ${path}`
       : `the resizing of ${path} from ${sizeAfter} to ${sizeBefore} bytes`;
+    if (truncatedTo === undefined) return lost;
+    const size = counted(truncatedTo, "byte");
+    return `${lost}, although the file's truncation to ${size} survived`;
   }
   if (loss.size === undefined) return `the folder entry of ${path}/`;
   const entry = `the folder entry of ${path} (${counted(loss.size, "byte")})`;
   return loss.lost === "creation"
     ? entry
-    : `${entry}, so the file that it had replaced is back`;
+    : `${entry}, so that name refers to an earlier file again`;
 }

@@ -24,6 +24,14 @@ export interface PendingChange {
   readonly synced: readonly ByteRange[];
 }
 
+/** The effect of a power failure on the unsynced changes to a file. */
+export interface Tear {
+  /** The ranges whose writes were lost. */
+  readonly lost: readonly ByteRange[];
+  /** The size after each truncation that survived. */
+  readonly truncations: readonly number[];
+}
+
 /** The content of a file on the disk itself. */
 interface DurableFile {
   put(at: number, bytes: Uint8Array): void;
@@ -57,17 +65,16 @@ function drawLosses(
 /**
  * Applies a random part of some changes to the synced state of their file. Each
  * sector keeps a prefix of the writes to it.
- *
- * @returns the ranges whose writes were lost
  */
 export function applySurvivors(
   changes: readonly PendingChange[],
   file: DurableFile,
   { ordersAppends }: Rules,
   random: Random,
-): ByteRange[] {
+): Tear {
   const isLost = drawLosses(changes, random);
   const lost: ByteRange[] = [];
+  const truncations: number[] = [];
   const staleSectors = new Set<number>();
   /** The offset beyond which writes depend on a lost change of the size. */
   let limit = Infinity;
@@ -76,6 +83,9 @@ export function applySurvivors(
     if (bytes === undefined) {
       const survives = synced.length > 0 ||
         limit === Infinity && !isLost(change);
+      if (survives && sizeAfter < Math.min(sizeBefore, file.size())) {
+        truncations.push(sizeAfter);
+      }
       if (survives) file.resize(sizeAfter);
       else if (ordersAppends) limit = Math.min(limit, at);
       continue;
@@ -97,5 +107,5 @@ export function applySurvivors(
       else if (random.chance(1 / 2)) file.resize(Math.max(end, file.size()));
     }
   }
-  return lost;
+  return { lost, truncations };
 }

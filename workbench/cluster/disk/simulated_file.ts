@@ -7,7 +7,11 @@
 import { type Random } from "../clock/random.ts";
 import { type ByteRange, type LostContent, mergeRanges } from "./data_loss.ts";
 import { type Rules, rulesOf, SECTOR } from "./file_systems.ts";
-import { applySurvivors, type PendingChange } from "./reordered_writes.ts";
+import {
+  applySurvivors,
+  type PendingChange,
+  type Tear,
+} from "./reordered_writes.ts";
 
 /**
  * The share of power failures that keep a prefix although they need not, for a
@@ -152,17 +156,22 @@ export class SimulatedFile {
     const share = IN_ORDER_SHARE[this.#changes.length > 1 ? "SEVERAL" : "ONE"];
     const isInOrder = rules.ordersWrites ||
       this.#rangeSyncs.length === 0 && random.chance(share);
-    const ranges = isInOrder
+    const { lost, truncations } = isInOrder
       ? this.#keepPrefix(random, rules.ordersWrites ? this.sector : SECTOR)
       : this.#keepSectors(random, rules);
     this.#changes = [];
     const sizeAfter = this.#length;
-    if (ranges.length === 0 && sizeAfter === sizeBefore) return undefined;
-    return { ranges: mergeRanges(ranges), sizeBefore, sizeAfter };
+    if (lost.length === 0 && sizeAfter === sizeBefore) return undefined;
+    return {
+      ranges: mergeRanges(lost),
+      sizeBefore,
+      sizeAfter,
+      ...truncations.length > 0 && { truncatedTo: Math.min(...truncations) },
+    };
   }
 
-  /** Reverts all changes, repeats some, and returns the lost ranges. */
-  #keepSectors(random: Random, rules: Rules): ByteRange[] {
+  /** Reverts all changes and repeats some. */
+  #keepSectors(random: Random, rules: Rules): Tear {
     const pending: PendingChange[] = [];
     let step = this.#steps;
     for (const change of this.#changes.toReversed()) {
@@ -188,14 +197,18 @@ export class SimulatedFile {
     return applySurvivors(pending.reverse(), file, rules, random);
   }
 
-  /** Reverts the steps after a random one, and returns the lost ranges. */
-  #keepPrefix(random: Random, sector: number): ByteRange[] {
+  /** Reverts the steps after a random one. */
+  #keepPrefix(random: Random, sector: number): Tear {
     const { unsynced } = this;
     let lost = unsynced - random.integer(unsynced + 1);
     const ranges: ByteRange[] = [];
+    const truncations: number[] = [];
     for (const change of this.#changes.toReversed()) {
-      if (lost === 0) break;
       const { at, steps, length, isResize } = change;
+      if (lost === 0) {
+        if (isResize && at < length) truncations.push(at);
+        continue;
+      }
       const undone = Math.min(lost, steps);
       let cut = at + steps - undone;
       if (cut < length) cut = Math.max(at, cut - cut % sector);
@@ -203,7 +216,7 @@ export class SimulatedFile {
       if (!isResize) ranges.push([cut, at + steps]);
       lost -= undone;
     }
-    return ranges;
+    return { lost: ranges, truncations };
   }
 
   #undo({ at, before, length }: Change, kept: number): void {

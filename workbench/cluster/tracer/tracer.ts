@@ -47,7 +47,8 @@ const PID_MAX_LIMIT = 1 << 22;
 
 const FOLDER_SYNC_ADVICE = "A power failure reverted a folder entry. After " +
   "creating or renaming a file, call fsync on its folder, because a sync of " +
-  "the file does not make its name durable.";
+  "the file never covers a later rename, and POSIX does not require it to " +
+  "cover the file's current name either.";
 
 /**
  * The resources for one run of an executable. ptrace ties a process to the

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { Random } from "../../clock/random.ts";
+import { rulesOf } from "../../disk/file_systems.ts";
 import { SimulatedFile } from "../../disk/simulated_file.ts";
 
 /** An arbitrary write, resize or sync. */
@@ -67,4 +68,22 @@ Deno.test("simulated file: the undo log stays bounded if a file is overwritten w
   const file = new SimulatedFile();
   for (let i = 0; i < 10_000; i++) file.write(0, new Uint8Array(10));
   assert.ok(file.unsynced <= 10_000, `${file.unsynced} bytes`);
+});
+
+Deno.test("simulated file: a loss names a truncation exactly if it survived", () => {
+  for (const fileSystem of [undefined, "ext4", "posix"] as const) {
+    const reported = new Set<number | undefined>();
+    for (let seed = 0; seed < 100; seed++) {
+      const file = new SimulatedFile();
+      file.write(0, new Uint8Array(9));
+      file.sync();
+      file.resize(0);
+      file.write(0, new Uint8Array(3));
+      const loss = file.tear(new Random(`${seed}`), rulesOf({ fileSystem }));
+      if (loss === undefined) continue;
+      assert.equal(loss.truncatedTo, file.length < 9 ? 0 : undefined);
+      reported.add(loss.truncatedTo);
+    }
+    assert.equal(reported.size, 2);
+  }
 });

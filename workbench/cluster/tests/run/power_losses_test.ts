@@ -44,3 +44,10 @@ Deno.test("power losses: the failures near the finding's operations are listed",
   assert.deepEqual(secondsOf([1, 0]), [5, 6, 7, 8, 9, 10]);
   assert.deepEqual(secondsOf([]), [14, 15, 16, 17, 18, 19]);
 });
+
+Deno.test("power losses: a truncation that survived is described", (t) => {
+  const losses = [{ ...content(60), truncatedTo: 42 }];
+  const [note] = powerLossNotes([{ node: "n0", at: 0, losses }], [], []);
+  assert.match(note, /\b42\b/);
+  wording.assert(t, note);
+});
