@@ -493,7 +493,7 @@ class Endpoint {
 
   enqueue(packet: Packet, due: number): void {
     const waiting = this.#queued;
-    if (this.#isDown && waiting >= this.downQueue) {
+    if (this.#isDown && waiting >= this.#queueLimit(packet)) {
       return this.drop(packet, "undelivered");
     }
     if (waiting >= MAX_BACKLOG) {
@@ -503,6 +503,11 @@ class Endpoint {
     }
     this.links?.add(packet);
     this.#add(new Delivery(due, packet));
+  }
+
+  /** An ordered link stalls while its receiver is down, and never overflows. */
+  #queueLimit(packet: Packet): number {
+    return this.links && !involvesClient(packet) ? Infinity : this.downQueue;
   }
 
   #add(delivery: Delivery): void {

@@ -137,3 +137,13 @@ Deno.test("ordered links: contradictory flags are rejected", () => {
     assert.throws(() => parseRun([...flags, flag]), UsageError);
   }
 });
+
+Deno.test("ordered links: a pause loses nothing", async () => {
+  const { network, sent, received, advance } = orderedNetwork(new Random("p"));
+  network.takeDown("n0");
+  for (let i = 0; i < 50; i++) network.send("n1", "n0", { type: "note" });
+  await advance(1000);
+  network.bringUp("n0");
+  await advance(1000);
+  assert.deepEqual(idsOf(received), idsOf(sent));
+});
