@@ -32,6 +32,7 @@ import { Invariants } from "./invariants/invariants.ts";
 import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
 
 export type { NetworkOptions } from "./network/network.ts";
+export type { FileSystem, FileSystemOptions } from "./disk/file_systems.ts";
 export type { DiskOptions } from "./disk/simulated_disk.ts";
 export type {
   Drop,

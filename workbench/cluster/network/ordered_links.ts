@@ -22,7 +22,8 @@ export class OrderedLinks {
 
   /** Returns the message from a sender that must be received next. */
   next(src: string): Packet | undefined {
-    return this.#links.get(src)?.values().next().value;
+    const [first] = this.#links.get(src) ?? [];
+    return first;
   }
 
   /** Checks whether a tracked message has already been received or lost. */

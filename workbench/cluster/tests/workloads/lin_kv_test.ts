@@ -8,7 +8,10 @@ import { assertMentions, loadWording } from "@glomers/test-support";
 const wording = loadWording(import.meta.url);
 
 const run = (flags: string) =>
-  simulate(parseTestOptions(`--bin - -w lin-kv ${flags}`.split(" ")), linKv);
+  simulate(
+    parseTestOptions(`--bin - -w lin-kv --seed a ${flags}`.split(" ")),
+    linKv,
+  );
 
 for (const concurrency of ["1", "3", "1n", "8", "2n"]) {
   Deno.test(`lin-kv: --concurrency ${concurrency} generates reads, writes and compare-and-sets`, async () => {
