@@ -52,6 +52,12 @@ export {
   type Validity,
 } from "./result.ts";
 export {
+  type IsolationLevel,
+  type IsolationTable,
+  type LevelAnomaly,
+  type LevelStatus,
+} from "./txn/levels/table.ts";
+export {
   type Fact,
   type HistoryFact,
   type JournalFact,

@@ -13,6 +13,7 @@ import { formatAnomalyName } from "./findings/anomaly_names.ts";
 import { type Draft, type Finding } from "./findings/finding.ts";
 import { findingsOf } from "./findings/from_prose.ts";
 import { reported, type Story } from "./findings/stories.ts";
+import { type IsolationTable } from "./txn/levels/table.ts";
 
 /**
  * A verdict. It is `"unknown"` if the history proves neither validity nor a
@@ -156,6 +157,8 @@ export interface CheckResult {
    * insertion order.
    */
   readonly details?: Readonly<Record<string, unknown>>;
+  /** For transactions, the isolation levels that the history violates. */
+  readonly isolation?: IsolationTable;
   /** The data for diagrams of the findings. */
   readonly evidence?: readonly Evidence[];
   /**

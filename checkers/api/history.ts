@@ -39,3 +39,8 @@ export {
   withStricterFindings,
   worst,
 } from "../result.ts";
+export {
+  describeLevelAnomalies,
+  type IsolationTable,
+  withoutPassedLevels,
+} from "../txn/levels/table.ts";

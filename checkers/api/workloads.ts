@@ -27,9 +27,10 @@ export {
   type Limits,
   type Linearization,
 } from "../linearizability/search/search.ts";
-export { consistencyModels } from "../models/consistency_models.ts";
+export { allLevels, consistencyModels } from "../models/consistency_models.ts";
 export { checkCounterSessions, checkSetSessions } from "../sets/sessions.ts";
 export { checkSetFull } from "../sets/set_full.ts";
+export { checkLevels } from "../txn/levels/check_levels.ts";
 export { checkListAppend } from "../txn/list/list_append.ts";
 export { checkNothingStored } from "../txn/nothing_stored.ts";
 export { checkStrictRegisters } from "../txn/strict_registers.ts";

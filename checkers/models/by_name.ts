@@ -6,16 +6,17 @@
 import { checkKafka } from "../kafka/check.ts";
 import { checkListAppend } from "../txn/list/list_append.ts";
 import { prohibitedBy, type TxnOptions } from "../txn/result.ts";
-import { consistencyModels } from "./consistency_models.ts";
+import { allLevels, consistencyModels } from "./consistency_models.ts";
 import { initial } from "./initial_flag.ts";
 import { type Checker, defineChecker } from "./definition.ts";
 import { objectCheckers } from "./objects.ts";
 import * as schemas from "./schemas.ts";
 import { simpleCheckers } from "./simple_models.ts";
 import { checkRwRegisterFromInitial } from "./transaction_initial_values.ts";
+import { checkLevels } from "../txn/levels/check_levels.ts";
 
 const transactional = {
-  flags: { "consistency-models": consistencyModels },
+  flags: { "consistency-models": consistencyModels, "all-levels": allLevels },
   // Only some consistency models depend on real-time order.
   needsRealTime(options: TxnOptions) {
     const prohibited = prohibitedBy(options);
@@ -33,7 +34,8 @@ const rwRegister = defineChecker({
   schema: schemas.rwRegister,
   ...transactional,
   flags: { ...transactional.flags, initial },
-  check: checkRwRegisterFromInitial,
+  check: (history, options) =>
+    checkLevels(history, options, checkRwRegisterFromInitial),
 });
 
 const listAppend = defineChecker({
@@ -42,7 +44,7 @@ const listAppend = defineChecker({
     "is appended to a key only once",
   schema: schemas.listAppend,
   ...transactional,
-  check: checkListAppend,
+  check: (history, options) => checkLevels(history, options, checkListAppend),
 });
 
 const kafka = defineChecker({

@@ -1,5 +1,5 @@
 import { consistencyModelNames } from "../dependencies/consistency_models.ts";
-import { type Flag, someOf } from "@glomers/flags";
+import { type Flag, optional, someOf, toggle } from "@glomers/flags";
 
 /** The flag that selects the consistency models for transactions. */
 export const consistencyModels: Flag<readonly string[]> = someOf(
@@ -13,3 +13,9 @@ export const consistencyModels: Flag<readonly string[]> = someOf(
     anywhere: true,
   },
 );
+
+/** The flag that completes the table of isolation levels. */
+export const allLevels: Flag<boolean | undefined> = optional(toggle(
+  "check every level in the table of isolation levels; the verdict still " +
+    "follows `--consistency-models`",
+));

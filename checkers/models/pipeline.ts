@@ -23,6 +23,10 @@ import { type Checker, type ModelOptions } from "./definition.ts";
 import { modelsWithFunctions } from "./functions.ts";
 import { uncheckedResult } from "./unchecked.ts";
 import { unknownResult } from "./unknown_result.ts";
+import {
+  withoutPassedLevels,
+  withoutUnrequestedViolations,
+} from "../txn/levels/table.ts";
 
 /** A verdict and the history that it applies to. */
 export interface CheckedHistory<Events = History> {
@@ -102,7 +106,9 @@ export function prepare(
   return {
     history,
     options,
-    checkerOptions,
+    checkerOptions: recording.hasRealTime
+      ? checkerOptions
+      : { ...checkerOptions, hasRealTime: false },
     recordedCount: recording.operations.reduce(
       (count, { process }) => count + Number(process !== NEMESIS),
       0,
@@ -141,6 +147,8 @@ export function checkPrepared(
     } else if (result.valid === true && unchecked.length > 0) {
       result = combine(result, uncheckedResult(unchecked));
     }
+    if (unchecked.length > 0) result = withoutPassedLevels(result);
+    if (ambiguities.length > 0) result = withoutUnrequestedViolations(result);
   }
   // Skip these checks for histories that the workbench recorded. The workbench
   // has its own check that at least one operation succeeded.

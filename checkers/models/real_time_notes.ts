@@ -37,6 +37,7 @@ export function realTimeNotes(
   const { stories = [] } = checker.check(history, {
     ...options,
     consistencyModels: [STRICT],
+    allLevels: false,
   });
   const story = stories.find(({ type }) => /-(realtime|process)$/.test(type));
   return story === undefined

@@ -41,11 +41,19 @@ const DEFAULT_STARTS: readonly string[] = ["null", "0"];
  */
 export function checkRwRegisterFromInitial(
   history: History,
-  { initial, ...options }: TxnOptions & { readonly initial?: unknown },
+  { initial, observe, ...options }: TxnOptions & { readonly initial?: unknown },
 ): CheckResult {
   const isStated = initial !== undefined && initial !== ANY;
   let hasUnwrittenValue = false;
-  const result = checkRwRegister(history, options, (value) => {
+  const observed: TxnOptions = {
+    ...options,
+    observe: (model, analysis) =>
+      observe?.(model, {
+        ...analysis,
+        assumesInitialValues: hasUnwrittenValue || isStated,
+      }),
+  };
+  const result = checkRwRegister(history, observed, (value) => {
     hasUnwrittenValue = true;
     if (isStated) return sameJson(value, statedValue(initial));
     return initial === ANY || isZeroValue(value);

@@ -17,13 +17,14 @@ import { type History } from "../history.ts";
 import { asMaelstrom, type CheckResult, combine, worst } from "../result.ts";
 import { modelsOf, type TxnOptions } from "./result.ts";
 import { type Transactions, transactions } from "./transactions.ts";
+import { type Analysis, type AnalysisObserver } from "./levels/analysis.ts";
 
 /** Checks transactions against a single model. */
 export type ModelCheck = (
   txns: Transactions,
   model: string,
   recheck?: Recheck,
-) => CheckResult;
+) => Analysis;
 
 /**
  * Checks a history against each requested model.
@@ -36,19 +37,24 @@ export function checkTransactions(
   options: TxnOptions,
   checkModel: ModelCheck,
 ): CheckResult {
-  const check = (history: History, recheck?: Recheck): CheckResult => {
+  const check = (
+    history: History,
+    recheck?: Recheck,
+    observe?: AnalysisObserver,
+  ): CheckResult => {
     try {
       const txns = transactions(history, write);
-      return checkEachModel(
-        options,
-        (model) => checkModel(txns, model, recheck),
-      );
+      return checkEachModel(options, (model) => {
+        const analysis = checkModel(txns, model, recheck);
+        observe?.(model, analysis);
+        return analysis.result;
+      });
     } catch (error) {
       if (error instanceof UncheckableError) return uncheckable(error);
       throw error;
     }
   };
-  return check(history, (modified) => check(modified).valid);
+  return check(history, (modified) => check(modified).valid, options.observe);
 }
 
 /**

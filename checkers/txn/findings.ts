@@ -45,6 +45,12 @@ function dependsOnOrder(type: string): boolean {
     Object.hasOwn(visibilityAnomalies, type);
 }
 
+/** Omits the types that were inferred from an unreliable version order. */
+export function reliableTypes(types: readonly string[]): string[] {
+  const isUnordered = types.some((type) => UNORDERED.has(type));
+  return types.filter((type) => !(isUnordered && dependsOnOrder(type)));
+}
+
 /** The circumstances in which anomalies were found. */
 export interface FindingContext {
   readonly history: History;
@@ -64,10 +70,8 @@ export function anomalyFindings(
   anomalies: Anomalies,
   { history, models, ruledOut, recheck }: FindingContext,
 ): Draft[] {
-  const isUnordered = types.some((type) => UNORDERED.has(type));
   const roots = ROOT_ANOMALIES.filter((type) => types.includes(type));
-  const explained = [...new Set([...roots, ...types])]
-    .filter((type) => !(isUnordered && dependsOnOrder(type)))
+  const explained = reliableTypes([...new Set([...roots, ...types])])
     .slice(0, MAX_FINDINGS);
   const title = (type: string): string =>
     `${type} (${anomalies.counts.get(type)})`;

@@ -25,6 +25,7 @@ import { type History } from "../history.ts";
 import { severityOf } from "./definitions.ts";
 import { anomalyFindings, inconclusiveFinding } from "./findings.ts";
 import { type Transactions } from "./transactions.ts";
+import { type AnalysisObserver } from "./levels/analysis.ts";
 
 /** The consistency models to check, by their names in Elle. */
 export interface TxnOptions {
@@ -34,6 +35,8 @@ export interface TxnOptions {
    * @default ["strict-serializable"]
    */
   readonly consistencyModels: readonly string[];
+  /** A function that receives the by-products of the check. */
+  readonly observe?: AnalysisObserver;
 }
 
 /**

@@ -11,6 +11,7 @@ import { nameOf } from "../findings/words.ts";
 import { type History, type Op, who } from "../history.ts";
 import { type CheckResult, withStricterFindings } from "../result.ts";
 import { transactionStep } from "./descriptions.ts";
+import { withoutPassedLevels } from "./levels/table.ts";
 
 /** A read that the checks reject, and the transactions that prove it wrong. */
 interface Violation {
@@ -117,7 +118,7 @@ export function checkStrictRegisters(
     facts: reads.map(([key, value]) => readFact(reader, key, value)),
   }, explanation);
   return withStricterFindings(
-    result,
+    withoutPassedLevels(result),
     { type, count: 1, explanation: [explanation] },
     "a transaction's own writes, initial values or the final values",
     [{ ...finding, key: keys[0] }],

@@ -18,6 +18,8 @@ export interface RunAdvice
   readonly replay?: string;
   /** Whether a replay repeated the run. Set only if a replay was made. */
   readonly reproduced?: boolean;
+  /** Whether to show the isolation levels even without `--all-levels`. */
+  readonly showsLevels?: boolean;
   /** Additional fields for `--json`. */
   readonly more?: Readonly<Record<string, unknown>>;
 }
@@ -29,7 +31,7 @@ export interface RunAdvice
 export function printRun(
   result: TestResult,
   options: ReportOptions,
-  { hint, explanation, next, replay, reproduced, more }: RunAdvice,
+  { hint, explanation, next, replay, reproduced, showsLevels, more }: RunAdvice,
 ): ReportQueue {
   const { storePath, valid, findings } = result;
   const pages = new ReportQueue();
@@ -37,10 +39,13 @@ export function printRun(
     ? {}
     : pages.offer(storePath, result, replay);
   const name = storePath === "" ? "run" : basename(dirname(storePath));
+  const table = result.isUnfinished ? undefined : result.workload.isolation;
+  const isolation = showsLevels || table?.allLevels ? table : undefined;
   printResult(options, {
     title: `${name}: ${verdictName(valid)}`,
     summary: {
       ...summarizeRun(result, offer.report),
+      isolation,
       reportCommand: offer.reportCommand,
       hint,
       next,
@@ -51,6 +56,7 @@ export function printRun(
       verbose: options.verbose,
       hint,
       explanation,
+      isolation,
       report: formatOffer(offer),
       next,
     }),

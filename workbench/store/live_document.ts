@@ -143,6 +143,7 @@ export class LiveDocument {
       logged: result.logged,
       evidence,
       notes: result.notes,
+      isolation: result.isUnfinished ? undefined : workload.isolation,
       forgiven: excusedLossesIn(workload.details),
       figures: figuresOf(measured(result), options),
       settings: settingsOf(options),

@@ -196,11 +196,15 @@ export class Store {
       valid,
     };
     const { forms } = combine(stats, availability, workload);
-    // Maelstrom's format has no field for the checkers' evidence, so the
-    // evidence is written to results.json but not to results.edn.
+    // Maelstrom's format has no field for the checkers' evidence or isolation
+    // levels, so they are written to results.json but not to results.edn.
     const { anomalies, evidence } = combine(workload, availability, stats);
     const more = { ...whole, anomalies, evidence, findings, stories, logged };
-    this.#write("results.edn", [toEdn(whole, forms), "\n"]);
+    const maelstroms = {
+      ...whole,
+      workload: toStoredResult({ ...workload, isolation: undefined }),
+    };
+    this.#write("results.edn", [toEdn(maelstroms, forms), "\n"]);
     this.write(options, more, history);
   }
 

@@ -59,7 +59,9 @@ export interface ReportContext {
 
 /** results.json, as {@linkcode Store.finish} writes it. */
 type StoredResult = Omit<TestResult, "workload"> & {
-  readonly workload: Readonly<Record<string, unknown>>;
+  readonly workload:
+    & Readonly<Record<string, unknown>>
+    & Pick<TestResult["workload"], "isolation">;
   readonly anomalies?: readonly Anomaly[];
   readonly evidence?: readonly Evidence[];
 };
@@ -147,6 +149,7 @@ async function readRun(
     logged: result.logged,
     evidence: result.evidence,
     notes,
+    isolation: result.isUnfinished ? undefined : result.workload.isolation,
     forgiven: excusedLossesIn(result.workload),
     figures: figuresOf(measured(result), options),
     settings: settingsOf(options),

@@ -219,3 +219,17 @@ function timeline(random: Random, txns: readonly Txn[]): History {
   }
   return history;
 }
+
+/** Replaces one value with another in some of the micro-operations. */
+export function withUnusualValues(history: History, random: Random): History {
+  const [from, to] = random.pick([[null, 0], [1, null], [2, 1], [1, "1"]]);
+  const share = random.pick([0.5, 1]);
+  return history.map((op) => ({
+    ...op,
+    value: (op.value as unknown[][]).map(([f, key, value]) => [
+      f,
+      key,
+      value === from && random.chance(share) ? to : value,
+    ]),
+  }));
+}

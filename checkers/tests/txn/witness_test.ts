@@ -17,13 +17,14 @@ import { type Level } from "../../txn/solver/problem.ts";
 import { transactions } from "../../txn/transactions.ts";
 import { type TimeOrder } from "../../txn/witness/observations.ts";
 import { isValidExecution } from "../../txn/witness/replay.ts";
-import {
-  hasListWitness,
-  hasRegisterWitness,
-} from "../../txn/witness/witness.ts";
+import { proveLists, proveRegisters } from "../../txn/witness/witness.ts";
 import { Random } from "@glomers/cluster";
 import { runDatabase } from "../oracles/txn_database.ts";
-import { randomTransactions, type Write } from "../oracles/txn_histories.ts";
+import {
+  randomTransactions,
+  withUnusualValues,
+  type Write,
+} from "../oracles/txn_histories.ts";
 import { isAllowed } from "../oracles/txn_oracle.ts";
 import { tries } from "@glomers/test-support";
 
@@ -36,11 +37,14 @@ const levels = [
 
 function hasWitness(history: History, write: Write, model: string): boolean {
   const txns = transactions(history, write);
-  if (write === "append") return hasListWitness(new ListVersions(txns), model);
+  if (write === "append") {
+    return proveLists(new ListVersions(txns), model) !== undefined;
+  }
   const versions = new RegisterVersions(txns);
   const anomalies = new Anomalies(history);
   checkRegisters(versions, anomalies, false);
-  return anomalies.counts.size === 0 && hasRegisterWitness(versions, model);
+  return anomalies.counts.size === 0 &&
+    proveRegisters(versions, model) !== undefined;
 }
 
 function assertSameResult(
@@ -56,20 +60,6 @@ function assertSameResult(
     { seed, model, result: check(history, options) },
     { seed, model, result: search(history, options) },
   );
-}
-
-/** Replaces one value with another in some of the micro-operations. */
-function withUnusualValues(history: History, random: Random): History {
-  const [from, to] = random.pick([[null, 0], [1, null], [2, 1], [1, "1"]]);
-  const share = random.pick([0.5, 1]);
-  return history.map((op) => ({
-    ...op,
-    value: (op.value as unknown[][]).map(([f, key, value]) => [
-      f,
-      key,
-      value === from && random.chance(share) ? to : value,
-    ]),
-  }));
 }
 
 for (const write of writes) {

@@ -17,6 +17,7 @@ import { type Choice, Choices } from "./choices.ts";
 import { Excerpts } from "./excerpts.ts";
 import { undecidedResult, unexplainedResult } from "./results.ts";
 import { type NullRead, nullReads } from "./sources.ts";
+import { type Analysis } from "../levels/analysis.ts";
 
 /** The work limit, in micro-operations checked, apart from `FULL_CHECKS`. */
 const WORK_LIMIT = 3_000_000;
@@ -32,8 +33,7 @@ const MARGINS = [0, 16, 128];
 /**
  * The result of a check, with the anomalies unless a witness proved it valid.
  */
-export interface ModelResult {
-  readonly result: CheckResult;
+export interface ModelResult extends Analysis {
   readonly anomalies?: Anomalies;
 }
 

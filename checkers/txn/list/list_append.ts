@@ -10,7 +10,11 @@ import { type History } from "../../history.ts";
 import { stringifyJson } from "../../util/json.ts";
 import { Anomalies, Status } from "../../findings/anomalies.ts";
 import { type Recheck } from "../../findings/failed_writes.ts";
-import { canonical, friendly } from "../../dependencies/consistency_models.ts";
+import {
+  canonical,
+  friendly,
+  prohibitedAnomalies,
+} from "../../dependencies/consistency_models.ts";
 import { Rel, type RelName } from "../../dependencies/cycles.ts";
 import { EdgeList, groups, IntList } from "../../dependencies/graph.ts";
 import {
@@ -59,7 +63,8 @@ import {
   needsSearch,
   visibilityAnomalies,
 } from "../visibility.ts";
-import { hasListWitness } from "../witness/witness.ts";
+import { proveLists } from "../witness/witness.ts";
+import { type Analysis } from "../levels/analysis.ts";
 
 /** Anomalies that Elle does not look for. */
 const beyondElle = {
@@ -68,6 +73,12 @@ const beyondElle = {
   "missed-own-write": "whether a transaction sees its own appends",
   "reordered-appends": "whether a transaction's own appends are in order",
 };
+
+/**
+ * The anomalies that violate read committed. The check of any model searches
+ * for them exhaustively.
+ */
+const DIRTY_ANOMALIES = prohibitedAnomalies(["read-committed"]);
 
 /**
  * Checks a history of `["r", key, list]` and `["append", key, element]`
@@ -83,7 +94,8 @@ export function checkListAppend(
     options,
     (txns, model, recheck) => {
       const lists = new ListVersions(txns);
-      if (hasListWitness(lists, model)) return { valid: true };
+      const proven = proveLists(lists, model);
+      if (proven !== undefined) return { result: { valid: true }, proven };
       return new ListAppend(lists).check(
         { consistencyModels: [model] },
         recheck,
@@ -104,18 +116,20 @@ export function searchListAppend(
     history,
     "append",
     options,
-    (txns, model, recheck) => checkModel(txns, model, recheck).result,
+    checkModel,
   );
 }
 
 function checkModel(txns: Transactions, model: string, recheck?: Recheck) {
   const checker = new ListAppend(new ListVersions(txns));
-  const result = checker.check({ consistencyModels: [model] }, recheck);
-  return { result, anomalies: checker.found };
+  const analysis = checker.check({ consistencyModels: [model] }, recheck);
+  return { ...analysis, anomalies: checker.found };
 }
 
 class ListAppend {
   readonly #anomalies: Anomalies;
+  /** Whether reads and writes relate any transactions, regardless of time. */
+  #hasDependencies = false;
 
   constructor(private readonly lists: ListVersions) {
     this.#anomalies = new Anomalies(lists.txns.history);
@@ -125,7 +139,7 @@ class ListAppend {
     return this.#anomalies;
   }
 
-  check(options: TxnOptions, recheck?: Recheck): CheckResult {
+  check(options: TxnOptions, recheck?: Recheck): Analysis {
     const { txns } = this.lists;
     const prohibited = prohibitedBy(options);
     checkLists(this.lists, this.#anomalies, permitsAbortedReads(prohibited));
@@ -147,24 +161,50 @@ class ListAppend {
       ? []
       : this.#undecidedModels(model, prohibited, edges);
     const unseen = added.map((type) => [type, "appends that no read returned"]);
+    const uncertain = perhapsUndone(
+      this.lists,
+      prohibited,
+      this.#anomalies.counts.keys(),
+    );
     const result = verdict(
       this.#anomalies,
       { history: txns.history, options, recheck },
       {
         ...caveats,
         isEmpty: caveats.isEmpty && choice === undefined,
-        perhapsUndone: perhapsUndone(
-          this.lists,
-          prohibited,
-          this.#anomalies.counts.keys(),
-        ),
+        perhapsUndone: uncertain,
         undecided: [...undecided, ...open],
         isIncomplete: isAbandoned ||
           (caveats.isIncomplete && prohibited.has("G-single-item")),
       },
       { ...beyondElle, ...Object.fromEntries(unseen) },
     );
-    return choice === undefined ? result : withChoice(result, choice);
+    return {
+      result: choice === undefined ? result : withChoice(result, choice),
+      counts: this.#allCounts(),
+      proven: this.#provenModel(model, result),
+      perhapsAborted: txns.status.includes(Status.info)
+        ? new Set([...uncertain, "reordered-appends"])
+        : uncertain,
+    };
+  }
+
+  /** Counts the anomalies, including the internal ones that miss an append. */
+  #allCounts(): ReadonlyMap<string, number> {
+    const { counts } = this.#anomalies;
+    if (!counts.has("internal")) return counts;
+    const missed = new Anomalies(this.lists.txns.history);
+    findMissedAppends(this.lists, missed);
+    return new Map([...counts, ...missed.counts]);
+  }
+
+  /** Returns a model that the finished check of `model` has proven. */
+  #provenModel(model: string, { valid }: CheckResult): string | undefined {
+    if (!this.#hasDependencies) return undefined;
+    if (valid === true) return model;
+    return this.#anomalies.hasAny(DIRTY_ANOMALIES)
+      ? undefined
+      : "read-committed";
   }
 
   /**
@@ -221,6 +261,7 @@ class ListAppend {
     }
     const find = () => {
       const edges = this.#dependencies();
+      this.#hasDependencies = edges.length > 0;
       addTimeOrders(txns, edges, prohibited, isPossible);
       const caveats = addCycles(
         txns,

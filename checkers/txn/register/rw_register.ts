@@ -70,7 +70,8 @@ import {
   visibilityAnomalies,
 } from "../visibility.ts";
 import { inferredAnomalies } from "./weak_models.ts";
-import { hasRegisterWitness } from "../witness/witness.ts";
+import { proveRegisters } from "../witness/witness.ts";
+import { type Analysis } from "../levels/analysis.ts";
 
 /**
  * Describes the evidence that Elle ignores when a transaction overwrites a
@@ -108,12 +109,12 @@ export function checkRwRegister(
     history,
     "w",
     options,
-    withDeletes(mayStartEmpty, (txns, model, recheck) => {
-      const result = proveValid(txns, model, canBeInitial);
-      return result
-        ? { result }
-        : checkModel(txns, model, canBeInitial, recheck);
-    }),
+    withDeletes(
+      mayStartEmpty,
+      (txns, model, recheck) =>
+        proveValid(txns, model, canBeInitial) ??
+          checkModel(txns, model, canBeInitial, recheck),
+    ),
   );
 }
 
@@ -145,13 +146,32 @@ function withDeletes(
   check: (txns: Transactions, model: string, recheck?: Recheck) => ModelResult,
 ): ModelCheck {
   return (txns, model, recheck) => {
-    const unambiguous = () => check(txns, model, recheck).result;
-    if (!hasDeletes(txns)) return unambiguous();
-    return checkDeletes(txns, model, mayStartEmpty, {
-      unique: (rewritten) => check(rewritten, model),
-      unambiguous,
+    if (!hasDeletes(txns)) return check(txns, model, recheck);
+    let latest: ModelResult | undefined;
+    const result = checkDeletes(txns, model, mayStartEmpty, {
+      unique: (rewritten) => latest = check(rewritten, model),
+      unambiguous: () => check(txns, model, recheck).result,
     });
+    // The anomalies of a rewritten history depend on the choice of sources, so
+    // they prove nothing about other models.
+    const isProven = result.valid === true && latest?.proven !== undefined;
+    return {
+      result,
+      counts: countMissedWrites(txns),
+      proven: isProven ? model : undefined,
+    };
   };
+}
+
+/** Counts the reads that miss a write of their own transaction. */
+function countMissedWrites(txns: Transactions): ReadonlyMap<string, number> {
+  const versions = new RegisterVersions(txns);
+  const anomalies = new Anomalies(txns.history);
+  checkRegisters(versions, anomalies, true);
+  // After a delete, a read of 0 may stand for the missing key.
+  if (versions.zeros.size > 0 && hasDeletes(txns)) return new Map();
+  anomalies.remove((type) => type !== "missed-own-write");
+  return anomalies.counts;
 }
 
 /** Returns a valid result if a witness is found, and undefined otherwise. */
@@ -159,13 +179,14 @@ function proveValid(
   txns: Transactions,
   model: string,
   canBeInitial: CanBeInitial,
-): CheckResult | undefined {
+): Analysis | undefined {
   const versions = new RegisterVersions(txns, canBeInitial);
   const anomalies = new Anomalies(txns.history);
   checkRegisters(versions, anomalies, false);
   if (anomalies.counts.size > 0) return undefined;
-  if (!hasRegisterWitness(versions, model)) return undefined;
-  return withZerosNote({ valid: true }, versions);
+  const proven = proveRegisters(versions, model);
+  if (proven === undefined) return undefined;
+  return { result: withZerosNote({ valid: true }, versions), proven };
 }
 
 /** Adds a note if values such as 0 were treated as the initial state. */
@@ -192,8 +213,8 @@ function checkModel(
   recheck?: Recheck,
 ) {
   const checker = new RwRegister(new RegisterVersions(txns, canBeInitial));
-  const result = checker.check({ consistencyModels: [model] }, recheck);
-  return { result, anomalies: checker.found };
+  const analysis = checker.check({ consistencyModels: [model] }, recheck);
+  return { ...analysis, anomalies: checker.found };
 }
 
 class RwRegister {
@@ -221,8 +242,9 @@ class RwRegister {
     return this.#anomalies;
   }
 
-  check(options: TxnOptions, recheck?: Recheck): CheckResult {
+  check(options: TxnOptions, recheck?: Recheck): Analysis {
     const { txns, versions } = this;
+    const [model] = modelsOf(options);
     const prohibited = prohibitedBy(options);
     checkRegisters(
       versions,
@@ -232,6 +254,7 @@ class RwRegister {
     this.#indexAccesses();
     findLostUpdates(txns, this.#anomalies, (key) => versions.isInitial(key));
     const edges = this.#dependencies();
+    const hasDependencies = edges.length > 0;
     findVisibilityAnomalies(txns, versions, prohibited, this.#anomalies);
     addTimeOrders(txns, edges, prohibited, versions.happened);
     const dirty = this.#dirtyWriteCycles(edges, prohibited);
@@ -245,7 +268,6 @@ class RwRegister {
     );
     const { undecided, isCausal, inferred } = this.#decide(options, prohibited);
     if (!this.#anomalies.hasAny(prohibited)) {
-      const [model] = modelsOf(options);
       findSingleObjectAnomalies(
         txns,
         model,
@@ -262,7 +284,14 @@ class RwRegister {
       { ...caveats, isIncomplete, undecided },
       { ...beyondElle, ...dirty, ...asInferredOrders(inferred) },
     );
-    return withZerosNote(this.#withStaleRead(result, options), versions);
+    const { counts } = this.#anomalies;
+    return {
+      result: withZerosNote(this.#withStaleRead(result, options), versions),
+      counts: counts.has("internal")
+        ? new Map([...counts, ...countMissedWrites(txns)])
+        : counts,
+      proven: result.valid === true && hasDependencies ? model : undefined,
+    };
   }
 
   /**

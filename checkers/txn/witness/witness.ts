@@ -46,9 +46,15 @@ const provenModels: Readonly<Record<Level, Record<TimeOrder, string>>> = {
   },
 };
 
-/** Checks whether a witness proves that a list history satisfies a model. */
-export function hasListWitness(lists: ListVersions, model: string): boolean {
-  return hasWitness({
+/**
+ * Looks for a witness that a list history satisfies a model. Returns the model
+ * that the witness proves, which may be stronger.
+ */
+export function proveLists(
+  lists: ListVersions,
+  model: string,
+): string | undefined {
+  return prove({
     txns: lists.txns,
     happened: happenedOf(lists),
     writer: lists.writer,
@@ -58,18 +64,20 @@ export function hasListWitness(lists: ListVersions, model: string): boolean {
 }
 
 /**
- * Checks whether a witness proves that a register history satisfies a model.
+ * Looks for a witness like {@linkcode proveLists}, but for a register history.
  *
  * @param versions versions in which `checkRegisters` has found no anomaly
  */
-export function hasRegisterWitness(
+export function proveRegisters(
   versions: RegisterVersions,
   model: string,
-): boolean {
+): string | undefined {
   const { txns, happened, writer, zeros, second } = versions;
   // If a value has several possible sources, the verdict may be unknown.
-  if (second.some((t) => t !== NOBODY) || !hasUniqueWrites(txns)) return false;
-  return hasWitness({ txns, happened, writer, zeros, lists: undefined }, model);
+  if (second.some((t) => t !== NOBODY) || !hasUniqueWrites(txns)) {
+    return undefined;
+  }
+  return prove({ txns, happened, writer, zeros, lists: undefined }, model);
 }
 
 /** Checks that no write is null or repeats a value, even in one transaction. */
@@ -83,15 +91,18 @@ function hasUniqueWrites({ isWrite, version, values }: Transactions): boolean {
   return true;
 }
 
-function hasWitness(observations: Observations, model: string): boolean {
+function prove(observations: Observations, model: string): string | undefined {
   // The verdict on a history without any dependency is unknown.
-  if (!hasReadDependency(observations)) return false;
-  return levels.some((level) => {
+  if (!hasReadDependency(observations)) return undefined;
+  for (const level of levels) {
     const sufficient = timeOrders.filter((time) =>
       weakerThan([provenModels[level][time]]).has(canonical(model))
     );
-    return sufficient.length > 0 && hasOrder(observations, level, sufficient);
-  });
+    if (sufficient.length === 0) continue;
+    const time = witnessedOrder(observations, level, sufficient);
+    if (time !== undefined) return provenModels[level][time];
+  }
+  return undefined;
 }
 
 /** Checks whether some transaction read another transaction's write. */
@@ -108,17 +119,17 @@ function hasReadDependency({ txns, writer }: Observations): boolean {
   return false;
 }
 
-/** Checks whether a witness is found for any of the time orders. */
-function hasOrder(
+/** Returns the first of the time orders for which a witness is found. */
+function witnessedOrder(
   observations: Observations,
   level: Level,
   times: readonly TimeOrder[],
-): boolean {
+): TimeOrder | undefined {
   const { txns } = observations;
   const constraints = constraintsOf(observations, level);
-  if (constraints === undefined) return false;
+  if (constraints === undefined) return undefined;
   const timing = timingOf(txns);
-  return times.some((time) => {
+  return times.find((time) => {
     const order = searchOrder(constraints, timing, {
       isRealtime: time === "realtime",
       sessions: time === "process" ? sessionPredecessors(txns) : undefined,

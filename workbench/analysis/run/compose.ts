@@ -27,6 +27,7 @@ import {
 import {
   type Evidence,
   type History,
+  type IsolationTable,
   type Validity,
 } from "@glomers/checkers/history";
 import { describeEarlyRetries } from "./early_retries.ts";
@@ -48,6 +49,7 @@ export interface RunResults {
   readonly workload: string;
   readonly valid: Validity;
   readonly forgiven?: ExcusedLosses;
+  readonly isolation?: IsolationTable;
   /** The findings as the checkers reported them, before causes are added. */
   readonly findings: readonly Finding[];
   /** The problems that were found in the nodes' logs. */
@@ -115,6 +117,7 @@ export function composeUndiagnosed(results: RunResults): RunDocument {
     workload: results.workload,
     valid: results.valid,
     ...results.forgiven && { forgiven: results.forgiven },
+    ...results.isolation && { isolation: results.isolation },
     findings: findings.map((finding) => forDocument(finding, operations)),
     notes: [
       ...results.notes,

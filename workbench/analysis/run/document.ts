@@ -9,7 +9,11 @@
  */
 
 import { type Finding } from "@glomers/checkers/findings";
-import { type Evidence, type Validity } from "@glomers/checkers/history";
+import {
+  type Evidence,
+  type IsolationTable,
+  type Validity,
+} from "@glomers/checkers/history";
 import {
   type LogRecord,
   type ReplicaRecord,
@@ -24,6 +28,8 @@ export interface RunDocument {
   readonly workload: string;
   readonly valid: Validity;
   readonly forgiven?: ExcusedLosses;
+  /** For transactions, the isolation levels that the history violates. */
+  readonly isolation?: IsolationTable;
   /**
    * The problems that were found, with their likely causes. Findings refer to
    * history indices, which `references.ts` converts to positions in this

@@ -168,7 +168,11 @@ async function run(
       ...result,
       succeeded: succeededIn(result),
     }) ?? { next: nextCommand({ ...options, seed }, result, number) };
-    await printRun(result, options, signal.aborted ? {} : advice).writeAll();
+    await printRun(
+      result,
+      options,
+      signal.aborted ? {} : { ...advice, showsLevels: true },
+    ).writeAll();
     if (signal.aborted || result.valid !== true) return exitCode(result);
     if (number === options.testCount) return 0;
     say("");

@@ -8,6 +8,7 @@ import { formatFindings } from "@glomers/checkers/findings";
 import {
   explainedTypes,
   formatMaelstromVerdict,
+  type IsolationTable,
 } from "@glomers/checkers/history";
 import {
   kindsOf,
@@ -16,6 +17,7 @@ import {
   type TestResult,
 } from "@glomers/cluster";
 import { formatQuantiles, formatVerdictLine, row } from "./summary.ts";
+import { formatIsolation } from "./isolation_table.ts";
 
 /** Options and additional text for printing a run's result. */
 export interface RunTextOptions {
@@ -24,6 +26,8 @@ export interface RunTextOptions {
   readonly hint?: string;
   /** Paragraphs to print after the findings. */
   readonly explanation?: readonly string[];
+  /** The table of isolation levels, if it is to be printed. */
+  readonly isolation?: IsolationTable;
   /** The path of the report, or the way to write it. */
   readonly report?: string;
   /** The command to run next. */
@@ -36,7 +40,7 @@ export interface RunTextOptions {
  */
 export function formatRun(
   result: TestResult,
-  { verbose, hint, explanation = [], report, next }: RunTextOptions,
+  { verbose, hint, explanation = [], isolation, report, next }: RunTextOptions,
 ): string {
   const { valid, storePath, asMaelstrom } = result;
   const isDetailed = verbose || valid === true;
@@ -56,6 +60,7 @@ export function formatRun(
     ...explanation,
     formatNotes(notesToPrint(notesOf(result), result, verbose)).join("\n"),
     isDetailed && result.failures.join("\n"),
+    ...formatIsolation(isolation),
     verdict.join("\n"),
   ].filter(Boolean).join("\n\n");
 }

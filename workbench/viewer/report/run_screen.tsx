@@ -58,6 +58,7 @@ import {
   type FailureView,
   FailureViewChoice,
 } from "../explanation/explanation_view.tsx";
+import { IsolationLevels } from "../tables/isolation.tsx";
 
 /**
  * The minimum height, in pixels, of the diagram that shows a value's route
@@ -215,6 +216,7 @@ export function RunScreen(props: RunScreenProps) {
         {run.findings.length > 1 && (
           <Pager at={at} count={run.findings.length} go={go} />
         )}
+        {run.isolation && <IsolationLevels table={run.isolation} />}
       </section>
       <section
         class={`cluster ${shape.mood ?? ""} ${

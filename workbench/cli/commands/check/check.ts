@@ -77,6 +77,7 @@ import {
 } from "./source.ts";
 import { formatOutcomes, type Verdict, verdictOn } from "./verdict.ts";
 import { indent, print, say } from "@glomers/terminal";
+import { formatIsolation } from "../../terminal/isolation_table.ts";
 
 export const command: CommandModule = {
   syntax: checkSyntax,
@@ -171,6 +172,7 @@ export function summaryOf(
     valid,
     kinds: kindsIn(verdict),
     anomalyCounts: countAnomalies(kindsIn(verdict), verdict.checked),
+    isolation: verdict.checked.isolation,
     findings: explanation,
     notes,
     stories: verdict.stories && verdict.findings.map(findingToJson),
@@ -441,6 +443,7 @@ function formatChecked(
   return [
     ...formatFindings(findings, { verbose }),
     ...formatNotes(notes),
+    ...formatIsolation(verdict.checked.isolation),
     rows.join("\n"),
   ].join("\n\n");
 }

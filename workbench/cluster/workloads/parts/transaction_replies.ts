@@ -22,6 +22,7 @@ import {
   type Op,
   pairs,
   who,
+  withoutPassedLevels,
 } from "@glomers/checkers/history";
 import { anomalyFields } from "@glomers/checkers/workloads";
 import { sameJson, stringifyJson } from "@glomers/checkers/util";
@@ -111,7 +112,7 @@ export function checkReplies(
     ...result.anomalies ?? [],
   ]);
   return {
-    ...result,
+    ...withoutPassedLevels(result),
     valid: false,
     asMaelstrom: {
       valid: maelstroms.valid,

@@ -1,7 +1,13 @@
 import { type workloads } from "@glomers/maelstrom";
-import { asMaelstrom, combine } from "@glomers/checkers/history";
 import {
+  asMaelstrom,
+  combine,
+  withoutPassedLevels,
+} from "@glomers/checkers/history";
+import {
+  allLevels,
   checkConvergence,
+  checkLevels,
   checkNothingStored,
   checkRwRegister,
   consistencyModels,
@@ -29,6 +35,7 @@ const FINAL_KEYS = 1000;
 
 export const txnFlags = {
   "consistency-models": consistencyModels,
+  "all-levels": allLevels,
   ...keyFlags,
   "max-txn-length": number("count", {
     value: "N",
@@ -147,12 +154,17 @@ export function transactions(
     check(history) {
       const result = checkReplies(
         history,
-        (history) => check(history, own),
+        (history) => checkLevels(history, own, check),
+      );
+      const stored = checkNothingStored(history);
+      const converged = own.checkConvergence ? [checkConvergence(history)] : [];
+      const othersPass = [stored, ...converged].every(({ valid }) =>
+        valid === true
       );
       const combined = combine(
-        checkNothingStored(history),
-        result,
-        ...(own.checkConvergence ? [checkConvergence(history)] : []),
+        stored,
+        othersPass ? result : withoutPassedLevels(result),
+        ...converged,
       );
       return combined.valid === true
         ? combined

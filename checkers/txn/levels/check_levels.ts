@@ -1,0 +1,104 @@
+/**
+ * Adds the table of isolation levels to a check of transactions.
+ *
+ * @module
+ */
+import {
+  canonical,
+  weakerThan,
+} from "../../dependencies/consistency_models.ts";
+import { type History } from "../../history.ts";
+import { type CheckResult } from "../../result.ts";
+import { modelsOf, type TxnOptions } from "../result.ts";
+import { type Analysis } from "./analysis.ts";
+import { LevelKnowledge } from "./knowledge.ts";
+import { rowNotes, unreadWritesNotes } from "./notes.ts";
+import { type IsolationLevel } from "./table.ts";
+
+const STRICT = "strict-serializable";
+
+/** The levels that every table has. */
+const COMMON_LEVELS: readonly string[] = [
+  "read-uncommitted",
+  "read-committed",
+  "snapshot-isolation",
+  "repeatable-read",
+  "serializable",
+  STRICT,
+];
+
+/** The options of a check that also reports on other levels. */
+export interface LevelOptions extends TxnOptions {
+  /** Whether to run further checks for the other levels. @default false */
+  readonly allLevels?: boolean;
+  /** Whether the order of the events is their real order. @default true */
+  readonly hasRealTime?: boolean;
+}
+
+/**
+ * Runs a check, and adds the table to its result unless the history cannot be
+ * checked. The verdict depends only on the requested models.
+ */
+export function checkLevels<Options extends LevelOptions>(
+  history: History,
+  options: Options,
+  check: (history: History, options: Options) => CheckResult,
+): CheckResult {
+  const { allLevels = false, hasRealTime = true } = options;
+  const knowledge = new LevelKnowledge();
+  const checkModels = (consistencyModels: readonly string[]): CheckResult => {
+    const analyses = new Map<string, Analysis>();
+    const observe = (model: string, analysis: Analysis): void => {
+      analyses.set(model, analysis);
+    };
+    const result = check(history, { ...options, consistencyModels, observe });
+    knowledge.add(analyses, result);
+    return result;
+  };
+  const requested = modelsOf(options);
+  const result = checkModels(requested);
+  if (!history.some(({ type }) => type === "ok")) return result;
+  if (!requested.some((model) => knowledge.isSettled(model))) return result;
+
+  const names = levelsWith(requested);
+  const isCheckable = (level: string): boolean =>
+    hasRealTime || level !== STRICT;
+  if (allLevels) {
+    // A level that is satisfied settles the weaker ones, so start at the top.
+    for (const level of names.filter(isCheckable).toReversed()) {
+      if (!knowledge.isSettled(level)) checkModels([level]);
+    }
+  }
+  const levels = names.map((level): IsolationLevel => {
+    const status = knowledge.statusOf(level);
+    const applies = isCheckable(level) || status === "violated";
+    return {
+      level,
+      requested: requested.map(canonical).includes(canonical(level)),
+      status: applies ? status : "not checked",
+      anomalies: knowledge.anomaliesOf(level),
+    };
+  });
+  const notes = [...unreadWritesNotes(history), ...rowNotes(levels)];
+  const unchecked = levels.filter(({ status }) => status === "not checked")
+    .map(({ level }) => level);
+  if (!unchecked.every(isCheckable)) {
+    notes.push(`The history lacks the real-time order that ${STRICT} needs.`);
+  }
+  if (unchecked.some(isCheckable)) {
+    notes.push("Add --all-levels to check the remaining levels.");
+  }
+  return { ...result, isolation: { levels, allLevels, notes } };
+}
+
+/** Inserts each requested model before the first level that implies it. */
+function levelsWith(requested: readonly string[]): string[] {
+  const levels = [...COMMON_LEVELS];
+  for (const model of requested) {
+    const name = canonical(model);
+    if (levels.map(canonical).includes(name)) continue;
+    const stronger = levels.findIndex((level) => weakerThan([level]).has(name));
+    levels.splice(stronger, 0, model);
+  }
+  return levels;
+}

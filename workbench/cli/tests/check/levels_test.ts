@@ -1,0 +1,57 @@
+import assert from "node:assert/strict";
+import { type History, type IsolationTable } from "@glomers/checkers/history";
+import { loadWording } from "@glomers/test-support";
+import { history, op } from "@glomers/test-support/histories";
+import { CheckFolder } from "@glomers/test-support/system";
+import { formatIsolation } from "../../terminal/isolation_table.ts";
+
+const wording = loadWording(import.meta.url);
+const append = ["append", "x", 1];
+const read = (list: number[] | null) => ["r", "x", list];
+
+/** Returns the table of a history that is valid at the requested level. */
+async function tableOf(
+  events: History,
+  ...flags: string[]
+): Promise<IsolationTable> {
+  using folder = new CheckFolder();
+  folder.write(
+    "history.jsonl",
+    ...events.map((event) => JSON.stringify(event)),
+  );
+  const { code, out } = await folder.check(
+    "history.jsonl",
+    "--no-report",
+    "--json",
+    "--consistency-models=repeatable-read",
+    ...flags,
+  );
+  assert.equal(code, 0);
+  return JSON.parse(out).isolation;
+}
+
+Deno.test("a missed own write is shown although the level permits it", async (t) => {
+  const table = await tableOf(history(
+    ...op(0, "txn", [append, read(null)], [append, read([])]),
+    ...op(1, "txn", [read(null)], [read([1])]),
+  ));
+  assert.deepEqual(table.levels.at(-1)?.anomalies.map(({ type }) => type), [
+    "internal",
+    "missed-own-write",
+  ]);
+  wording.assert(t, formatIsolation(table).join("\n\n"));
+});
+
+Deno.test("--all-levels exposes a store that keeps nothing", async (t) => {
+  const events = history(
+    ...op(0, "txn", [append]),
+    ...op(0, "txn", [read(null)], [read([])]),
+  );
+  const { levels, notes } = await tableOf(events, "--all-levels");
+  assert.deepEqual(levels.map(({ status }) => status), [
+    ...Array(5).fill("not violated"),
+    "violated",
+  ]);
+  assert.equal(notes.length, 1);
+  wording.assert(t, notes[0]);
+});
