@@ -21,13 +21,17 @@ export function findMissedAppends(
     if (status[t] !== Status.ok) continue;
     const appendsByKey = new Map<number, number[]>();
     for (let m = start[t]; m < start[t + 1]; m++) {
-      const appended = appendsByKey.getOrInsertComputed(key[m], () => []);
       if (isWrite[m] === 1) {
-        appended.push(version[m]);
+        appendsByKey.getOrInsert(key[m], []).push(version[m]);
         continue;
       }
-      if (appended.length === 0) continue;
-      const shown = new Set(lists.read(m));
+      const appended = appendsByKey.get(key[m]);
+      if (appended === undefined) continue;
+      const read = lists.read(m);
+      // A correct read ends with the appends, which is cheaper to test.
+      const offset = read.length - appended.length;
+      if (appended.every((v, i) => read[offset + i] === v)) continue;
+      const shown = new Set(read);
       const missed = appended.find((v) => !shown.has(v));
       if (missed === undefined) continue;
       add(lists, anomalies, t, m, missed);

@@ -213,10 +213,12 @@ export function RunScreen(props: RunScreenProps) {
           <p class="cause" role="alert">{run.explanationNote}</p>
         )}
         <Facts run={run} />
+        {run.isolation && !props.isInLab && (
+          <IsolationLevels table={run.isolation} />
+        )}
         {run.findings.length > 1 && (
           <Pager at={at} count={run.findings.length} go={go} />
         )}
-        {run.isolation && <IsolationLevels table={run.isolation} />}
       </section>
       <section
         class={`cluster ${shape.mood ?? ""} ${

@@ -23,7 +23,7 @@ export function IsolationLevels({ table }: { readonly table: IsolationTable }) {
             <tr key={level} data-level={level} data-status={status}>
               <th scope="row">
                 {level}
-                {requested && <div class="grey">requested</div>}
+                {requested && <div class="grey">(requested)</div>}
               </th>
               <td>
                 <span>{status}</span>

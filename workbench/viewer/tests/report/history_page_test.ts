@@ -54,6 +54,10 @@ for (const { model, events, seen } of cases) {
         ".explains :is(.requests, .ring, .bars > svg)",
       );
       await picture.first().waitFor();
+      assert.equal(
+        await shown.page.locator('.isolation [data-status="violated"]').count(),
+        model === "list-append" ? 1 : 0,
+      );
       const parts = await picture.locator(seen.join(", ")).all();
       assert.ok(parts.length >= 2, `${parts.length} parts`);
       for (const part of parts) {
