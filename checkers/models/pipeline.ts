@@ -24,8 +24,8 @@ import { modelsWithFunctions } from "./functions.ts";
 import { uncheckedResult } from "./unchecked.ts";
 import { unknownResult } from "./unknown_result.ts";
 import {
+  withoutOtherViolations,
   withoutPassedLevels,
-  withoutUnrequestedViolations,
 } from "../txn/levels/table.ts";
 
 /** A verdict and the history that it applies to. */
@@ -148,7 +148,7 @@ export function checkPrepared(
       result = combine(result, uncheckedResult(unchecked));
     }
     if (unchecked.length > 0) result = withoutPassedLevels(result);
-    if (ambiguities.length > 0) result = withoutUnrequestedViolations(result);
+    if (ambiguities.length > 0) result = withoutOtherViolations(result);
   }
   // Skip these checks for histories that the workbench recorded. The workbench
   // has its own check that at least one operation succeeded.

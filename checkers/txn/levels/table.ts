@@ -86,7 +86,7 @@ export function withoutPassedLevels<R extends WithTable>(result: R): R {
  * Withdraws the violations of the levels that were not requested, because they
  * were found under only one reading of an ambiguous file.
  */
-export function withoutUnrequestedViolations<R extends WithTable>(
+export function withoutOtherViolations<R extends WithTable>(
   result: R,
 ): R {
   return doubtLevels(

@@ -6,6 +6,7 @@ import { txnGenerator } from "../../../workloads/parts/transactions.ts";
 const options = {
   own: {
     consistencyModels: [],
+    allLevels: false,
     keyCount: 10,
     maxWritesPerKey: 16,
     maxTxnLength: 4,
