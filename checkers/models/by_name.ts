@@ -12,7 +12,10 @@ import { type Checker, defineChecker } from "./definition.ts";
 import { objectCheckers } from "./objects.ts";
 import * as schemas from "./schemas.ts";
 import { simpleCheckers } from "./simple_models.ts";
-import { checkRwRegisterFromInitial } from "./transaction_initial_values.ts";
+import {
+  ambiguousZeros,
+  checkRwRegisterFromInitial,
+} from "./transaction_initial_values.ts";
 import { checkLevels } from "../txn/levels/check_levels.ts";
 
 const transactional = {
@@ -32,6 +35,7 @@ const rwRegister = defineChecker({
     "transactions on registers satisfy the consistency models; each value is " +
     "written to a key only once",
   schema: schemas.rwRegister,
+  ambiguitiesIn: ambiguousZeros,
   ...transactional,
   flags: { ...transactional.flags, initial },
   check: (history, options) =>

@@ -22,7 +22,7 @@ import { type CheckResult } from "../result.ts";
 import { type Inspection, inspectionOf } from "./inspection.ts";
 import { type Checker, type ModelOptions } from "./definition.ts";
 import { checkers, knownModel } from "./by_name.ts";
-import { checkRecording, normalizeFor } from "./pipeline.ts";
+import { checkPrepared, normalizeFor, prepare } from "./pipeline.ts";
 
 /** Options for {@linkcode check}. */
 export interface CheckOptions {
@@ -121,7 +121,7 @@ export function check<State>(
   const checker = typeof model === "string"
     ? checkerNamed(model)
     : checkerOfModel(model, limits);
-  const { result, notes } = checkRecording(
+  const prepared = prepare(
     recordingOf(history, { map, strict }),
     checker,
     {
@@ -129,6 +129,8 @@ export function check<State>(
       isExplicit: options.consistencyModels !== undefined,
     },
   );
+  const result = checkPrepared(prepared);
+  const { notes } = prepared;
   if (notes.length === 0) return result;
   return { ...result, notes: [...notes, ...result.notes ?? []] };
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { abridge } from "../findings/abridge.ts";
 import { type Converter, convertRecords } from "../formats/convert.ts";
 import { mergeRecords } from "../formats/merge.ts";
 import {
@@ -24,6 +25,8 @@ import {
 import { readStandard } from "../normalize/standard/read_standard.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
 import { type Checker } from "./definition.ts";
+import { prepare, type Prepared, type Requested } from "./pipeline.ts";
+import { canCheckStandard } from "./standard_pipeline.ts";
 
 /** The names of the formats that a user may select. */
 export const formatNames: readonly string[] = [...formats, textLines].map((
@@ -113,6 +116,34 @@ export function contentsOf(
         return recordingOf();
       },
     };
+}
+
+/**
+ * Prepares a history for its check. A history in the standard form stays in
+ * columns if the model can check those.
+ *
+ * @throws {HistoryError} if the history cannot be checked against the model
+ */
+export function prepareContents(
+  contents: Contents,
+  checker: Checker,
+  requested: Requested,
+): Prepared {
+  const { standard } = contents;
+  if (standard === undefined || !canCheckStandard(standard, checker)) {
+    return prepare(contents.recording, checker, requested);
+  }
+  return {
+    checker,
+    history: standard.history,
+    options: requested.options,
+    checkerOptions: requested.options,
+    notes: abridge(standard.notes),
+    hasRealTime: true,
+    hasTimestamps: standard.hasTimes,
+    recordedCount: standard.history.annotations.operationCount,
+    isVerbatim: false,
+  };
 }
 
 /**

@@ -7,6 +7,7 @@ import { type CheckResult } from "../result.ts";
 import { type CompactHistory } from "../compact/compact_history.ts";
 import { type Flags, type Values } from "@glomers/flags";
 import { type History } from "../history.ts";
+import { type Ambiguity } from "../normalize/assumptions.ts";
 import { type Schemaless } from "../normalize/normalize.ts";
 import { examplesOf, type Schema } from "../normalize/schema.ts";
 
@@ -54,6 +55,8 @@ export interface Checker<F extends Flags = Flags> {
   readonly withoutRealTime?: Partial<Values<F>>;
   /** Returns the functions that are not expected to succeed. @default none */
   neverOk?(options: Values<F>): readonly string[] | undefined;
+  /** Returns the ambiguities that the model's options leave open. @default none */
+  ambiguitiesIn?(history: History, options: Values<F>): readonly Ambiguity[];
   check(history: History, options: Values<F>): CheckResult;
   /** Returns the result of `check` for a history that is stored in columns. */
   checkCompact?(history: CompactHistory, options: Values<F>): CheckResult;

@@ -1,11 +1,14 @@
 /**
  * Turns a recording (the paired and ordered operations of a history file) into
- * a verdict. Both the command line and the library use this pipeline.
+ * a verdict, in two steps: `prepare` and `checkPrepared`. Both the command line
+ * and the library use this pipeline.
  *
  * @module
  */
+import { CompactHistory } from "../compact/compact_history.ts";
 import { abridge } from "../findings/abridge.ts";
 import { HistoryError, show } from "../formats/format.ts";
+import { withFileLines } from "../formats/merge.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 import { unknownFunction, UnknownFunctionError } from "../normalize/advice.ts";
 import { type Ambiguity } from "../normalize/assumptions.ts";
@@ -21,26 +24,13 @@ import { withTypes } from "../findings/types_differ.ts";
 import { counted } from "../findings/words.ts";
 import { type Checker, type ModelOptions } from "./definition.ts";
 import { modelsWithFunctions } from "./functions.ts";
+import { checkStandard } from "./standard_pipeline.ts";
 import { uncheckedResult } from "./unchecked.ts";
 import { unknownResult } from "./unknown_result.ts";
 import {
   withoutOtherViolations,
   withoutPassedLevels,
 } from "../txn/levels/table.ts";
-
-/** A verdict and the history that it applies to. */
-export interface CheckedHistory<Events = History> {
-  readonly history: Events;
-  /**
-   * The options that were used. They may be weaker than the requested options
-   * if the history has no real-time order.
-   */
-  readonly options: ModelOptions;
-  /** The checker's result, which does not include the entries of `notes`. */
-  readonly result: CheckResult;
-  /** The notes about how the file was read. */
-  readonly notes: readonly string[];
-}
 
 /**
  * The options for a model, and whether the user specified the consistency
@@ -55,9 +45,21 @@ export interface Requested {
  * A normalized history that is ready to be checked. It does not refer to its
  * recording unless the file is ambiguous, so that the recording can be freed.
  */
-export interface Prepared extends Omit<CheckedHistory, "result"> {
+export interface Prepared<Events = History | CompactHistory> {
+  readonly checker: Checker;
+  readonly history: Events;
+  /**
+   * The options to report. They may be weaker than the requested options if the
+   * history has no real-time order.
+   */
+  readonly options: ModelOptions;
   /** The options to pass to the checker. */
   readonly checkerOptions: ModelOptions;
+  /** The notes about how the file was read. */
+  readonly notes: readonly string[];
+  readonly hasRealTime: boolean;
+  /** Whether the history has timestamps rather than only an order of events. */
+  readonly hasTimestamps: boolean;
   /** The number of client operations in the file. */
   readonly recordedCount: number;
   /** Whether the workbench recorded the history. */
@@ -70,19 +72,6 @@ export interface Prepared extends Omit<CheckedHistory, "result"> {
 }
 
 /**
- * Normalizes a recording and checks it against a model.
- *
- * @throws {HistoryError} if the history cannot be checked against the model
- */
-export function checkRecording(
-  recording: Recording,
-  checker: Checker,
-  requested: Requested,
-): CheckedHistory {
-  return checkPrepared(prepare(recording, checker, requested), checker);
-}
-
-/**
  * Normalizes a recording and chooses the options for its check.
  *
  * @throws {HistoryError} if the history cannot be checked against the model
@@ -91,10 +80,13 @@ export function prepare(
   recording: Recording,
   checker: Checker,
   requested: Requested,
-): Prepared {
+): Prepared<History> {
   const normalized = normalizeFor(recording, checker);
-  const { history, ambiguities } = normalized;
-  const notes = abridge(normalized.notes);
+  const { history } = normalized;
+  const { file, hasRealTime, timeline } = recording;
+  const notes = abridge(normalized.notes).map((note) =>
+    withFileLines(note, file.parts)
+  );
   const weaker = withoutRealTime(recording, checker, requested);
   const options = { ...requested.options, ...weaker };
   const { strict, isVerbatim = false } = recording.interpretation;
@@ -103,8 +95,15 @@ export function prepare(
   const assumesEmpty = strict && options.initial === undefined;
   const checkerOptions = assumesEmpty ? { ...options, initial: null } : options;
   const weakened = Object.values(weaker ?? {}).flat().join(", ");
+  const ambiguities = [
+    ...normalized.ambiguities,
+    ...checker.ambiguitiesIn?.(history, checkerOptions) ?? [],
+  ];
   return {
+    checker,
     history,
+    hasRealTime,
+    hasTimestamps: hasRealTime && timeline.hasTimes,
     options,
     checkerOptions: recording.hasRealTime
       ? checkerOptions
@@ -125,9 +124,11 @@ export function prepare(
 
 /** Checks a history against the model that it was prepared for. */
 export function checkPrepared(
-  { history, options, checkerOptions, isVerbatim, ambiguous, notes }: Prepared,
-  checker: Checker,
-): CheckedHistory {
+  { checker, history, checkerOptions, isVerbatim, ambiguous }: Prepared,
+): CheckResult {
+  if (history instanceof CompactHistory) {
+    return checkStandard(history, checker, checkerOptions);
+  }
   let result = checker.check(history, checkerOptions);
   if (ambiguous !== undefined) {
     const { recording } = ambiguous;
@@ -156,7 +157,7 @@ export function checkPrepared(
     if (!checker.comparesAsText) result = withTypes(history, result);
     result = requireSuccess(history, result);
   }
-  return { history, options, result: abridge(result), notes };
+  return abridge(result);
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Turns a history that is already in the standard form into a verdict, without
- * creating its events. The result is the same as that of `checkRecording`.
+ * creating its events. The result is the same as that of the general rules.
  *
  * @module
  */
@@ -10,27 +10,31 @@ import { withoutType, withTypes } from "../findings/types_differ.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
 import { canonicalJson } from "../util/json.ts";
 import { type Checker, type ModelOptions } from "./definition.ts";
-import { type CheckedHistory } from "./pipeline.ts";
+import { type CheckResult } from "../result.ts";
 
-/**
- * Checks a history against a model. Returns undefined if the model cannot check
- * the compact form or lacks one of the history's functions.
- */
-export function checkStandard(
-  { history, notes, functions }: StandardHistory,
+/** Returns whether a model can check a history without normalizing it. */
+export function canCheckStandard(
+  { functions }: StandardHistory,
   { schema, checkCompact }: Checker,
+): boolean {
+  return checkCompact !== undefined && typeof schema !== "string" &&
+    functions.isSubsetOf(new Set(Object.keys(schema.operations)));
+}
+
+/** Checks a history for which {@linkcode canCheckStandard} is true. */
+export function checkStandard(
+  history: CompactHistory,
+  { name, checkCompact }: Checker,
   options: ModelOptions,
-): CheckedHistory<CompactHistory> | undefined {
-  if (checkCompact === undefined || typeof schema === "string") {
-    return undefined;
+): CheckResult {
+  if (checkCompact === undefined) {
+    throw new TypeError(`${name} cannot check a history in columns`);
   }
-  const declared = new Set(Object.keys(schema.operations));
-  if (!functions.isSubsetOf(declared)) return undefined;
   let result = checkCompact(history, options);
   if (result.valid !== true && mayHaveChangedTypes(history)) {
     result = withTypes(history.events(), result);
   }
-  return { history, options, result: abridge(result), notes: abridge(notes) };
+  return abridge(result);
 }
 
 /**

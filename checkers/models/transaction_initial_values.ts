@@ -13,7 +13,7 @@ import { checkRwRegister } from "../txn/register/rw_register.ts";
 import { eventName } from "../findings/words.ts";
 import { ANY, statedValue } from "./initial_flag.ts";
 import { unconfirmedStart } from "./initial_values.ts";
-import { unknownResult } from "./unknown_result.ts";
+import { type Ambiguity } from "../normalize/assumptions.ts";
 
 /**
  * A read of a value that no transaction wrote to the key. The key and value are
@@ -58,9 +58,6 @@ export function checkRwRegisterFromInitial(
     if (isStated) return sameJson(value, statedValue(initial));
     return initial === ANY || isZeroValue(value);
   }, !isStated || statedValue(initial) === null);
-  if (result.valid === false && hasUnwrittenValue && initial === undefined) {
-    return unlessZeroMeansDeleted(history, options) ?? result;
-  }
   // If no read returned a value that was never written, every key started
   // empty, so the reads already agree.
   if (result.valid === false || !hasUnwrittenValue && !isStated) return result;
@@ -91,47 +88,36 @@ export function checkRwRegisterFromInitial(
 }
 
 /**
- * Returns an unknown verdict for an invalid history if the violation disappears
- * when the zero values that were read from deleted keys stand for `null`. The
- * history does not say whether the system returns a zero value for a missing
- * key or returned a stale initial value, unless another read returned `null`.
+ * Returns an ambiguity for each zero value that was read from a deleted key
+ * without having been written. Such a value may stand for a missing key or be a
+ * stale initial value, unless another read returned `null`.
  */
-function unlessZeroMeansDeleted(
+export function ambiguousZeros(
   history: History,
-  options: TxnOptions,
-): CheckResult | undefined {
-  const readsNull = (op: Op): boolean =>
-    op.type === "ok" &&
-    stepsOf(op).some(([f, , value = null]) => f === "r" && value === null);
-  if (history.some(readsNull)) return undefined;
+  { initial }: { readonly initial?: unknown },
+): Ambiguity[] {
+  const hasNull = (op: Op, name: string): boolean =>
+    stepsOf(op).some((step) => step[0] === name && (step[2] ?? null) === null);
+  if (
+    initial !== undefined ||
+    history.some((op) => op.type === "ok" && hasNull(op, "r")) ||
+    !history.some((op) => hasNull(op, "w"))
+  ) return [];
 
   const written = writtenValues(history);
-  let zero: unknown;
-  const withNull = (step: readonly unknown[]): readonly unknown[] => {
-    const [f, key, value] = step;
-    if (f !== "r" || !isZeroValue(value)) return step;
-    const values = written.get(canonicalJson(key));
-    if (!values?.has("null") || values.has(canonicalJson(value))) return step;
-    zero = value;
-    return [f, key, null];
-  };
-  const converted = history.map((op) =>
-    op.type === "ok" && op.process !== NEMESIS
-      ? { ...op, value: stepsOf(op).map(withNull) }
-      : op
-  );
-  if (zero === undefined) return undefined;
-  if (checkRwRegister(converted, options).valid === false) return undefined;
-  const text = canonicalJson(zero);
-  return unknownResult(
-    "undecided",
-    `The verdict depends on whether a read of ${text} means a missing key`,
-    `Transactions read ${text} from keys that were deleted, and no ` +
-      `transaction wrote that value. If the system returns ${text} for a ` +
-      `missing key, use --convert to replace it with null. If the keys ` +
-      `started with the value ${text}, state that with --initial, and the ` +
-      `history is invalid.`,
-  );
+  const values = new Set<string>();
+  for (const { key, value } of initialReads(history, written)) {
+    if (written.get(key)?.has("null")) values.add(value);
+  }
+  return [...values].map((text) => parseJson(text)).filter(isZeroValue).map((
+    zero,
+  ) => ({
+    text: `Transactions read ${canonicalJson(zero)} from keys that were ` +
+      "deleted, and no transaction wrote that value. It may be the initial " +
+      "value, which --initial can state, or it may mean a missing key.",
+    entry: `r.${zero}=absent`,
+    confirmation: undefined,
+  }));
 }
 
 /** Returns the values that were written to each key, all as JSON strings. */
@@ -147,8 +133,10 @@ function writtenValues(history: History): Map<string, Set<string>> {
   return written;
 }
 
-function* initialReads(history: History): Iterable<InitialRead> {
-  const written = writtenValues(history);
+function* initialReads(
+  history: History,
+  written = writtenValues(history),
+): Iterable<InitialRead> {
   for (const op of history) {
     if (op.type !== "ok") continue;
     for (const [f, key, value = null] of stepsOf(op)) {
@@ -160,5 +148,7 @@ function* initialReads(history: History): Iterable<InitialRead> {
 }
 
 function stepsOf({ process, value }: Op): readonly (readonly unknown[])[] {
-  return process !== NEMESIS && Array.isArray(value) ? value : [];
+  return process !== NEMESIS && Array.isArray(value)
+    ? value.filter(Array.isArray)
+    : [];
 }

@@ -26,6 +26,7 @@ import { Decoder } from "./records/decoder.ts";
 import { interpret, type Recording, withEntries } from "./records/interpret.ts";
 import { NO_SIGNALS, signalsOf } from "./records/parts.ts";
 import { type Timeline } from "./records/recording.ts";
+import { absentReads } from "./rules/absent_reads.ts";
 import { blankFields } from "./rules/blank_fields.ts";
 import { deletions } from "./rules/deletions.ts";
 import { functionNames } from "./rules/function_names.ts";
@@ -59,6 +60,7 @@ const RULES: readonly Rule[] = [
   deletions,
   shapes,
   steps,
+  absentReads,
   unusedFields,
 ];
 

@@ -58,11 +58,16 @@ export interface ReadOptions {
   readonly strict?: boolean;
 }
 
+const ORIGIN = Symbol("origin");
+
 /**
- * For each history that `readHistory` has returned, the recording from which it
- * was built.
+ * Events that carry the recording from which `readHistory` built them, because
+ * a caller may pass the array alone to `check`. The property is not enumerable,
+ * so it is neither copied nor compared.
  */
-const origins = new WeakMap<History, { recording: Recording; copy: History }>();
+interface TracedHistory extends History {
+  readonly [ORIGIN]?: { readonly recording: Recording; readonly copy: History };
+}
 
 /**
  * Reads a history in any of the supported formats.
@@ -94,7 +99,9 @@ export async function readHistory(
   const file = convert === undefined ? read : convertRecords(read, convert);
   const recording = interpret(file, { map: entriesOf(map), strict });
   const { history, notes } = eventsOf(recording);
-  origins.set(history, { recording, copy: [...history] });
+  Object.defineProperty(history, ORIGIN, {
+    value: { recording, copy: [...history] },
+  });
   return {
     history,
     format: file.format.name,
@@ -118,8 +125,8 @@ export function eventsOf(recording: Recording): Normalized {
  * caller has since changed the history. Unlike the events, the recording shows
  * which values were missing from the file and were filled in.
  */
-export function recordingBehind(history: History): Recording | undefined {
-  const { recording, copy } = origins.get(history) ?? {};
+export function recordingBehind(history: TracedHistory): Recording | undefined {
+  const { recording, copy } = history[ORIGIN] ?? {};
   const isUnchanged = copy?.length === history.length &&
     copy.every((event, position) => event === history[position]);
   return isUnchanged ? recording : undefined;

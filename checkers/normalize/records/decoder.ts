@@ -19,7 +19,12 @@ import { isOpType, type OpType } from "../../history.ts";
 import { sameJson } from "../../util/json.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { asFlags, type Mapping, MappingError } from "../mapping.ts";
-import { asWord, meaningOfWord, type WordMeaning } from "../outcome_words.ts";
+import {
+  asWord,
+  isFailure,
+  meaningOfWord,
+  type WordMeaning,
+} from "../outcome_words.ts";
 import { isNothing, isRecord, isZeroValue } from "../values.ts";
 import { type Parts, type Signal } from "./parts.ts";
 import { Recipes } from "./recipes.ts";
@@ -85,8 +90,16 @@ export class Decoder {
   readonly #recipes = new Recipes((name) => this.roleOf(name));
   readonly #mapping: Mapping;
   readonly #assumptions: Assumptions;
+  readonly #records: readonly Fields[];
+  readonly #resultFields = new Map<string, boolean>();
 
-  constructor(mapping: Mapping, assumptions: Assumptions) {
+  /** @param records the whole file, for the choices that apply to all of it */
+  constructor(
+    mapping: Mapping,
+    assumptions: Assumptions,
+    records: readonly Fields[] = [],
+  ) {
+    this.#records = records;
     this.#mapping = mapping;
     this.#assumptions = assumptions;
   }
@@ -107,7 +120,7 @@ export class Decoder {
     const fields = this.#fieldsOf(record, "");
     resolveStart(fields);
     this.#resolveTypeAndFunction(fields);
-    resolveTimes(fields);
+    resolveTimes(fields, (path) => this.#holdsResults(path));
     const flattened = fields.flatMap((field) => this.#flatten(field, fields));
     const parts = this.#assemble(flattened, record, line);
     if (isRepeatable(fields, flattened)) kind?.remember(parts);
@@ -152,6 +165,21 @@ export class Decoder {
   /** Returns the role that a field inside a request or a result would have. */
   roleOf(path: string): Named["role"] {
     return this.#nameOf(path).role;
+  }
+
+  /**
+   * Decides, once per file, that a field such as `response` is not the end
+   * time, because it has a result somewhere and durations give the end.
+   */
+  #holdsResults(path: string): boolean {
+    return this.#resultFields.getOrInsertComputed(path, () => {
+      const names = path.split(".");
+      const hasResult = (record: Fields): boolean =>
+        canOnlyBeResult(record[path] ?? names.reduce(fieldIn, record));
+      const hasDuration = (record: Fields): boolean =>
+        this.#fieldsOf(record, "").some(isUsableDuration);
+      return this.#records.some(hasResult) && this.#records.some(hasDuration);
+    });
   }
 
   #isStandard(record: Fields): boolean {
@@ -491,17 +519,36 @@ function resolveStart(fields: readonly Field[]): void {
   }
 }
 
+function fieldIn(record: unknown, name: string): unknown {
+  return isRecord(record) ? record[name] : undefined;
+}
+
+/** Checks for a value that is neither a time nor the reason for lacking one. */
+function canOnlyBeResult(value: unknown): boolean {
+  if (isNothing(value) || isTimeLike(value)) return false;
+  const meaning = meaningOfWord(value);
+  return meaning === undefined || meaning === "absent" || !isFailure(meaning);
+}
+
+function isUsableDuration({ role, claim, path }: Field): boolean {
+  return role === "duration" &&
+    (claim === Claim.Mapped || unitOfName(path) !== undefined);
+}
+
 /**
  * Decides whether fields such as `return` and `response` hold times or results,
  * and whether a duration is used in place of a missing end time.
  */
-function resolveTimes(fields: readonly Field[]): void {
+function resolveTimes(
+  fields: readonly Field[],
+  holdsResults: (path: string) => boolean,
+): void {
   const has = (role: Role) => fields.some((field) => field.role === role);
   const candidates = fields.filter(({ role }) => role === "end-or-output");
   if (has("start") && !has("end")) {
     const isReturn = ({ path }: Field) => fold(path).startsWith("return");
-    const ends = candidates.filter(({ value }) =>
-      value === null || isTimeLike(value)
+    const ends = candidates.filter(({ path, value }) =>
+      (value === null || isTimeLike(value)) && !holdsResults(path)
     );
     const end = ends.find(isReturn) ?? ends.at(0);
     if (end !== undefined) end.role = "end";

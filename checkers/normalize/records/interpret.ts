@@ -9,7 +9,7 @@ import { HistoryError } from "../../formats/format.ts";
 import { partAt } from "../../formats/merge.ts";
 import { withTestedAdvice } from "../advice.ts";
 import { Assumptions } from "../assumptions.ts";
-import { asFlags, Mapping, UnmappedError } from "../mapping.ts";
+import { Mapping } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { Decoder } from "./decoder.ts";
 import { inFileOrder, orderEvents, orderMergedEvents } from "./event_order.ts";
@@ -98,7 +98,7 @@ function interpretRecords(
   if (records.length === 0) throw new HistoryError("the file has no events");
   const mapping = new Mapping(interpretation.map);
   const log = new Assumptions(interpretation.strict);
-  const decoder = new Decoder(mapping, log);
+  const decoder = new Decoder(mapping, log, records);
   const pairing = new Pairing(
     mapping,
     log,
@@ -120,7 +120,6 @@ function interpretRecords(
     );
   }
   pairing.end();
-  refuseResultAsEnd(decoder.roles);
 
   const { style, operations, processes } = pairing;
   return {
@@ -135,23 +134,6 @@ function interpretRecords(
     fields: decoder.roles,
     log,
   };
-}
-
-/**
- * Rejects a file with durations in which a field such as `response` is a result
- * in some records and would be taken for the end time in others.
- */
-function refuseResultAsEnd(fields: Recording["fields"]): void {
-  if (!fields.values().some((roles) => roles.has("duration"))) return;
-  for (const [name, roles] of fields) {
-    if (!roles.has("end") || !roles.has("output")) continue;
-    throw new UnmappedError(
-      `the field "${name}" looks like a result in some records and like an ` +
-        `end time in others. If it is the result, add ${
-          asFlags(`output=${name}`)
-        }`,
-    );
-  }
 }
 
 function timelineOf(

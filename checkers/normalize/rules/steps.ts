@@ -21,7 +21,12 @@ import { missingField } from "../records/suggestions.ts";
 import { type Transaction } from "../schema.ts";
 import { isNothing, isRecord } from "../values.ts";
 
-type Step = readonly [name: string, key: unknown, value?: unknown];
+export type Step = readonly [name: string, key: unknown, value?: unknown];
+
+/** Returns the steps of an argument or a result that this rule has converted. */
+export function stepsIn(value: unknown): readonly Step[] {
+  return Array.isArray(value) ? value : [];
+}
 
 export const steps: Rule = {
   name: "steps",

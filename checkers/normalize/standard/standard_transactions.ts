@@ -21,11 +21,12 @@ const TXN = "txn";
  * comparing it with all the others.
  */
 export function standardCommits(
-  { operations, style }: Recording,
+  { operations, style, mapping }: Recording,
   { operations: declared }: Schema,
 ): Uint8Array | undefined {
   const schema = declared[TXN];
   if (style !== "events" || schema?.kind !== "transaction") return undefined;
+  if (mapping.hasWords) return undefined;
   const commits = new Uint8Array(operations.length);
   for (let position = 0; position < operations.length; position++) {
     const operation = operations[position];

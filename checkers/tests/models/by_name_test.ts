@@ -118,10 +118,15 @@ Deno.test("checkers: every model has a test case, a unique name and valid exampl
 });
 
 for (const [name, [valid, broken, ...flags]] of Object.entries(cases)) {
-  Deno.test(`checkers: ${name} accepts a valid history and rejects an invalid one`, () => {
+  Deno.test(`checkers: ${name} accepts a valid history and rejects an invalid one`, async () => {
     const checker = knownModel(name);
     assert.ok(checker !== undefined);
-    const options = parseCheckOptions(["file", "--model", name, ...flags]);
+    const options = await parseCheckOptions([
+      "file",
+      "--model",
+      name,
+      ...flags,
+    ]);
     const modelOptions = options.valuesFor(checker);
     const verdict = (events: Event[][]) =>
       checker.check(history(...events.flat()), modelOptions);

@@ -74,7 +74,7 @@ const cases: readonly Case[] = [
   ["the same, for a failure", missed("failed"), "refused"],
   ["the same, with the field mapped", missed("error"), false, ["error=why"]],
   ["the same, after a timeout", missed("timeout"), true],
-  ["a result that is null beside a duration", timed, "refused"],
+  ["a result that is null beside a duration", timed, false],
   ["the same, with the field mapped", timed, false, ["output=response"]],
   ["the results of deletes in an unused field", removedTwice, "refused"],
   ["the same, with the field mapped", removedTwice, false, ["output=n"]],

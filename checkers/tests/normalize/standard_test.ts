@@ -2,8 +2,11 @@ import assert from "node:assert/strict";
 import { jsonLinesOf } from "../../compact/json_lines.ts";
 import { readRecords } from "../../formats/read.ts";
 import { knownModel } from "../../models/by_name.ts";
-import { checkRecording } from "../../models/pipeline.ts";
-import { checkStandard } from "../../models/standard_pipeline.ts";
+import { checkPrepared, prepare } from "../../models/pipeline.ts";
+import {
+  canCheckStandard,
+  checkStandard,
+} from "../../models/standard_pipeline.ts";
 import { interpret } from "../../normalize/records/interpret.ts";
 import { readStandard } from "../../normalize/standard/read_standard.ts";
 import { quantiles, type Validity } from "../../result.ts";
@@ -32,16 +35,19 @@ async function compare(
   const checker = knownModel(random.chance(0.9) ? "cas-register" : "register");
   assert(checker);
   const options = { initial: random.pick([undefined, undefined, 0, "any"]) };
-  const compact = standard && checkStandard(standard, checker, options);
-  if (standard === undefined || compact === undefined) return undefined;
+  if (!standard || !canCheckStandard(standard, checker)) return undefined;
+  const compact = {
+    ...standard,
+    result: checkStandard(standard.history, checker, options),
+  };
 
   const recording = interpret(file, { map: [], strict: false });
-  const general = checkRecording(recording, checker, {
+  const general = prepare(recording, checker, {
     options,
     isExplicit: false,
   });
   assert.deepEqual(compact.notes, general.notes, text);
-  assert.deepEqual(compact.result, general.result, text);
+  assert.deepEqual(compact.result, checkPrepared(general), text);
   assert.equal(standard.hasTimes, recording.timeline.hasTimes);
   assert.deepEqual(
     quantiles(compact.history.latencies()),

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { type History, type Op } from "../../history.ts";
+import { check as checkHistory } from "../../models/check_history.ts";
 import { checkRwRegisterFromInitial } from "../../models/transaction_initial_values.ts";
 import {
   checkRwRegister,
@@ -155,10 +156,7 @@ Deno.test("deletes: a key that starts with a value is null only after a delete",
 
 Deno.test("deletes: a zero value that may mean a missing key is not called stale", () => {
   const check = (initial: unknown, ...txns: Step[][]) =>
-    checkRwRegisterFromInitial(sequential(...txns), {
-      consistencyModels: [],
-      initial,
-    }).valid;
+    checkHistory(sequential(...txns), "rw-register", { initial }).valid;
   const write: Step[] = [["w", "x", 1]];
   const remove: Step[] = [["w", "x", null]];
   for (const zero of [0, "", false]) {
@@ -166,5 +164,8 @@ Deno.test("deletes: a zero value that may mean a missing key is not called stale
     assert.equal(check(undefined, read, write, remove, read), "unknown");
     assert.equal(check(undefined, read, write, read, remove), false);
     assert.equal(check(zero, read, write, remove, read), false);
+    const history = sequential(read, write, remove, read);
+    const map = [`r.${zero}=absent`];
+    assert.equal(checkHistory(history, "rw-register", { map }).valid, true);
   }
 });

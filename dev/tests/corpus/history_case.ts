@@ -56,7 +56,10 @@ async function checkContent(
   try {
     if (typeof content === "string") Deno.writeTextFileSync(path, content);
     else Deno.writeFileSync(path, content);
-    const checked = await check([path], parseCheckOptions([path, ...flags]));
+    const checked = await check(
+      [path],
+      await parseCheckOptions([path, ...flags]),
+    );
     // The temporary path differs each time.
     const source = { ...checked.source, name: "history" };
     const stored = { folder: "store", report: "report.html" };

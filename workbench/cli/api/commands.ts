@@ -11,7 +11,8 @@ export {
   parseChallengeOptions,
 } from "../commands/challenges/options.ts";
 export { table as challengeTable } from "../commands/challenges/table.ts";
-export { check as checkFiles, summaryOf } from "../commands/check/check.ts";
+export { check as checkFiles } from "../commands/check/pipeline.ts";
+export { summaryOf } from "../commands/check/check.ts";
 export { modelFlags, parseCheckOptions } from "../commands/check/options.ts";
 export { pagesWithParts } from "../commands/doc.ts";
 export { command as fuzzCommand } from "../commands/fuzz/fuzz.ts";

@@ -7,9 +7,9 @@ import { UsageError } from "@glomers/flags";
 import { RunError } from "@glomers/cluster/errors";
 import { wantsHelp } from "@glomers/flags/command";
 import { runToExit } from "../command.ts";
-import { command } from "../commands/check/check.ts";
+import { runCheck } from "../commands/check/check.ts";
 import {
-  loadCustomModel,
+  type CheckOptions,
   parseCheckOptions,
 } from "../commands/check/options.ts";
 import { statSync } from "node:fs";
@@ -19,10 +19,12 @@ import { statSync } from "node:fs";
  * must run from source instead.
  */
 export async function tryCheck(args: readonly string[]): Promise<void> {
-  if (wantsHelp(args) || !await checksOnlyFiles(args)) return;
+  if (wantsHelp(args)) return;
+  const options = await optionsForBundle(args);
+  if (options === undefined) return;
   await runToExit(() => ({
     name: "check",
-    perform: (signal) => command.run(args, signal),
+    perform: () => runCheck(options),
     needsNoCleanup: true,
   }));
 }
@@ -35,24 +37,30 @@ const IMPORTS_TYPESCRIPT: boolean =
   globalThis.navigator?.userAgent.startsWith("Deno") ?? false;
 
 /**
- * Returns whether the arguments are correct and name only history files. A
+ * Returns the options if they are correct and name only history files. A
  * custom workload imports the sources, whose classes differ from their copies
  * in the bundle, and a run folder may refer to such a workload. A model or a
  * converter exchanges only data with the checker.
  */
-async function checksOnlyFiles(args: readonly string[]): Promise<boolean> {
+async function optionsForBundle(
+  args: readonly string[],
+): Promise<CheckOptions | undefined> {
   try {
-    if (IMPORTS_TYPESCRIPT) await loadCustomModel(args);
-    const { names, convert } = parseCheckOptions(args);
-    return (convert === undefined || IMPORTS_TYPESCRIPT) &&
+    const options = await parseCheckOptions(
+      args,
+      IMPORTS_TYPESCRIPT ? ["model"] : [],
+    );
+    const { names, convert } = options;
+    const isSupported = (convert === undefined || IMPORTS_TYPESCRIPT) &&
       names.every((name) => name === "-" || statSync(name).isFile());
+    return isSupported ? options : undefined;
   } catch (error) {
     // A custom workload is an unknown name here, because it has not been
     // loaded. The complete program reports every other error.
     const isFileError = error instanceof Error && "code" in error;
     const isUserError = error instanceof UsageError ||
       error instanceof RunError;
-    if (isUserError || isFileError) return false;
+    if (isUserError || isFileError) return undefined;
     throw error;
   }
 }

@@ -3,26 +3,19 @@
  *
  * @module
  */
-import {
-  findingToJson,
-  formatFindings,
-  reported,
-} from "@glomers/checkers/findings";
+import { findingToJson, formatFindings } from "@glomers/checkers/findings";
 import { relative } from "node:path";
 import {
   anomalyTypes,
   countAnomalies,
   explainedTypes,
   formatMaelstromVerdict,
-  type History,
   toStoredResult,
   type Validity,
   verdictName,
   worst,
 } from "@glomers/checkers/history";
 import { converterStarter } from "@glomers/checkers/files";
-import { type CompactHistory } from "@glomers/checkers/encoding";
-import { list } from "@glomers/flags";
 import {
   formatOffer,
   type ReportOffer,
@@ -47,35 +40,18 @@ import {
   startActivityLine,
   StatusLine,
 } from "@glomers/terminal/streams";
-import { type TestResult } from "@glomers/cluster";
 import { RunError } from "@glomers/cluster/errors";
 import { Store } from "@glomers/store";
-import {
-  type CheckedContents,
-  type Checker,
-  finishCheck,
-  type ModelOptions,
-  type PendingCheck,
-  startCheck,
-} from "@glomers/checkers/pipeline";
-import { chooseModel } from "./choose_model.ts";
-import { collectGarbageIfLong } from "./collect_garbage.ts";
 import { dryRun } from "./dry_run.ts";
 import {
   type CheckOptions,
   checkSyntax,
-  loadCustomChecker,
   modelFlags,
   parseCheckOptions,
 } from "./options.ts";
-import {
-  historiesOf,
-  nameOf,
-  parsing,
-  readSource,
-  type Source,
-} from "./source.ts";
-import { formatOutcomes, type Verdict, verdictOn } from "./verdict.ts";
+import { check, type Checked } from "./pipeline.ts";
+import { historiesOf, parsing } from "./source.ts";
+import { formatOutcomes } from "./verdict.ts";
 import { indent, print, say } from "@glomers/terminal";
 import { formatIsolation } from "../../terminal/isolation_table.ts";
 
@@ -93,8 +69,11 @@ export const command: CommandModule = {
 export async function checkCommand(
   args: readonly string[],
 ): Promise<number> {
-  await loadCustomChecker(args);
-  const options = parseCheckOptions(args);
+  return await runCheck(await parseCheckOptions(args));
+}
+
+/** Like {@linkcode checkCommand}, for arguments that are already parsed. */
+export async function runCheck(options: CheckOptions): Promise<number> {
   prepareOutput(options);
   if (options.printConverter) return await printConverter(options);
   for (const note of formatNotes(options.notes)) say(`${note}\n`);
@@ -251,131 +230,6 @@ async function checkAll(
   });
   return valid;
 }
-
-/** The origin of a history, without the contents of its file. */
-interface Origin extends Omit<Source, "contents"> {
-  /** The name of the file's format. */
-  readonly format: string | undefined;
-}
-
-/** A history that has been read, and whose check has started. */
-interface Loaded {
-  readonly source: Origin;
-  readonly checker: Checker;
-  readonly started: PendingCheck | CheckedContents<CompactHistory>;
-  /** The notes about the choice of the model and its options. */
-  readonly notes: readonly string[];
-}
-
-/** A checked history, together with its model and verdict. */
-interface Checked {
-  readonly source: Origin;
-  readonly checker: Checker;
-  readonly own: ModelOptions;
-  /** The normalized history. */
-  readonly history: History | CompactHistory;
-  readonly verdict: Verdict;
-  /**
-   * The updated result, if the history belongs to a stored run. The result
-   * retains the run's original findings that cannot be derived from the history
-   * alone.
-   */
-  readonly again?: TestResult;
-}
-
-/**
- * Reads and checks one history.
- *
- * @throws {RunError} if the history cannot be read or its model cannot be
- * inferred
- */
-export async function check(
-  paths: readonly string[],
-  options: CheckOptions,
-): Promise<Checked> {
-  const { source, checker, started, notes } = await load(paths, options);
-  const checkedWith = (
-    checked: CheckedContents<History | CompactHistory>,
-  ): Checked => {
-    const { history, options: own, result } = checked;
-    const verdict = verdictOn(
-      history,
-      result,
-      [...checked.notes, ...notes],
-      checked.hasTimestamps,
-      checked.recordedCount,
-    );
-    return { source, checker, own, history, verdict };
-  };
-  if ("result" in started) return checkedWith(started);
-  await collectGarbageIfLong(started.prepared.history);
-  const finished = source.explaining(() => finishCheck(started));
-  const checked = checkedWith(finished);
-  const { run } = source;
-  const again = run?.result && (await loadRunVerdict()).reevaluateRun(
-    { options: run.options, result: run.result },
-    finished.history,
-    finished.result,
-    checker.neverOk?.(finished.options),
-  );
-  const { valid, findings } = again ?? checked.verdict;
-  const verdict = { ...checked.verdict, valid, ...reported(findings) };
-  return { ...checked, again, verdict };
-}
-
-/**
- * Reads and normalizes a history. The result does not refer to the contents of
- * the file, so they can be freed before the checker runs.
- */
-async function load(
-  paths: readonly string[],
-  options: CheckOptions,
-): Promise<Loaded> {
-  showActivity(`reading ${nameOf(paths)}`);
-  const source = await readSource(paths, options);
-  const { contents, ...rest } = source;
-  const origin = { ...rest, format: contents.format?.name };
-  const notes: string[] = [];
-  const checker = options.checker ?? await chooseModel(source, notes);
-  showActivity(`checking ${source.name} against ${checker.name}`);
-  const requested = {
-    options: requestedOptions(source, checker, options, notes),
-    isExplicit: options.has(MODELS),
-  };
-  const started = source.explaining(() =>
-    startCheck(contents, checker, requested)
-  );
-  return { source: origin, checker, started, notes };
-}
-
-/** Imports the verdict on a stored run, which depends on the whole cluster. */
-const loadRunVerdict = () => import("@glomers/cluster/simulation");
-
-/**
- * Returns the model's options. Flags override the options of the recorded run.
- */
-function requestedOptions(
-  source: Source,
-  checker: Checker,
-  options: CheckOptions,
-  notes: string[],
-): ModelOptions {
-  const { run, setup } = source;
-  const [, models] = / --consistency-models[ =]'?([\w.,+-]+)/
-    .exec(setup?.command ?? "") ?? [];
-  const isExplicit = options.has(MODELS);
-  const known = run?.options.own ??
-    (models === undefined ? {} : { consistencyModels: list(models) });
-  const modelOptions = options.valuesFor(checker, known);
-  if (models !== undefined && !isExplicit) {
-    notes.push(
-      `The history is checked against ${models}, as the original run specified.`,
-    );
-  }
-  return modelOptions;
-}
-
-const MODELS = "consistency-models";
 
 /**
  * Stores the history and its results, and queues an HTML report to be written.

@@ -4,6 +4,7 @@
  * @module
  */
 import { HistoryError } from "@glomers/checkers/encoding";
+import { type Contents } from "@glomers/checkers/files";
 import {
   type Checker,
   inferModel,
@@ -24,18 +25,20 @@ import { checkerNamed, checkerOfWorkload } from "./workload_models.ts";
  */
 export async function chooseModel(
   source: Source,
+  contents: Contents,
   notes: string[],
 ): Promise<Checker> {
-  const checker = await findModel(source, notes);
+  const checker = await findModel(source, contents, notes);
   if (checker !== undefined) return checker;
   return source.explaining(() => {
-    throw new HistoryError(whyNoModel(source.contents));
+    throw new HistoryError(whyNoModel(contents));
   });
 }
 
 /** Like {@linkcode chooseModel}, but returns undefined instead of throwing. */
 export async function findModel(
-  { contents, run, setup, explaining }: Source,
+  { run, setup, explaining }: Source,
+  contents: Contents,
   notes: string[],
 ): Promise<Checker | undefined> {
   if (run !== undefined) {

@@ -5,14 +5,18 @@
  *
  * @module
  */
+import { CompactHistory } from "@glomers/checkers/encoding";
 import { type History } from "@glomers/checkers/history";
 
 /** The number of events from which a collection is worth its time. */
 const MIN_EVENTS = 1_000_000;
 
 /** Runs a full garbage collection if the history is long. */
-export async function collectGarbageIfLong({ length }: History): Promise<void> {
-  if (length < MIN_EVENTS) return;
+export async function collectGarbageIfLong(
+  history: History | CompactHistory,
+): Promise<void> {
+  // Reading into columns leaves little garbage.
+  if (history instanceof CompactHistory || history.length < MIN_EVENTS) return;
   const { setFlagsFromString } = await import("node:v8");
   const { runInNewContext } = await import("node:vm");
   // The flag defines `gc` only in contexts that are created later.

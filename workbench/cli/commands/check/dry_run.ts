@@ -19,11 +19,11 @@ import { historiesOf, readSource } from "./source.ts";
  */
 export async function dryRun(options: CheckOptions): Promise<number> {
   for (const paths of historiesOf(options)) {
-    const source = await readSource(paths, options);
+    const [source, contents] = await readSource(paths, options);
     const notes: string[] = [];
-    const checker = options.checker ?? await findModel(source, notes);
+    const checker = options.checker ?? await findModel(source, contents, notes);
     const report = source.explaining(() =>
-      dryRunOf(source.name, source.contents, checker, notes)
+      dryRunOf(source.name, contents, checker, notes)
     );
     if (options.json) print("stdout", stringifyJson(report));
     else say(formatDryRun(report));

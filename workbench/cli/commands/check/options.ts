@@ -23,7 +23,6 @@ import {
   type ModelOptions,
 } from "@glomers/checkers/pipeline";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
-import { loadCustomWorkload } from "../../custom_workload.ts";
 import {
   flagTextIn,
   isModulePath,
@@ -186,43 +185,44 @@ export const ownersOf = (flag: string): string =>
   checkers.filter(({ flags = {} }) => Object.hasOwn(flags, flag))
     .map(({ name }) => name).join(", ");
 
+/** The kinds of user modules that may be imported. */
+type Importable = readonly ("workload" | "model")[];
+
 /**
- * Loads a custom workload or model if `-w` or `--model` names a file.
- *
- * @throws {RunError} if the file cannot be loaded
+ * Returns the checker that `-w` or `--model` names. It is needed before the
+ * command line can be parsed, because a custom checker can define flags.
  */
-export async function loadCustomChecker(
+async function selectChecker(
   args: readonly string[],
-): Promise<void> {
-  await loadCustomWorkload(args);
-  await loadCustomModel(args);
-}
-
-/**
- * Loads a custom model if `--model` names a file.
- *
- * @throws {RunError} if the file cannot be loaded
- */
-export async function loadCustomModel(args: readonly string[]): Promise<void> {
-  const model = flagTextIn(args, "model");
-  if (model !== undefined && isModulePath(model)) {
-    const { loadChoice } = await import("@glomers/cluster/user-modules");
-    await loadChoice(customModels, resolve(model));
-  }
-}
-
-/** @throws {UsageError} */
-export function parseCheckOptions(args: readonly string[]): CheckOptions {
+  importable: Importable,
+): Promise<Checker | undefined> {
   const workload = workloadIn(args);
   const model = flagTextIn(args, "model");
   if (workload !== undefined && model !== undefined) {
     throw new UsageError("-w and --model cannot be used together; choose one");
   }
-  const checker = workload !== undefined
-    ? workloadNamed(workload)
-    : model !== undefined
-    ? modelNamed(model)
-    : undefined;
+  const name = workload ?? model;
+  if (name === undefined) return undefined;
+  const kind = workload === undefined ? "model" : "workload";
+  if (isModulePath(name) && importable.includes(kind)) {
+    const modules = await import("@glomers/cluster/user-modules");
+    if (kind === "model") await modules.loadChoice(customModels, resolve(name));
+    else await modules.loadWorkload(resolve(name));
+  }
+  return kind === "model" ? modelNamed(name) : workloadNamed(name);
+}
+
+/**
+ * Parses the command line, and loads a custom workload or model that it names.
+ *
+ * @throws {UsageError} if an argument is wrong
+ * @throws {RunError} if a module cannot be loaded
+ */
+export async function parseCheckOptions(
+  args: readonly string[],
+  importable: Importable = ["workload", "model"],
+): Promise<CheckOptions> {
+  const checker = await selectChecker(args, importable);
   const given = new Arguments(args, {
     ...checkSyntax,
     hidden: { ...modelFlags, ...checker?.flags },

@@ -46,9 +46,10 @@ export interface WorkbenchRun {
   readonly result: TestResult | undefined;
 }
 
-/** A history and its origin. */
+/** The origin of a history. */
 export interface Source {
-  readonly contents: Contents;
+  /** The name of the file's format. */
+  readonly format: string | undefined;
   /**
    * The path as the user typed it, `stdin`, or a description of merged files.
    */
@@ -99,7 +100,7 @@ const STDIN = "-";
 export async function readSource(
   paths: readonly string[],
   reading: SourceOptions,
-): Promise<Source> {
+): Promise<[Source, Contents]> {
   const [name] = paths;
   const isFolder = paths.length === 1 && name !== STDIN &&
     statSync(name, { throwIfNoEntry: false })?.isDirectory();
@@ -112,7 +113,7 @@ export async function readSource(
           `history file instead: ${join(name, "history.jsonl")}`,
       );
     }
-    const source = await readFiles([`${name}/history.jsonl`], {
+    const [source, contents] = await readFiles([`${name}/history.jsonl`], {
       ...reading,
       isVerbatim: true,
     });
@@ -124,15 +125,12 @@ export async function readSource(
       )
       : {};
     const truncation = describeTruncation(
-      source.explaining(() => historyOf(source.contents)),
+      source.explaining(() => historyOf(contents)),
       result,
     );
     if (truncation !== undefined) throw new RunError(`${name}: ${truncation}`);
-    return {
-      ...source,
-      name,
-      run: { options, result: runIn(result) },
-    };
+    const run = { options, result: runIn(result) };
+    return [{ ...source, name, run }, contents];
   }
   const file = ["history.edn", "jepsen.log", "history.txt"]
     .map((file) => `${name}/${file}`).find((path) => existsSync(path));
@@ -145,7 +143,8 @@ export async function readSource(
   // Imported on demand, because it depends on much of the viewer.
   const { readJepsenSetup } = await import("@glomers/store/jepsen");
   const setup = readJepsenSetup(name);
-  return { ...await readFiles([file], reading), name, setup };
+  const [source, contents] = await readFiles([file], reading);
+  return [{ ...source, name, setup }, contents];
 }
 
 /**
@@ -166,7 +165,7 @@ const isRun = (result: Partial<TestResult>): result is TestResult =>
 async function readFiles(
   paths: readonly string[],
   options: SourceOptions,
-): Promise<Source> {
+): Promise<[Source, Contents]> {
   const { convert } = options;
   const converter = convert === undefined
     ? undefined
@@ -177,7 +176,8 @@ async function readFiles(
     });
   const explaining = explainerOf(paths, options, parsed.parts);
   const contents = explaining(() => contentsOf(parsed, options));
-  return { name: nameOf(paths), contents, explaining };
+  const format = contents.format?.name;
+  return [{ name: nameOf(paths), format, explaining }, contents];
 }
 
 /**

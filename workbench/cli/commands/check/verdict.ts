@@ -12,14 +12,18 @@ import {
 import {
   asMaelstrom,
   type CheckResult,
-  type History,
   type MaelstromVerdict,
   type Quantiles,
   quantiles,
   type Validity,
 } from "@glomers/checkers/history";
 import { latenciesOf } from "@glomers/checkers/run";
-import { countOutcomes, type OutcomeCounts } from "@glomers/checkers/pipeline";
+import {
+  countOutcomes,
+  type OutcomeCounts,
+  type Prepared,
+  realTimeNotes,
+} from "@glomers/checkers/pipeline";
 
 /** The verdict on a history, with its findings and statistics. */
 export interface Verdict extends Reported {
@@ -37,33 +41,26 @@ export interface Verdict extends Reported {
   readonly notes: readonly string[];
 }
 
-/**
- * Builds the verdict from a checker's result.
- *
- * @param notes the assumptions that were made in reading the history
- * @param isTimed whether the history has real timestamps
- * @param recorded the number of operations in the file, including ignored ones
- */
-export function verdictOn(
-  history: History | CompactHistory,
-  checked: CheckResult,
-  notes: readonly string[],
-  isTimed: boolean,
-  recorded?: number,
-): Verdict {
+/** Builds the verdict from a checker's result. */
+export function verdictOn(prepared: Prepared, checked: CheckResult): Verdict {
+  const { checker, history, options, notes } = prepared;
   const isCompact = history instanceof CompactHistory;
   const latencies = () =>
     isCompact ? quantiles(history.latencies()) ?? {} : latenciesOf(history);
-  const outcomes = countOutcomes(history, recorded);
+  const outcomes = countOutcomes(history, prepared.recordedCount);
+  const orderNotes =
+    checked.valid === true && prepared.hasRealTime && !isCompact
+      ? realTimeNotes(history, checker, options)
+      : [];
   return {
     valid: checked.valid,
     asMaelstrom: asMaelstrom([checked]),
     checked,
-    latencies: isTimed ? latencies() : {},
+    latencies: prepared.hasTimestamps ? latencies() : {},
     operations: outcomes.checked + outcomes.failed + outcomes.indeterminate,
     outcomes,
     ...reported(findingsOf(checked)),
-    notes: [...notes, ...checked.notes ?? []],
+    notes: [...orderNotes, ...notes, ...checked.notes ?? []],
   };
 }
 

@@ -1,0 +1,127 @@
+/**
+ * The steps from the files of one history to its verdict: read, choose the
+ * model, prepare, check and summarize.
+ *
+ * @module
+ */
+import { CompactHistory } from "@glomers/checkers/encoding";
+import { reported } from "@glomers/checkers/findings";
+import { type History } from "@glomers/checkers/history";
+import {
+  type Checker,
+  checkPrepared,
+  type ModelOptions,
+  prepareContents,
+  type Prepared,
+} from "@glomers/checkers/pipeline";
+import { type TestResult } from "@glomers/cluster";
+import { list } from "@glomers/flags";
+import { showActivity } from "@glomers/terminal/streams";
+import { chooseModel } from "./choose_model.ts";
+import { collectGarbageIfLong } from "./collect_garbage.ts";
+import { type CheckOptions } from "./options.ts";
+import { nameOf, readSource, type Source } from "./source.ts";
+import { type Verdict, verdictOn } from "./verdict.ts";
+
+const MODELS = "consistency-models";
+
+/** A checked history, together with its model and verdict. */
+export interface Checked {
+  readonly source: Source;
+  readonly checker: Checker;
+  readonly own: ModelOptions;
+  /** The normalized history. */
+  readonly history: History | CompactHistory;
+  readonly verdict: Verdict;
+  /**
+   * The updated result, if the history belongs to a stored run. The result
+   * retains the run's original findings that cannot be derived from the history
+   * alone.
+   */
+  readonly again?: TestResult;
+}
+
+/**
+ * Reads and checks one history.
+ *
+ * @throws {RunError} if the history cannot be read or its model cannot be
+ * inferred
+ */
+export async function check(
+  paths: readonly string[],
+  options: CheckOptions,
+): Promise<Checked> {
+  const [source, prepared] = await readAndPrepare(paths, options);
+  const { checker, history, options: own } = prepared;
+  await collectGarbageIfLong(history);
+  const result = source.explaining(() => checkPrepared(prepared));
+  const verdict = verdictOn(prepared, result);
+  return await withStoredRun({ source, checker, own, history, verdict });
+}
+
+/**
+ * Reads and normalizes a history. The result does not refer to the contents of
+ * the file, so they can be freed before the checker runs.
+ */
+async function readAndPrepare(
+  paths: readonly string[],
+  options: CheckOptions,
+): Promise<[Source, Prepared]> {
+  showActivity(`reading ${nameOf(paths)}`);
+  const [source, contents] = await readSource(paths, options);
+  const notes: string[] = [];
+  const checker = options.checker ?? await chooseModel(source, contents, notes);
+  showActivity(`checking ${source.name} against ${checker.name}`);
+  const requested = {
+    options: requestedOptions(source, checker, options, notes),
+    isExplicit: options.has(MODELS),
+  };
+  const prepared = source.explaining(() =>
+    prepareContents(contents, checker, requested)
+  );
+  return [source, { ...prepared, notes: [...prepared.notes, ...notes] }];
+}
+
+/** Adds the findings of a stored run that its history does not show. */
+async function withStoredRun(checked: Checked): Promise<Checked> {
+  const { source: { run }, checker, own, history, verdict } = checked;
+  if (run?.result === undefined) return checked;
+  // Imported on demand, because it depends on the whole cluster.
+  const { reevaluateRun } = await import("@glomers/cluster/simulation");
+  const again = reevaluateRun(
+    { options: run.options, result: run.result },
+    history instanceof CompactHistory ? history.events() : history,
+    verdict.checked,
+    checker.neverOk?.(own),
+  );
+  const { valid, findings } = again;
+  return {
+    ...checked,
+    again,
+    verdict: { ...verdict, valid, ...reported(findings) },
+  };
+}
+
+/**
+ * Returns the model's options. Flags override the options of the recorded run.
+ */
+function requestedOptions(
+  source: Source,
+  checker: Checker,
+  options: CheckOptions,
+  notes: string[],
+): ModelOptions {
+  const { run, setup } = source;
+  const [, models] = / --consistency-models[ =]'?([\w.,+-]+)/
+    .exec(setup?.command ?? "") ?? [];
+  const isExplicit = options.has(MODELS);
+  const known = run?.options.own ??
+    (models === undefined ? {} : { consistencyModels: list(models) });
+  const modelOptions = options.valuesFor(checker, known);
+  if (models !== undefined && !isExplicit) {
+    notes.push(
+      `The history is checked against ${models}, as the original run specified.`,
+    );
+  }
+  return modelOptions;
+}
