@@ -9,7 +9,7 @@
  * @module
  */
 
-import { formatAnomalyName } from "./findings/anomaly_names.ts";
+import { nameKinds } from "./findings/kinds.ts";
 import { type Draft, type Finding } from "./findings/finding.ts";
 import { findingsOf } from "./findings/from_prose.ts";
 import { reported, type Story } from "./findings/stories.ts";
@@ -352,17 +352,10 @@ export function countAnomalies(
 
 /**
  * Lists the types of the anomalies with their common names, as in `write skew
- * (G2-item)`. Types without a finding are omitted, unless that would omit every
- * type.
+ * (G2-item)`. Types that have the same name share an entry.
  */
 export function explainedTypes(result: CheckResult): string[] {
-  const types = anomalyTypes(result);
-  const findings = findingsOf(result);
-  const explained = types.flatMap((type) => {
-    const finding = findings.find((finding) => finding.type === type);
-    return finding ? [formatAnomalyName(finding.called ?? type, type)] : [];
-  });
-  return explained.length > 0 ? explained : types;
+  return nameKinds(anomalyTypes(result), findingsOf(result));
 }
 
 /**

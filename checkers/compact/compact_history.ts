@@ -113,6 +113,17 @@ export class CompactHistory {
     return Array.from({ length }, (_, position) => this.eventAt(position));
   }
 
+  /** Returns the events of the nemesis. */
+  faults(): Op[] {
+    const faults: Op[] = [];
+    for (let position = 0; position < this.length; position++) {
+      if (this.processAt(position) === NEMESIS) {
+        faults.push(this.eventAt(position));
+      }
+    }
+    return faults;
+  }
+
   /** Returns the latencies of the successful operations in ms. */
   latencies(): number[] {
     const { operationCount, invocations, completions } = this.annotations;

@@ -15,7 +15,8 @@ import {
   writeClause,
 } from "./micro_operations.ts";
 import { list, say, token } from "./sentence.ts";
-import { displayValue, nameOf } from "./words.ts";
+import { nameOf } from "./words.ts";
+import { displayAgainst } from "./differences.ts";
 
 /** A read, write or poll, with its position in its transaction. */
 interface Access {
@@ -137,7 +138,9 @@ function readClause(
   results: readonly unknown[],
 ): Clause {
   const values = results.flatMap((result, i) =>
-    i === 0 ? [displayValue(result)] : [" and then ", displayValue(result)]
+    i === 0
+      ? [displayAgainst(result, results)]
+      : [" and then ", displayAgainst(result, [results[i - 1]])]
   );
   return {
     text: say`read ${values} from ${nameOf(key)}`,

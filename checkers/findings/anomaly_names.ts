@@ -27,7 +27,7 @@ const entry = (
 
 const staleRead = entry(
   "stale read",
-  "A read missed a write that had taken effect before the read began.",
+  "A read missed a write that had completed, or had been read, before the read began.",
   "A read missed an earlier write",
 );
 const abortedRead = entry(
@@ -108,7 +108,7 @@ export const anomalyNames = {
   ),
   "forgotten": entry(
     "lost write",
-    "A key was reported as missing after it was known to exist.",
+    "A key was reported as missing after an acknowledged write, whose value was never read again.",
     "A key was reported as missing after it was known to exist",
   ),
   "lost-append": entry(
@@ -398,6 +398,26 @@ export const anomalyNames = {
     "Transactions each searched for the other's row, found nothing and inserted their own.",
     "Several inserts succeeded where only one is allowed",
   ),
+  "reordered-writes": entry(
+    "reordered writes",
+    "A write took effect before another write that had completed before it began.",
+    "Writes took effect in a different order than their transactions ran",
+  ),
+  "premature-read": entry(
+    "future read",
+    "A transaction read a write of a transaction that began after it had ended.",
+    "A transaction depends on a later transaction",
+  ),
+  "dependency-cycle": entry(
+    "dependency cycle",
+    "Each of several transactions must precede the next, and the last must precede the first.",
+    "Transactions depend on each other in a cycle",
+  ),
+  "visibility-violation": entry(
+    "visibility violation",
+    "No order of the writes lets each transaction see what the consistency model requires.",
+    "A transaction missed a write that it was required to see",
+  ),
   "empty-transaction-graph": entry(
     "no dependencies",
     "No dependency between transactions could be inferred, so their order was not checked.",
@@ -504,29 +524,11 @@ export const anomalyNames = {
   ),
 } as const satisfies Readonly<Record<string, AnomalyName>>;
 
-/** The names of cycles that include a process or real-time edge. */
-const orderedCycleNames = {
-  "G0": entry(
-    "reordered writes",
-    "The order of writes contradicts the order in which transactions ran.",
-    "Writes took effect in a different order than their transactions ran",
-  ),
-  "G1c": entry(
-    "future read",
-    "A transaction depends on a write of a transaction that ran after it.",
-    "A transaction depends on a later transaction",
-  ),
-  "G-single-item": entry(
-    "stale read",
-    "A transaction missed a write that must precede it, given the order in which transactions ran.",
-    "A transaction missed a write that must precede it",
-  ),
-  "G2-item": entry(
-    "stale reads",
-    "Transactions missed writes in a way that contradicts the order in which they ran.",
-    "The writes that transactions missed contradict the order in which they ran",
-  ),
-} as const satisfies Readonly<Record<string, AnomalyName>>;
+/**
+ * The cycles whose usual names do not apply if they include a process or
+ * real-time edge. `cycle_names.ts` names their instances.
+ */
+const CYCLES: readonly string[] = ["G0", "G1c", "G-single-item", "G2-item"];
 
 const has = <T extends object>(table: T, type: PropertyKey): type is keyof T =>
   Object.hasOwn(table, type);
@@ -541,13 +543,13 @@ const has = <T extends object>(table: T, type: PropertyKey): type is keyof T =>
  * import { anomalyName } from "./anomaly_names.ts";
  *
  * assert.equal(anomalyName("G2-item")?.name, "write skew");
- * assert.equal(anomalyName("G-single-item-realtime")?.name, "stale read");
+ * assert.equal(anomalyName("G2-item-realtime")?.name, "dependency cycle");
  * ```
  */
 export function anomalyName(type: string): AnomalyName | undefined {
   if (has(anomalyNames, type)) return anomalyNames[type];
   const base = type.replace(/-(process|(key-)?realtime)$/, "");
-  if (has(orderedCycleNames, base)) return orderedCycleNames[base];
+  if (CYCLES.includes(base)) return anomalyNames["dependency-cycle"];
   return has(anomalyNames, base) ? anomalyNames[base] : undefined;
 }
 

@@ -21,6 +21,7 @@ import {
 import { operationAt, outcome } from "./operation_words.ts";
 import { and, say, type Sentence, token } from "./sentence.ts";
 import { capital, nameOf } from "./words.ts";
+import { type Edge, nameOrderedCycle } from "./cycle_names.ts";
 
 /** The reason why one transaction must precede another. */
 interface Dependency {
@@ -97,13 +98,37 @@ export function describeCycle(
   if (omitted > 0) {
     remarks.push(say`The timeline omits ${omitted} of the transactions.`);
   }
-  const summary = isByCases
+  const summary: Description = isByCases
     ? {
       headline:
         say`No permitted order of these ${members.length} transactions explains their reads`,
     }
     : summarize(history, members, dependencies);
-  return { ...summary, steps, ...(remarks.length > 0 && { remarks }) };
+  const called = isByCases ? undefined : summary.called ??
+    nameOrderedCycle(history, edgesOf(shown, dependencies));
+  return {
+    ...summary,
+    ...(called && { called }),
+    steps,
+    ...(remarks.length > 0 && { remarks }),
+  };
+}
+
+/** Returns the dependencies between members that need no third transaction. */
+function edgesOf(
+  members: readonly Member[],
+  dependencies: readonly Dependency[],
+): Edge[] {
+  const byName = new Map(
+    members.map(({ name, operation }) => [name, operation]),
+  );
+  return dependencies.flatMap(({ type, before, after, key, next, witness }) => {
+    const from = byName.get(before);
+    const to = byName.get(after);
+    return from && to && witness === undefined
+      ? [{ type, from, to, key, next }]
+      : [];
+  });
 }
 
 function dependenciesOf({ steps }: Instance): Dependency[] {

@@ -80,6 +80,8 @@ export interface Step {
   readonly operation?: number;
   /** The ID of the message, if the event is in the journal. */
   readonly message?: number;
+  /** Whether the event only happened nearby, and is not part of the proof. */
+  readonly isContext?: boolean;
   /**
    * The evidence for the text. The first fact asserts that the event itself
    * occurred. This field is absent only in findings that were converted from a
@@ -127,7 +129,9 @@ export function completeFindings(drafts: readonly Draft[]): Finding[] {
     const number = (counts.get(type) ?? 0) + 1;
     counts.set(type, number);
     const operations = draft.operations ??
-      steps.flatMap((step) => step.operation ?? []);
+      steps.filter(({ isContext }) => !isContext).flatMap((step) =>
+        step.operation ?? []
+      );
     const inSteps = steps.flatMap((step) => step.message ?? []);
     return {
       ...draft,

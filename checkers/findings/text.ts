@@ -84,7 +84,7 @@ function formatBriefly(finding: Finding): string[] {
     plain(headline),
     ...cause ? [plain(cause.text)] : [],
     ...remarks.map(plain),
-    ...abridged(timeline(steps)),
+    ...abridgedTimeline(steps),
     ...otherValues(finding),
   ];
 }
@@ -131,12 +131,16 @@ function formatTimes(times: readonly number[]): string[] {
   return format([3, 6].find((digits) => distinct(digits) === distinct(9)) ?? 9);
 }
 
-/** Omits the middle of a long timeline. */
-function abridged(lines: readonly string[]): readonly string[] {
-  const omitted = lines.length - MAX_STEPS;
-  return omitted <= 1
-    ? lines
-    : lines.toSpliced(MAX_STEPS / 2, omitted, `  (${omitted} more steps)`);
+/** Omits the middle of a long timeline, except for its context. */
+function abridgedTimeline(steps: readonly Step[]): string[] {
+  const lines = timeline(steps);
+  const omitted = steps.filter(({ isContext }) => !isContext)
+    .slice(MAX_STEPS / 2, -MAX_STEPS / 2);
+  if (omitted.length <= 1) return lines;
+  return steps.flatMap((step, i) => {
+    if (step === omitted[0]) return [`  (${omitted.length} more steps)`];
+    return omitted.includes(step) ? [] : [lines[i]];
+  });
 }
 
 function otherValues({ others = [] }: Finding): string[] {

@@ -87,7 +87,9 @@ function findingOf(
   const { steps = [] } = description;
   return {
     ...describedDraft(type, description, paragraph),
-    meaning: say`${capital(formatAnomalyName(type))}: ${meanings[type]}.`,
+    meaning: say`${
+      capital(formatAnomalyName(description.called ?? type, type))
+    }: ${meanings[type]}.`,
     operations: [
       ...operationsOf(instance),
       ...steps.flatMap(({ operation }) => operation ?? []),

@@ -39,6 +39,7 @@ import { type Explanation, hasOperation, type Partition } from "./part.ts";
 import { describeAction } from "../findings/operation_words.ts";
 import { say } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
+import { type Finding } from "../findings/finding.ts";
 
 type Call = Placeable<RegisterOperation>;
 
@@ -214,7 +215,7 @@ export function report(
   );
   const open = anomalyOf("undecided", refused, "unknown");
   const notes = initialValueNotes(parts);
-  return combine(
+  const combined = combine(
     ...(notes.length === 0 ? [] : [{ valid: true, notes }]),
     withStricterFindings(
       withForgotten,
@@ -229,6 +230,20 @@ export function report(
       ...reported(draftsFor("undecided", refused, "unknown")),
     }]),
   );
+  if (combined.valid !== false) return combined;
+  const { findings = [] } = combined;
+  return {
+    ...combined,
+    ...reported(findings.toSorted((a, b) => rankOf(a) - rankOf(b))),
+  };
+}
+
+/** Ranks a known cause or a single wrong read before a longer argument. */
+function rankOf({ type, called, cause }: Finding): number {
+  if (type === "undecided") return 2;
+  return cause !== undefined || called === "stale" || type === "forgotten"
+    ? 0
+    : 1;
 }
 
 function isRefusal({ f }: RegisterOperation): boolean {
@@ -252,10 +267,6 @@ function findForgotten(
   order: Decision["order"],
 ): Decision | undefined {
   const { key, init, calls } = part;
-  const left = ({ operation }: Call): string => {
-    if (operation.f === "cas") return operation.to;
-    return "value" in operation ? operation.value : NOTHING;
-  };
   const nothing = calls.filter(({ operation }) =>
     operation.f === "read" && operation.value === NOTHING
   );
@@ -263,7 +274,7 @@ function findForgotten(
     !isIgnoredByKnossos(operation)
   );
   // If `null` is written, a later read may correctly find nothing.
-  if (others.some((call) => left(call) === NOTHING)) return undefined;
+  if (others.some((call) => valueAfter(call) === NOTHING)) return undefined;
   const since = init === NOTHING
     ? firstToEnd(others, key !== undefined)
     : { index: -1, words: `It held ${init}`, by: undefined };
@@ -278,9 +289,6 @@ function findForgotten(
     `${complete?.index} and found nothing`;
   const witness = lastUpdateBefore(others, found) ?? since.by;
   const concurrent = others.filter((call) => isUpdateDuring(call, found));
-  const isWritten = others.some((call) =>
-    call.operation.f !== "read" && call.invoke.index < invoke.index
-  );
   const describe = (): Explanation => ({
     ...describeForgotten(
       keyOf(part, key !== undefined),
@@ -288,9 +296,41 @@ function findForgotten(
       found,
       concurrent,
     ),
-    ...(!isWritten && { called: "vanished-value" }),
+    ...nameEmptyRead(others, found),
   });
   return { linearizable: false, order, stuck: [invoke], explanation, describe };
+}
+
+/** Returns the value of the register after an operation. */
+function valueAfter({ operation }: Call): string {
+  if (operation.f === "cas") return operation.to;
+  return "value" in operation ? operation.value : NOTHING;
+}
+
+/**
+ * Names a read that wrongly found nothing. It keeps the name "lost write" only
+ * if a write was acknowledged and no earlier value is ever seen again.
+ */
+function nameEmptyRead(
+  calls: readonly Call[],
+  read: Call,
+): Pick<Explanation, "called"> {
+  const begin = read.invoke.index;
+  const written = new Set(
+    calls.filter(({ operation, invoke }) =>
+      operation.f !== "read" && invoke.index < begin
+    ).map(valueAfter),
+  );
+  if (written.size === 0) return { called: "vanished-value" };
+  if (lastUpdateBefore(calls, read) === undefined) {
+    return { called: "nonlinearizable" };
+  }
+  const isSeenAgain = calls.some(({ operation, complete }) => {
+    if (complete === undefined || complete.index < begin) return false;
+    if (operation.f === "cas") return written.has(operation.from);
+    return operation.f === "read" && written.has(operation.value);
+  });
+  return isSeenAgain ? { called: "stale" } : {};
 }
 
 /**

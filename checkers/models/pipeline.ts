@@ -31,6 +31,7 @@ import {
   withoutOtherViolations,
   withoutPassedLevels,
 } from "../txn/levels/table.ts";
+import { withNearbyFaults } from "../findings/nearby_faults.ts";
 
 /**
  * The options for a model, and whether the user specified the consistency
@@ -157,7 +158,7 @@ export function checkPrepared(
     if (!checker.comparesAsText) result = withTypes(history, result);
     result = requireSuccess(history, result);
   }
-  return abridge(result);
+  return abridge(withNearbyFaults(history, result));
 }
 
 /**

@@ -6,6 +6,7 @@
  */
 import { type CompactHistory } from "../compact/compact_history.ts";
 import { abridge } from "../findings/abridge.ts";
+import { withNearbyFaults } from "../findings/nearby_faults.ts";
 import { withoutType, withTypes } from "../findings/types_differ.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
 import { canonicalJson } from "../util/json.ts";
@@ -33,6 +34,9 @@ export function checkStandard(
   let result = checkCompact(history, options);
   if (result.valid !== true && mayHaveChangedTypes(history)) {
     result = withTypes(history.events(), result);
+  }
+  if (result.valid === false) {
+    result = withNearbyFaults(history.faults(), result);
   }
   return abridge(result);
 }

@@ -122,8 +122,27 @@ export class SetFindings {
       headline: say`${
         displayValue(value)
       } was ${state} but is missing from the last read`,
-      ...this.#absence(absence),
+      ...this.#absence(absence, this.#firstMiss(absence)),
     };
+  }
+
+  /** Finds the first read that began after a value was last seen and lacks it. */
+  #firstMiss({ value, known, read, present = known }: Absence): Op | undefined {
+    const since = Math.max(known.index, this.#completionOf(present).index);
+    const last = this.#completionOf(read);
+    const key = keyOf(value);
+    const begun = new Set<Op["process"]>();
+    let first: Op | undefined;
+    for (const event of this.history) {
+      if (event.index <= since || event.f !== read.f) continue;
+      if (event.index >= last.index) break;
+      if (event.type === "invoke") begun.add(event.process);
+      if (event.type !== "ok" || !Array.isArray(event.value)) continue;
+      if (event.value.some((element) => keyOf(element) === key)) {
+        first = undefined;
+      } else if (begun.has(event.process)) first ??= event;
+    }
+    return first;
   }
 
   /**
@@ -248,7 +267,10 @@ export class SetFindings {
    * the value converted to another type or nested in a list or object, reports
    * that change as the cause.
    */
-  #absence({ value, known, read: event, present }: Absence): Description {
+  #absence(
+    { value, known, read: event, present }: Absence,
+    firstMiss?: Op,
+  ): Description {
     const read = this.#completionOf(event);
     const subject = token(value);
     const values: unknown[] = Array.isArray(read.value) ? read.value : [];
@@ -295,6 +317,9 @@ export class SetFindings {
       subject,
       steps: inHistoryOrder([
         ...[...witnesses].map((witness) => presenceStep(witness, value)),
+        ...firstMiss
+          ? [{ ...absenceStep(firstMiss, value), isContext: true }]
+          : [],
         absenceStep(read, value),
       ]),
     };

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { anomalyName } from "../findings/anomaly_names.ts";
 
 /** The definition of each anomaly, from the most severe to the least. */
 const definitions: Readonly<Record<string, string>> = {
@@ -65,7 +66,9 @@ export function severityOf(type: string): number {
 
 /** Returns the definition of an anomaly, in lowercase and without a period. */
 export function definitionOf(type: string): string {
-  const definition = definitions[baseOf(type)] ?? type;
+  const meaning = anomalyName(type)?.meaning;
+  const definition = definitions[baseOf(type)] ??
+    (meaning ? meaning[0].toLowerCase() + meaning.slice(1, -1) : type);
   if (type.endsWith("-key-realtime")) {
     return `${definition}, given the real-time order of transactions that ` +
       "share a key";

@@ -22,11 +22,16 @@ import { withoutType } from "../findings/types_differ.ts";
 import { capital, displayValue, nameOf, times } from "../findings/words.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { canonicalJson, sameJson } from "../util/json.ts";
+import { displayAgainst } from "../findings/differences.ts";
+import { hasFracturedRead } from "./fractured.ts";
 
 /** The maximum number of transactions in a timeline. */
 const MAX_STEPS = 6;
 /** The maximum number of reads and writes that one step of a timeline lists. */
 const MAX_CLAUSES = 6;
+
+/** The types whose names claim that a transaction saw only part of another. */
+const PARTIAL_VIEW = /^(fractured-read|observed-transaction-vanishes)/;
 
 /** An anomaly that is evident from a single read. */
 interface BadRead {
@@ -46,17 +51,38 @@ export function describeAnomaly(
   instance: Instance,
   recheck?: Recheck,
 ): Description {
-  const cycle = describeCycle(history, instance);
-  if (cycle !== undefined) return cycle;
+  const description = describeCycle(history, instance) ??
+    describeOperations(history, type, instance, recheck);
+  if (description.called !== undefined || !PARTIAL_VIEW.test(type)) {
+    return description;
+  }
+  const shown = description.steps?.flatMap(({ operation }) => operation ?? []);
+  if (hasFracturedRead(operationsIn(history, shown ?? []))) return description;
+  const called = type.endsWith("-process")
+    ? "session-order-violation"
+    : "visibility-violation";
+  return { ...description, called };
+}
+
+/** Describes an anomaly that is not a cycle. */
+function describeOperations(
+  history: History,
+  type: string,
+  instance: Instance,
+  recheck?: Recheck,
+): Description {
   // If the anomaly is a read that missed a write, the evidence specifies the
   // key and the value that was missed.
   const evidence = instance.evidence?.kind === "operations"
     ? instance.evidence
     : undefined;
   const { key = evidence?.key, keys = [key] } = instance;
+  const compared = Array.isArray(instance.values)
+    ? instance.values
+    : [instance.expected, instance.value];
   const steps = operationsIn(history, operationsOf(instance))
     .slice(0, MAX_STEPS)
-    .map((operation) => transactionStep(operation, keys));
+    .map((operation) => transactionStep(operation, keys, compared));
   const reader = endOf(history, instance.op);
   if (reader === undefined) {
     return { headline: keyHeadline(type, instance), steps };
@@ -70,10 +96,13 @@ export function describeAnomaly(
 /**
  * Returns the timeline step that lists a transaction's reads and writes of the
  * given keys.
+ *
+ * @param compared the values from which a long result must be distinguishable
  */
 export function transactionStep(
   operation: Pair,
   keys: readonly unknown[],
+  compared: readonly unknown[] = [],
 ): Step {
   const { invoke, complete: end = invoke } = operation;
   const isOk = end.type === "ok";
@@ -82,7 +111,7 @@ export function transactionStep(
     .filter(({ f }) => isOk || f !== "r")
     .map(({ f, key, value }) =>
       f === "r"
-        ? say`read ${displayValue(value)} from ${nameOf(key)}`
+        ? say`read ${displayAgainst(value, compared)} from ${nameOf(key)}`
         : writeClause(invoke, end, key, [displayValue(value)]).text
     );
   const omitted = clauses.length - MAX_CLAUSES;
@@ -191,7 +220,9 @@ function describeRead(
     case "observed-transaction-vanishes":
       return describeMissed(
         read,
-        "it saw another write of the same transaction",
+        hasFracturedRead(operationsIn(history, operationsOf(instance)))
+          ? "it saw another write of the same transaction"
+          : "it was required to see that write",
       );
     default:
       return { headline: keyHeadline(type, instance) };
@@ -199,12 +230,12 @@ function describeRead(
 }
 
 function expectationRemark({ value, expected, element }: Instance): Sentence {
-  const returned = say`The read returned ${displayValue(value)}`;
+  const returned = say`The read returned ${displayAgainst(value, [expected])}`;
   if (expected === undefined) {
     return say`${returned}, which lacks its own append of ${token(element)}.`;
   }
   return say`${returned}, but the transaction's earlier reads and writes require ${
-    displayValue(expected)
+    displayAgainst(expected, [value])
   }.`;
 }
 

@@ -7,20 +7,18 @@ import { type Anomalies } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
 import { formatAnomalyName } from "../findings/anomaly_names.ts";
 import { type Recheck } from "../findings/failed_writes.ts";
-import { type Draft } from "../findings/finding.ts";
-import { operationsOf } from "../findings/instance.ts";
+import { type Description, type Draft } from "../findings/finding.ts";
+import { type Instance, operationsOf } from "../findings/instance.ts";
 import { say, type Sentence } from "../findings/sentence.ts";
 import { capital } from "../findings/words.ts";
 import { type History } from "../history.ts";
 import { definitionOf } from "./definitions.ts";
 import { describeAnomaly } from "./descriptions.ts";
 import { visibilityAnomalies } from "./visibility.ts";
+import { sameJson } from "../util/json.ts";
 
-/**
- * The maximum number of anomaly types that get their own finding. Any further
- * types are only listed by name.
- */
-const MAX_FINDINGS = 3;
+/** The cycles that may be lost updates if they involve only one key. */
+const SKEWS: readonly string[] = ["G-single-item", "G2-item"];
 
 /** Anomalies that are reported first because they cause other anomalies. */
 const ROOT_ANOMALIES: readonly string[] = [
@@ -62,8 +60,8 @@ export interface FindingContext {
 }
 
 /**
- * Returns findings for the most important of `types`, which are the detected
- * anomaly types that the models forbid.
+ * Returns findings for `types`, which are the detected anomaly types that the
+ * models forbid. Root causes come first, and then the shortest timelines.
  */
 export function anomalyFindings(
   types: readonly string[],
@@ -71,8 +69,7 @@ export function anomalyFindings(
   { history, models, ruledOut, recheck }: FindingContext,
 ): Draft[] {
   const roots = ROOT_ANOMALIES.filter((type) => types.includes(type));
-  const explained = reliableTypes([...new Set([...roots, ...types])])
-    .slice(0, MAX_FINDINGS);
+  const explained = reliableTypes([...new Set([...roots, ...types])]);
   const title = (type: string): string =>
     `${type} (${anomalies.counts.get(type)})`;
   const others = types.filter((type) => !explained.includes(type));
@@ -81,16 +78,28 @@ export function anomalyFindings(
     `This rules out ${ruledOut.join(" and ")}, and every stronger model. ` +
     `The history was checked against ${models.join(" and ")}.`,
   ];
-  return explained.map((type) => {
-    const instance = anomalies.complete(anomalies.of(type)[0]);
-    const description = describeAnomaly(history, type, instance, recheck);
+  const examples = explained.flatMap((type) => {
+    const described = candidatesOf(type, anomalies).map((instance) => ({
+      type,
+      instance,
+      description: describeAnomaly(history, type, instance, recheck),
+    }));
+    const byName = Map.groupBy(
+      described,
+      ({ description }) => description.called,
+    );
+    return Array.from(byName.values(), ([first]) => first);
+  }).sort((a, b) => rankOf(a) - rankOf(b));
+  return examples.map(({ type, instance, description }, position) => {
     const { called = type } = description;
     return {
       ...describedDraft(
         type,
         description,
-        `${title(type)}: ${definitionOf(type)}.\n${instance.explanation}`,
-        ...(type === explained.at(-1) ? conclusion : []),
+        `${title(type)}: ${
+          definitionOf(type.startsWith("G") ? type : called)
+        }.\n${instance.explanation}`,
+        ...(position === examples.length - 1 ? conclusion : []),
       ),
       meaning: forbidden(
         say`${capital(formatAnomalyName(called, type))}: ${
@@ -102,6 +111,32 @@ export function anomalyFindings(
       ...(instance.key !== undefined && { key: instance.key }),
     };
   });
+}
+
+/** An instance of an anomaly with its description. */
+interface Example {
+  readonly type: string;
+  readonly instance: Instance;
+  readonly description: Description;
+}
+
+function rankOf({ type, description: { steps = [] } }: Example): number {
+  return ROOT_ANOMALIES.includes(type) ? 0 : steps.length;
+}
+
+/** Returns the first instance of each shape that may have its own name. */
+function candidatesOf(type: string, anomalies: Anomalies): Instance[] {
+  const instances = anomalies.of(type);
+  const shapes = Map.groupBy(
+    instances,
+    (instance) => SKEWS.includes(type) && hasOneKey(instance),
+  );
+  return Array.from(shapes.values(), ([first]) => anomalies.complete(first));
+}
+
+function hasOneKey({ steps }: Instance): boolean {
+  return Array.isArray(steps) &&
+    steps.every(({ key }) => sameJson(key, steps[0].key));
 }
 
 /**

@@ -20,6 +20,7 @@ import {
 import { displayValue } from "../findings/words.ts";
 import { codeOf, describeError, isTimeout } from "../run/failures.ts";
 import { disruptsClient, faultPeriods, isDown } from "../run/faults.ts";
+import { displayAgainst } from "../findings/differences.ts";
 
 /** A request and its completion. */
 interface Exchange {
@@ -142,8 +143,8 @@ function describeReply(
     };
   }
   const { echo } = fields;
-  const headline = say`${displayValue(sent)} came back as ${
-    displayValue(echo)
+  const headline = say`${displayAgainst(sent, [echo])} came back as ${
+    displayAgainst(echo, [sent])
   }`;
   const fact = observed(complete, echo);
   if (differsOnlyInType(echo, sent)) {

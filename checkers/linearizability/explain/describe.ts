@@ -33,6 +33,7 @@ import {
   type Subject,
   timelineOf,
 } from "./subject.ts";
+import { hiddenDifference } from "../../findings/differences.ts";
 
 /** The maximum number of operations that a remark lists individually. */
 const MAX_NAMED = 4;
@@ -76,7 +77,10 @@ export function withExplanations<State, Operation>(
       if (isProbe) return { headline: noOrder(key) };
       failures ??= failuresIn(history, model, isKeyed);
       const failed = failures.get(part.key) ?? [];
-      return describeViolation(subject, decision, failed, complete[i].calls);
+      return withDifference(
+        describeViolation(subject, decision, failed, complete[i].calls),
+        part.calls,
+      );
     };
     return { ...decision, describe: () => withKey(describe(), key) };
   });
@@ -97,6 +101,27 @@ export function keyOf(
 /** Sets the key of an explanation, unless the key is undefined. */
 export function withKey(explanation: Explanation, key: unknown): Explanation {
   return key === undefined ? explanation : { ...explanation, key };
+}
+
+/** Adds a remark if the timeline shortens two different values alike. */
+function withDifference(
+  explanation: Explanation,
+  calls: readonly Placeable<unknown>[],
+): Explanation {
+  const { steps = [], remarks = [] } = explanation;
+  const shown = new Set(steps.map(({ operation }) => operation));
+  // A pair is a key and its value, or the arguments of a compare-and-set.
+  const partsOf = (value: unknown): unknown[] =>
+    Array.isArray(value) && value.length === 2
+      ? value.flatMap(partsOf)
+      : [value ?? null];
+  const values = calls.map(({ invoke, complete }) => complete ?? invoke)
+    .filter(({ index }) => shown.has(index))
+    .flatMap(({ value }) => partsOf(value));
+  const remark = hiddenDifference(values);
+  return remark
+    ? { ...explanation, remarks: [...remarks, remark] }
+    : explanation;
 }
 
 function noOrder(key: unknown): Sentence {

@@ -300,7 +300,7 @@ testCases("transactions", [
     "a stale read",
     "strict-serializable",
     "w x 1\n\nr x _",
-    "G-single-item-realtime",
+    "stale",
   ),
   transactions(
     "a long fork",
@@ -400,7 +400,7 @@ Deno.test("findings: a search that gives up is undecided", (t) => {
   wording.assert(t, formatCases([["undecided", finding]]));
 });
 
-Deno.test("findings: the summary names only the anomalies that have a finding", () => {
+Deno.test("findings: the summary also lists the anomalies that have no finding", () => {
   const result = check(
     transactionHistory(`
       w x 1, w y 1, w z 1
@@ -414,6 +414,6 @@ Deno.test("findings: the summary names only the anomalies that have a finding", 
   );
   const types = new Set(result.findings?.map(({ type }) => type));
   assert.ok(types.has("G1a"));
-  assert.equal(explainedTypes(result).length, types.size);
+  assert.equal(explainedTypes(result).length, anomalyTypes(result).length);
   assert.ok(anomalyTypes(result).length > types.size);
 });

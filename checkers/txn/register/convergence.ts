@@ -10,6 +10,7 @@ import { readFact } from "../../findings/micro_operations.ts";
 import { reported } from "../../findings/stories.ts";
 import { isEmptyValue } from "../nothing_stored.ts";
 import { anomalyFields } from "../result.ts";
+import { displayAgainst } from "../../findings/differences.ts";
 
 /** The maximum number of keys that an explanation lists. */
 const MAX_LISTED_KEYS = 3;
@@ -145,7 +146,7 @@ function divergenceFinding(
   const key = parseJson(name);
   const description = {
     headline: say`The final reads of ${nameOf(key)} disagree`,
-    steps: reads.map((read) => finalReadStep(read, key)),
+    steps: reads.map((read) => finalReadStep(read, key, reads)),
   };
   return { ...describedDraft(type, description, ...explanation), key };
 }
@@ -171,10 +172,13 @@ function forgottenFinding(
   return { ...describedDraft(type, description, ...explanation), key };
 }
 
-function finalReadStep({ op, value }: FinalValue, key: unknown): Step {
-  const text = say`${capital(who(op))} read ${displayValue(value)} from ${
-    nameOf(key)
-  }.`;
+function finalReadStep(
+  { op, value }: FinalValue,
+  key: unknown,
+  compared: readonly FinalValue[] = [],
+): Step {
+  const result = displayAgainst(value, compared.map((read) => read.value));
+  const text = say`${capital(who(op))} read ${result} from ${nameOf(key)}.`;
   return eventStep(op, text);
 }
 

@@ -22,6 +22,7 @@ import {
 import { indexEvents, type Recorded, TIME_TOLERANCE } from "./recorded.ts";
 import { format } from "./values.ts";
 import { claimedEffect, unsupportedClaims } from "./vocabulary.ts";
+import { unmetDefinition } from "./definitions.ts";
 
 /** The rules that a finding can break. */
 export type Rule =
@@ -36,6 +37,7 @@ export type Rule =
   | "order"
   | "claim"
   | "name"
+  | "definition"
   | "value";
 
 /** A statement that is false or lacks evidence. */
@@ -78,6 +80,7 @@ export function verifyFindings(
       ...at("headline", headline, [
         ...checkStructure(finding, findings, recorded),
         ...checkFacts(finding.facts ?? [], finding, recorded),
+        ...under("definition", unmetDefinition(finding, recorded)),
         ...checkSummary(headline, finding, recorded),
       ]),
       ...at("cause", cause?.text ?? [], checkCause(finding, recorded)),

@@ -1,7 +1,7 @@
 /**
  * `deno task evidence [--seeds N] [PATTERN]` verifies the findings of all
- * mutants, broken nodes and lesson programs whose names match a regular
- * expression.
+ * mutants, broken nodes, lesson programs and generated histories whose names
+ * match a regular expression.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import { mutants } from "../mutants/list.ts";
 import { verifyMutants } from "./mutants.ts";
 import { programs, verifyPrograms } from "./programs.ts";
 import { addTally, emptyTally, type Tally } from "./tally.ts";
+import { HISTORY_MODELS, verifyHistories } from "./histories.ts";
 
 const USAGE_ERROR = 2;
 
@@ -26,7 +27,9 @@ if (!Number.isInteger(seedCount) || seedCount < 1) {
 const selection = new RegExp(pattern);
 const total = emptyTally();
 
-async function report(tallies: AsyncIterable<Tally>): Promise<void> {
+async function report(
+  tallies: AsyncIterable<Tally> | Iterable<Tally>,
+): Promise<void> {
   for await (const tally of tallies) {
     addTally(total, tally);
     for (const failure of tally.failures) console.log(failure);
@@ -45,11 +48,19 @@ await Promise.all([
     programs.filter(({ name }) => selection.test(name)),
     seedCount,
   )),
+  report(
+    verifyHistories(
+      HISTORY_MODELS.filter((model) => selection.test(`histories/${model}`)),
+      seedCount,
+    ),
+  ),
 ]);
 
 const { runs, findings, causes, steps, facts, failures } = total;
 if (runs === 0) {
-  console.error(`No mutant, broken node or lesson matches "${pattern}".`);
+  console.error(
+    `No mutant, broken node, lesson or history matches "${pattern}".`,
+  );
   Deno.exit(USAGE_ERROR);
 }
 console.log(

@@ -5,7 +5,8 @@
  */
 import { type RunCase } from "@glomers/test-support/runs";
 import { findingsIn, verifyOutcome } from "../../tests/evidence/outcome.ts";
-import { formatProblem } from "@glomers/test-support/evidence";
+import { formatProblem, type Problem } from "@glomers/test-support/evidence";
+import { type Finding } from "@glomers/checkers/findings";
 
 /** The number of problems that are printed for each run. */
 const MAX_PROBLEMS = 3;
@@ -45,12 +46,23 @@ export async function verifyRun(
   faults: string = "",
 ): Promise<Tally> {
   const outcome = await subject.run(seed, faults);
-  const findings = findingsIn(outcome);
+  return tallyOf(
+    `${subject.name} --seed ${seed} ${faults}`,
+    findingsIn(outcome),
+    verifyOutcome(outcome),
+  );
+}
+
+/** Counts the statements and problems of one run. */
+export function tallyOf(
+  title: string,
+  findings: readonly Finding[],
+  problems: readonly Problem[],
+): Tally {
   const causes = findings.flatMap(({ cause }) => cause ?? []);
   const steps = findings.flatMap((finding) => finding.steps);
-  const problems = verifyOutcome(outcome);
   const failure = [
-    `# ${subject.name} --seed ${seed} ${faults}`,
+    `# ${title}`,
     ...problems.slice(0, MAX_PROBLEMS).map(formatProblem),
   ];
   return {

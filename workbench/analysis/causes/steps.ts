@@ -177,7 +177,9 @@ export function clientOf(operation: Operation): string {
 
 /** Returns the operations that a finding or its timeline refers to. */
 export function operationsOf(run: RunDocument, finding: Finding): Operation[] {
-  const inSteps = finding.steps.flatMap(({ operation }) => operation ?? []);
+  const inSteps = finding.steps.filter(({ isContext }) => !isContext).flatMap((
+    { operation },
+  ) => operation ?? []);
   return operationPositions(run, [...inSteps, ...finding.operations])
     .map((position) => run.operations[position]);
 }

@@ -124,7 +124,11 @@ export function kindsOf(
   if (valid === false && wasAborted(findings)) {
     return ["error", ...findings.filter(isViolation).map(({ type }) => type)];
   }
-  const kinds = [workload, availability].flatMap((result) => typesOf(result));
+  // The result that decided the verdict comes first.
+  const results = workload.valid === valid
+    ? [workload, availability]
+    : [availability, workload];
+  const kinds = results.flatMap((result) => typesOf(result));
   if (kinds.length > 0) return kinds;
   return [valid === "unknown" ? "unknown" : "error"];
 }

@@ -112,7 +112,11 @@ function citedBy(
     operations.filter(({ invoke, complete }) =>
       indices.includes(invoke.index) || indices.includes(complete?.index ?? -1)
     );
-  const told = withIndices(finding.steps.map(({ operation }) => operation));
+  const told = withIndices(
+    finding.steps.filter(({ isContext }) => !isContext).map(({ operation }) =>
+      operation
+    ),
+  );
   const others = withIndices(finding.operations).filter((
     { invoke, complete },
   ) => told.length === 0 || !invoke.final && complete?.type === "ok");
