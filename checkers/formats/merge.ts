@@ -68,3 +68,13 @@ export function withFileLines(
     return `line ${Number(digits) - offset} of ${name}`;
   });
 }
+
+/** Adds advice about the logs of killed clients to an error in reading a file. */
+export function withMergeAdvice(error: unknown): unknown {
+  if (!(error instanceof HistoryError)) return error;
+  return new HistoryError(
+    `${error.fault}. If its client was killed, omit an empty file or delete a ` +
+      "partial last line. That is safe if the client logs each request before sending it",
+    error.line,
+  );
+}

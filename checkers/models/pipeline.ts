@@ -7,6 +7,7 @@
  */
 import { CompactHistory } from "../compact/compact_history.ts";
 import { abridge } from "../findings/abridge.ts";
+import { DELETES } from "../findings/deletes.ts";
 import { HistoryError, show } from "../formats/format.ts";
 import { withFileLines } from "../formats/merge.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
@@ -21,6 +22,7 @@ import {
 } from "../normalize/records/interpret.ts";
 import { type CheckResult, combine } from "../result.ts";
 import { withTypes } from "../findings/types_differ.ts";
+import { isPair } from "../util/keyed.ts";
 import { counted } from "../findings/words.ts";
 import { type Checker, type ModelOptions } from "./definition.ts";
 import { modelsWithFunctions } from "./functions.ts";
@@ -156,7 +158,7 @@ export function checkPrepared(
   // has its own check that at least one operation succeeded.
   if (!isVerbatim) {
     if (!checker.comparesAsText) result = withTypes(history, result);
-    result = requireSuccess(history, result);
+    result = requireValues(history, requireSuccess(history, result));
   }
   return abridge(withNearbyFaults(history, result));
 }
@@ -273,6 +275,28 @@ function ambiguousResult(
         ? []
         : [`${otherwise} it is invalid: ${violation}`],
     ].join(" "),
+  );
+}
+
+/** Makes a valid verdict unknown if all reads and writes lack a value. */
+function requireValues(history: History, result: CheckResult): CheckResult {
+  const isWrite = ({ f }: Op): boolean => f === "write" || f === "put";
+  const hasValue = ({ process, value }: Op): boolean =>
+    process !== NEMESIS && ((isPair(value) ? value[1] : value) ?? "") !== "";
+  if (result.valid !== true || history.some(hasValue)) return result;
+  if (
+    !history.some((op) =>
+      isWrite(op) && op.type === "invoke" && !(DELETES in op)
+    )
+  ) return result;
+  return combine(
+    unknownResult(
+      "unjudged-operation",
+      "No operation has a value",
+      "Every value that was read or written is empty, so the history proves " +
+        "nothing. If the values are in another field, add --map value=FIELD.",
+    ),
+    result,
   );
 }
 

@@ -79,6 +79,8 @@ export class Mapping {
    * field.
    */
   readonly keyPlace: typeof KEY_PLACES[number] | undefined;
+  /** The field by which statements are grouped into transactions, if any. */
+  readonly transactionField: string | undefined;
   readonly #roles = new Map<string, Role | "ignore">();
   /**
    * The right-hand sides of entries such as `status.acked=ok`, indexed by scope
@@ -98,7 +100,10 @@ export class Mapping {
       }
       const place = KEY_PLACES.find((place) => place === right);
       if (left === "key" && place !== undefined) this.keyPlace = place;
-      else if (left.includes(".")) {
+      else if (left === "transaction") {
+        this.transactionField = right;
+        this.#addFields("ignore", right);
+      } else if (left.includes(".")) {
         // Field paths and words can both contain dots, so the separator is
         // ambiguous. Split at the first dot and, if the right-hand side is a
         // meaning such as `ok`, also at the last dot.

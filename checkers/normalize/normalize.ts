@@ -27,6 +27,7 @@ import { interpret, type Recording, withEntries } from "./records/interpret.ts";
 import { NO_SIGNALS, signalsOf } from "./records/parts.ts";
 import { type Timeline } from "./records/recording.ts";
 import { absentReads } from "./rules/absent_reads.ts";
+import { attempts } from "./rules/attempts.ts";
 import { blankFields } from "./rules/blank_fields.ts";
 import { deletions } from "./rules/deletions.ts";
 import { functionNames } from "./rules/function_names.ts";
@@ -60,6 +61,7 @@ const RULES: readonly Rule[] = [
   deletions,
   shapes,
   steps,
+  attempts,
   absentReads,
   unusedFields,
 ];
@@ -154,6 +156,10 @@ function applyRules(
     decoder: new Decoder(mapping, log),
     log,
     operations: operationsOf(recording, exempt),
+    exemptResults: () =>
+      recording.operations.filter((_, position) => exempt[position] === 1).map((
+        { response },
+      ) => response?.value),
     isKeyed: isSchemaless ? undefined : false,
     isChecked: schema !== "reader",
   };

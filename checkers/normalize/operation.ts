@@ -76,6 +76,8 @@ export interface Context {
    * The client operations. A rule may remove operations that have no effect.
    */
   operations: Operation[];
+  /** Returns the results of the operations that skip the rules. */
+  exemptResults(): unknown[];
   /**
    * Whether operations have keys, which the rule `keys` decides. Without a
    * schema, undefined leaves the decision to the checker.

@@ -319,7 +319,7 @@ function initialStateRemarks({ reader }: BadRead): Sentence[] {
   // field in their operations.
   if (reader.node !== undefined) return [];
   return [
-    say`Keys are assumed to begin empty. If the value existed before the test, begin the history with a transaction that writes it. Every value written to a key must be unique.`,
+    say`Keys are assumed to begin empty. If the value existed before the test, add --initial any (for registers) or begin the history with a transaction that writes it. Every value written to a key must be unique.`,
   ];
 }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ErrorCode, errorName } from "@glomers/maelstrom/basics";
+import { ErrorCode, errorName, isObject } from "@glomers/maelstrom/basics";
 import { canonicalJson } from "../../util/json.ts";
 import { type Call, type HistoryModel } from "../model.ts";
 import { REMOVAL } from "./removals.ts";
@@ -132,6 +132,10 @@ function registerOperation(call: Call): RegisterOperation | undefined {
 const json = (value: unknown) => canonicalJson(value ?? null);
 
 function failedBecause({ type, error }: Call, code: number): boolean {
-  return type === "fail" && Array.isArray(error) &&
-    (error[0] === code || error[0] === errorName(code));
+  if (type !== "fail") return false;
+  if (!Array.isArray(error)) {
+    const given = isObject(error) ? error.code : error;
+    return given === code || given === `${code}`;
+  }
+  return error[0] === code || error[0] === errorName(code);
 }

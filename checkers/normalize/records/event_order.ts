@@ -162,9 +162,20 @@ export function orderMergedEvents(
   const processes = events.map((_, position) => processAt(position));
   const order = sortByTime(processes, events, times);
   if (order === undefined) {
+    const latest = new Map<unknown, number>();
+    let position = 0;
+    let previous = 0;
+    while (times[previous] <= times[position]) {
+      latest.set(processes[position], position);
+      position++;
+      previous = latest.get(processes[position]) ?? position;
+    }
     throw new HistoryError(
-      "the timestamps of a process go backward. Each client needs its own " +
-        "process ID, and the files of one client must be listed in order",
+      `process ${
+        show(file.recordAt(position).process)
+      } has a later event on line ${lineAt(previous)}. ` +
+        "Each client needs its own process ID, and the files of one client must be listed in order",
+      lineAt(position),
     );
   }
   return {

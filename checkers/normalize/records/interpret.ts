@@ -21,6 +21,7 @@ import {
   type Style,
   type Timeline,
 } from "./recording.ts";
+import { groupStatements, type Row } from "./statements.ts";
 
 /** The user's instructions for reading a history. */
 export interface Interpretation {
@@ -105,12 +106,18 @@ function interpretRecords(
     format === undefined,
     records.length,
   );
+  const { transactionField } = mapping;
+  const statements: Row[] = [];
   for (let position = 0; position < records.length; position++) {
     const record = records[position];
     const line = lines[position];
     const parts = interpretation.isVerbatim
       ? decoder.decodeVerbatim(record)
       : decoder.decode(record, line);
+    if (transactionField !== undefined) {
+      statements.push({ parts, line });
+      continue;
+    }
     // A log of events that names no client is the log of a single client.
     const isOwnLog = files !== undefined && isNothing(parts.process) &&
       isNothing(parts.start);
@@ -118,6 +125,10 @@ function interpretRecords(
       isOwnLog ? { ...parts, process: partAt(files, line).name } : parts,
       line,
     );
+  }
+  if (transactionField !== undefined) {
+    const rows = groupStatements(statements, transactionField, mapping);
+    for (const { parts, line } of rows) pairing.add(parts, line);
   }
   pairing.end();
 

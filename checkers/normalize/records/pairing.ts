@@ -114,6 +114,12 @@ export class Pairing {
     if (this.#style === undefined && isWholeOperation(parts)) {
       this.#style = "operations";
     }
+    if (this.#style === "completions" && !isNothing(parts.start)) {
+      throw new HistoryError(
+        `the record has no start time, but the record on line ${line} has one`,
+        this.#orphan?.line,
+      );
+    }
     const process = this.processes.numberOf(parts, line);
     if (this.#style === "operations") {
       this.#begin(process ?? this.#operations.length, parts, line, parts);
