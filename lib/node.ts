@@ -11,7 +11,7 @@ import {
   UsageError,
 } from "./command_line.ts";
 import { type Disk, DiskError } from "./disk.ts";
-import { ErrorCode, RpcError } from "./errors.ts";
+import { ErrorCode, messageOf, RpcError } from "./errors.ts";
 import { HeldRequests, MAX_HELD_TIME } from "./held_requests.ts";
 import { stringify } from "./json.ts";
 import { KV } from "./kv.ts";
@@ -101,6 +101,7 @@ export class Node implements RpcClient {
    * function runs.
    */
   #isSettingUp = false;
+  #isExternal = false;
 
   /**
    * This node's ID, which is empty before `init`.
@@ -562,6 +563,44 @@ export class Node implements RpcClient {
   }
 
   /**
+   * Declares that this node forwards requests to an external server, such as a
+   * database. `glomers test` calls `setup` on each node in turn before the
+   * first request, and `teardown` in a new process after the run.
+   *
+   * @example
+   * ```ts
+   * import { type Node } from "glomers";
+   *
+   * export function useBucket(node: Node, url: string): void {
+   *   node.external({
+   *     setup: () => fetch(url, { method: "PUT" }),
+   *     teardown: () => fetch(url, { method: "DELETE" }),
+   *   });
+   * }
+   * ```
+   */
+  external(hooks: Record<"setup" | "teardown", () => unknown>): void {
+    this.#isExternal = true;
+    for (const type of ["setup", "teardown"] as const) {
+      this.#addHandler(type, {
+        shape: object({}),
+        async handle() {
+          try {
+            await hooks[type]();
+          } catch (error) {
+            // A failure to connect has one error for each address of the host.
+            const all = error instanceof AggregateError
+              ? error.errors
+              : [error];
+            throw new RpcError(ErrorCode.crash, all.map(messageOf).join("; "));
+          }
+          return { type: `${type}_ok` };
+        },
+      });
+    }
+  }
+
+  /**
    * Delays client requests until a promise resolves. Messages from peers are
    * still handled meanwhile. A request that has waited for 4 s is dropped. At
    * most 10,000 requests can wait, and further requests are rejected with
@@ -723,7 +762,10 @@ export class Node implements RpcClient {
     this.#ids = body.node_ids;
     this.#peers = body.node_ids.filter((id) => id !== this.id);
     const waits = this.#initHooks.map(runHook).filter((wait) => wait);
-    const reply = { type: "init_ok" };
+    const reply = {
+      type: "init_ok",
+      ...this.#isExternal && { external: true },
+    };
     if (waits.length === 0) return reply;
     const ready = Promise.all(waits);
     // The reply to `init` reports a failure, so the hold does not log it again.

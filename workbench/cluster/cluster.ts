@@ -31,6 +31,7 @@ const INIT_TIMEOUT = 10_000;
 
 export class Cluster implements Victim {
   readonly #down = new Set<string>();
+  readonly #external = new Set<string>();
   readonly #paused = new Set<string>();
   /**
    * The nodes that a fault script (a user's list of timed faults) killed or
@@ -76,6 +77,11 @@ export class Cluster implements Victim {
 
   get nodeIds(): readonly string[] {
     return [...this.hosts.keys()];
+  }
+
+  /** The nodes whose `init_ok` declared that they use an external server. */
+  get externalNodes(): readonly string[] {
+    return this.nodeIds.filter((id) => this.#external.has(id));
   }
 
   /**
@@ -128,6 +134,7 @@ export class Cluster implements Victim {
           `expected {"type": "init_ok", "in_reply_to": ...}`,
       );
     }
+    if (result.body.external === true) this.#external.add(id);
   }
 
   /** Runs a setup request against each node before the first operation. */
@@ -162,9 +169,13 @@ export class Cluster implements Victim {
     return this.network.disturb(disturbance);
   }
 
-  ask(node: string, request: Body, done: (result: RpcResult) => void): void {
+  ask(
+    node: string,
+    request: Body,
+    done: (result: RpcResult) => void,
+    timeout: number = Math.max(10 * this.network.latency, 1000),
+  ): void {
     const client = new RpcClient(this.scheduler, this.network, this.unexpected);
-    const timeout = Math.max(10 * this.network.latency, 1000);
     client.rpc(node, request, (result) => {
       client.close();
       done(result);

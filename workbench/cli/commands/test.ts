@@ -203,11 +203,11 @@ export async function runWithProgress(
  */
 function nextCommand(
   options: TestOptions,
-  { valid }: TestResult,
+  { valid, mayBeExternal }: TestResult,
   number: number,
 ): string | undefined {
   if (valid === true) {
-    if (CAN_TRACE && number === options.testCount) {
+    if (CAN_TRACE && !mayBeExternal && number === options.testCount) {
       return simulateCommandFor(
         { ...options, program: options.bin, isExecutable: true },
         ["--seeds", `${SUGGESTED_TRACED_SEEDS}`],

@@ -11,7 +11,8 @@ import { oneWay } from "./one_way.ts";
 import { partition } from "./partition.ts";
 import { kill, pause } from "./kill_and_pause.ts";
 import { Choices } from "../choices.ts";
-import { UnusableError } from "../errors.ts";
+import { type RunError, UnusableError } from "../errors.ts";
+import { guardCycle } from "./guard_cycle.ts";
 
 const EXAMPLE =
   "`export default (cluster, random) => ({ begin() {...}, end() {...} })`";
@@ -41,6 +42,7 @@ export const faults: readonly string[] = nemeses.names;
  * each nemesis in `kinds`. The built-in nemeses come first, in the order in
  * which `nemeses` lists them.
  *
+ * @param fail ends the run when a user-defined fault throws
  * @throws {UnusableError} if a user-defined nemesis throws or does not return a
  * cycle
  */
@@ -48,6 +50,7 @@ export function faultCycles(
   kinds: readonly string[],
   victim: Victim,
   random: Random,
+  fail?: (error: RunError) => void,
 ): FaultCycle[] {
   const chosen = [
     ...faults.filter((kind) => kinds.includes(kind)),
@@ -66,9 +69,12 @@ export function faultCycles(
     } catch (error) {
       return refuse(`throws ${error}`);
     }
-    return isCycle(cycle)
-      ? cycle
-      : refuse("does not return an object with begin() and end()");
+    if (!isCycle(cycle)) {
+      return refuse("does not return an object with begin() and end()");
+    }
+    return fail && !faults.includes(kind)
+      ? guardCycle(kind, cycle, fail)
+      : cycle;
   });
 }
 

@@ -203,6 +203,7 @@ export class Journal {
   readonly #losses = new Map<Packet, Loss>();
   readonly #clients = { sent: 0, received: 0 };
   readonly #servers = { sent: 0, received: 0 };
+  #hasCutOff = false;
 
   /**
    * Creates an empty journal.
@@ -225,6 +226,11 @@ export class Journal {
     return this.keep;
   }
 
+  /** @internal Whether a partition has dropped a message. */
+  get hasCutOff(): boolean {
+    return this.#hasCutOff;
+  }
+
   /** @internal Records that a message was sent or received. */
   add(time: number, type: "send" | "recv", packet: Packet): void {
     const count = involvesClient(packet) ? this.#clients : this.#servers;
@@ -238,6 +244,7 @@ export class Journal {
 
   /** @internal Records that a message was dropped. */
   drop(time: number, packet: Packet, why: Loss): void {
+    if (why === "cut off") this.#hasCutOff = true;
     for (const sink of this.#sinks) sink({ time, type: "drop", why, packet });
     if (this.keep) this.#losses.set(packet, why);
   }

@@ -74,6 +74,8 @@ export interface RunEnvironment {
   /** The driver that replaces the random load, if the run has a schedule. */
   readonly driver?: ScheduleDriver;
   readonly onStaleRead?: StaleReads["observer"];
+  /** Called when all nodes have answered `init`. */
+  readonly afterBoot?: (cluster: Cluster) => Promise<void>;
   host(id: string, events: NodeEvents): NodeHost;
 }
 
@@ -271,6 +273,7 @@ export async function executeRun(
   let interpreter: Interpreter | undefined;
   const work = async () => {
     await cluster.boot();
+    if (world.afterBoot) await world.afterBoot(cluster);
     const { setup } = spec;
     if (setup) {
       await cluster.setUp((node, client, done) =>
@@ -295,7 +298,7 @@ export async function executeRun(
       spec.packsValues ? new EventPacker() : undefined,
     );
     world.watch?.(interpreter.history);
-    cycles = faultCycles(options.nemesis, cluster, faultRandom);
+    cycles = faultCycles(options.nemesis, cluster, faultRandom, fail);
     world.adversary?.begin(network, scriptRunner, world.idle);
     await load(
       options,

@@ -6,11 +6,13 @@
  * @module
  */
 import { type History } from "@glomers/checkers/history";
+import { warn } from "@glomers/terminal";
 import { RealScheduler } from "../clock/scheduler.ts";
 import { checkedLatency, latencies } from "../latencies/by_name.ts";
 import { nemeses } from "../nemeses/by_name.ts";
 import { type JournalSink } from "../network/journal.ts";
 import { LogBudget } from "../nodes/log_limit.ts";
+import { type NodeEvents } from "../nodes/node_host.ts";
 import { ProcessNode, type ProcessOptions } from "../nodes/process_node.ts";
 import { Watchdog } from "../nodes/watchdog.ts";
 import {
@@ -22,6 +24,7 @@ import {
 import { loadChoice } from "../user_module.ts";
 import { loadWorkload } from "../workloads/load.ts";
 import { type Workload } from "../workloads/workload.ts";
+import { ExternalServer } from "./external_server.ts";
 import { executeRun } from "./lifecycle.ts";
 import {
   type SimulatedProgram,
@@ -31,6 +34,7 @@ import {
 } from "./simulation.ts";
 import { type TestResult } from "./test_result.ts";
 import { evaluateRun } from "./verdict.ts";
+import { leftoverNotes, lowContentionNotes } from "./verdict/key_usage.ts";
 
 /** The destinations of everything that a run of real processes produces. */
 export interface ProcessRunSettings {
@@ -57,29 +61,60 @@ export async function runProcesses(
   await using watchdog = new Watchdog();
   const scheduler = new RealScheduler();
   const logBudget = new LogBudget(() => scheduler.now());
+  const server = new ExternalServer(options);
+  const host = (id: string, events: NodeEvents, logName = id): ProcessNode =>
+    new ProcessNode(id, {
+      bin: options.bin,
+      args: nodeArguments(options),
+      env: { ...nodeEnvironment(options), GLOMERS_RUN_ID: server.runId },
+      folder: options.disk ? storePath : undefined,
+      wiped: options.wipe
+        ? `${storePath}/${DATA_FOLDER}/${encodeURIComponent(id)}`
+        : undefined,
+      log: log(logName),
+      logBudget,
+      logStderr: options.logStderr,
+      watchdog,
+    }, events);
   const outcome = await executeRun(workload, options, {
     scheduler,
     watch,
     keepJournal: false,
     journalSinks,
-    host: (id, events) =>
-      new ProcessNode(id, {
-        bin: options.bin,
-        args: nodeArguments(options),
-        env: nodeEnvironment(options),
-        folder: options.disk ? storePath : undefined,
-        wiped: options.wipe
-          ? `${storePath}/${DATA_FOLDER}/${encodeURIComponent(id)}`
-          : undefined,
-        log: log(id),
-        logBudget,
-        logStderr: options.logStderr,
-        watchdog,
-      }, events),
-  }, signal);
-  scheduler.stop();
+    host,
+    afterBoot: (cluster) => server.setUp(cluster),
+  }, signal).finally(async () => {
+    scheduler.stop();
+    const warning = await server.tearDown((id, events) =>
+      host(id, events, "teardown")
+    );
+    if (warning !== undefined) warn(warning);
+  });
+  const { history } = outcome;
   const result = evaluateRun(options, outcome, storePath);
-  return { result, history: outcome.history };
+  const mayBeExternal = server.isUsed || sharesStateSilently(options, result);
+  const notes = [
+    ...result.valid === true
+      ? lowContentionNotes(history, options.workload)
+      : [],
+    ...result.valid === false && (mayBeExternal || options.nodeIds.length === 1)
+      ? leftoverNotes(history, options.workload)
+      : [],
+    ...result.notes,
+  ];
+  return {
+    result: { ...result, notes, ...mayBeExternal && { mayBeExternal } },
+    history,
+  };
+}
+
+/** Checks whether nodes that have to share state exchanged no message. */
+function sharesStateSilently(
+  { nodeIds, workload }: RunOptions,
+  { net }: TestResult,
+): boolean {
+  return nodeIds.length > 1 && net.servers.msgCount === 0 &&
+    !["echo", "unique-ids"].includes(workload);
 }
 
 /**

@@ -74,6 +74,11 @@ export interface TestResult {
   /** The exceptions and rejected messages that the nodes logged, if any. */
   readonly logged?: readonly LoggedProblem[];
   readonly storePath: string;
+  /**
+   * Whether the nodes declared an external server or appear to use one. Such
+   * nodes cannot be simulated.
+   */
+  readonly mayBeExternal?: boolean;
 }
 
 /** Counts of the events that Maelstrom cannot handle. */

@@ -38,7 +38,7 @@ import {
 import { isAssertion, isReportedBy } from "./verdict/assertion.ts";
 import { checkRun, overall } from "./verdict/checks.ts";
 import { countHazards, hazardNotes } from "./verdict/hazards.ts";
-import { mildPartitionNotes } from "./verdict/mild_partitions.ts";
+import { weakPartitionNotes } from "./verdict/mild_partitions.ts";
 import { noFaultNotes, stopNotes } from "./verdict/notes.ts";
 import { powerLossNotes } from "./verdict/power_losses.ts";
 import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
@@ -108,7 +108,7 @@ export function evaluateRun(
       ...outcome.skippedFaultNotes.length > 0
         ? outcome.skippedFaultNotes
         : noFaultNotes(options, faultCounts),
-      ...valid === true ? mildPartitionNotes(history, options) : [],
+      ...valid === true ? weakPartitionNotes(outcome, options) : [],
       ...stopNotes(outcome.stops),
       ...valid === false
         ? powerLossNotes(

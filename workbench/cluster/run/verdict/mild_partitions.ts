@@ -11,6 +11,7 @@ import {
 } from "@glomers/checkers/run";
 import { type History, NEMESIS } from "@glomers/checkers/history";
 import { type RunOptions } from "../../run_options.ts";
+import { type Outcome } from "../lifecycle.ts";
 
 /**
  * The workloads in which nodes can relay values, so that an indirect path
@@ -18,11 +19,28 @@ import { type RunOptions } from "../../run_options.ts";
  */
 const spreading: ReadonlySet<string> = new Set(["broadcast", "g-set"]);
 
+/** Returns a note if the partitions were mild or affected no message. */
+export function weakPartitionNotes(
+  { history, journal }: Outcome,
+  options: RunOptions,
+): string[] {
+  const mild = mildPartitionNotes(history, options);
+  if (mild.length > 0 || journal.hasCutOff) return mild;
+  const hasPartition = history.some(({ process, f }) =>
+    process === NEMESIS && ["start-partition", "start-one-way"].includes(f)
+  );
+  if (!hasPartition) return [];
+  return [
+    "The partitions affected no message. They block only messages between " +
+    "nodes, and not those to services or to an external server.",
+  ];
+}
+
 /**
  * Returns a note if all faults were partitions and no client wrote a value
  * while the cluster was split into disconnected groups.
  */
-export function mildPartitionNotes(
+function mildPartitionNotes(
   history: History,
   { workload, nodeIds }: RunOptions,
 ): string[] {
