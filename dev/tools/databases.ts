@@ -37,7 +37,10 @@ interface Verdict {
   readonly valid: boolean | "unknown";
   readonly kinds: readonly string[];
   readonly notes: readonly string[];
-  readonly stories: readonly { readonly called?: string; readonly meaning: string }[];
+  readonly stories: readonly {
+    readonly called?: string;
+    readonly meaning: string;
+  }[];
   readonly results: string;
 }
 
@@ -82,7 +85,9 @@ function isValid({ valid, kinds, notes }: Verdict): boolean {
 }
 
 const finds = (name: string) => ({ stories }: Verdict): boolean =>
-  stories.some(({ called, meaning }) => called === name || meaning.toLowerCase().startsWith(name));
+  stories.some(({ called, meaning }) =>
+    called === name || meaning.toLowerCase().startsWith(name)
+  );
 
 /** Expects an anomaly in a history that nevertheless satisfies `model`. */
 function expectAnomaly(level: string, name: string, model: string): void {
