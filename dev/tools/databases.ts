@@ -27,7 +27,7 @@ const ETCD = [
 ];
 const PAUSES = [
   `--nemesis=${root}examples/shell_fault.ts`,
-  "--nemesis-interval=0.5",
+  "--nemesis-interval=1",
 ];
 /** The lengths of successive attempts, in seconds. */
 const TIME_LIMITS = [3, 6, 12, 24];
@@ -37,7 +37,7 @@ interface Verdict {
   readonly valid: boolean | "unknown";
   readonly kinds: readonly string[];
   readonly notes: readonly string[];
-  readonly stories: readonly {
+  readonly stories?: readonly {
     readonly called?: string;
     readonly meaning: string;
   }[];
@@ -84,7 +84,7 @@ function isValid({ valid, kinds, notes }: Verdict): boolean {
   return valid === true && notes.length === 0;
 }
 
-const finds = (name: string) => ({ stories }: Verdict): boolean =>
+const finds = (name: string) => ({ stories = [] }: Verdict): boolean =>
   stories.some(({ called, meaning }) =>
     called === name || meaning.toLowerCase().startsWith(name)
   );
