@@ -31,6 +31,7 @@ export {
   type MicroOperation,
   microOperationsOf,
 } from "../findings/micro_operations.ts";
+export { withNearbyFaults } from "../findings/nearby_faults.ts";
 export {
   and,
   list,

@@ -91,7 +91,7 @@ export async function runProcesses(
     if (warning !== undefined) warn(warning);
   });
   const { history } = outcome;
-  const result = evaluateRun(options, outcome, storePath);
+  const result = evaluateRun(options, outcome, storePath, true);
   const mayBeExternal = server.isUsed || sharesStateSilently(options, result);
   const notes = [
     ...result.valid === true

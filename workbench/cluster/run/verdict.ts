@@ -9,6 +9,7 @@ import {
   replaceFindings,
   reported,
   textDraft,
+  withNearbyFaults,
 } from "@glomers/checkers/findings";
 import {
   asMaelstrom,
@@ -43,15 +44,25 @@ import { noFaultNotes, stopNotes } from "./verdict/notes.ts";
 import { powerLossNotes } from "./verdict/power_losses.ts";
 import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
 
-/** Returns the verdict on a run that has just ended. */
+/**
+ * Returns the verdict on a run that has just ended.
+ *
+ * @param citesFaults whether findings list the faults near them. A simulated
+ * run has an explanation instead, which shows only the necessary ones.
+ */
 export function evaluateRun(
   options: RunOptions,
   outcome: Outcome,
   storePath: string,
+  citesFaults: boolean = false,
 ): TestResult {
   const { history, journal, spec, knowledge, error, broken = [] } = outcome;
   const violations = broken.map(resultOf);
-  const checked = combine(...violations, spec.check(history, knowledge));
+  const found = spec.check(history, knowledge);
+  const checked = combine(
+    ...violations,
+    citesFaults ? withNearbyFaults(history, found) : found,
+  );
   const checks = checkRun(options, history, checked, spec.neverOk);
   const combined = overall(checks);
   const verdict = (valid: Validity): Validity => {
