@@ -19,6 +19,7 @@ import {
   type Reader,
   type TextFormat,
   throwTooLong,
+  TruncationError,
 } from "./format.ts";
 
 export const edn: TextFormat = {
@@ -163,7 +164,7 @@ export class EdnEvents implements Reader {
 
   #toHistoryError(error: EdnError, counted: number): HistoryError {
     if (error instanceof EdnEndError) {
-      return new HistoryError(
+      return new TruncationError(
         "the file ends in the middle of the event that begins here. It " +
           "may be truncated",
         this.#line,

@@ -47,6 +47,9 @@ export class HistoryError extends Error {
   }
 }
 
+/** The error for a file that is empty or ends in the middle of a record. */
+export class TruncationError extends HistoryError {}
+
 /** The unvalidated fields of an event, as they appear in the file. */
 export interface Fields {
   readonly process?: unknown;

@@ -4,8 +4,15 @@
  *
  * @module
  */
-import { HistoryError } from "./format.ts";
-import { type FilePart, type Records } from "./read.ts";
+import { iteratorOf } from "./bytes.ts";
+import { HistoryError, TruncationError } from "./format.ts";
+import {
+  type Chunks,
+  type FilePart,
+  RecordList,
+  type Records,
+  streamRecords,
+} from "./read.ts";
 
 /** A file that is part of a history. */
 export interface NamedRecords {
@@ -15,12 +22,16 @@ export interface NamedRecords {
 
 /** @throws {HistoryError} if the files have different formats */
 export function mergeRecords(files: readonly NamedRecords[]): Records {
-  const [{ name: firstName, file: { format } }] = files;
+  const first = files.find(({ file }) => file.records.length > 0);
+  if (first === undefined) {
+    throw new HistoryError("none of the files has an event");
+  }
+  const { name: firstName, file: { format } } = first;
   const parts: FilePart[] = [];
   const lines: number[] = [];
   const notes: string[] = [];
   for (const { name, file } of files) {
-    if (file.format !== format) {
+    if (file.records.length > 0 && file.format !== format) {
       throw new HistoryError(
         `${firstName} has the format ${format?.name}, but ${name} has the ` +
           `format ${file.format?.name}. Merged files must have the same format`,
@@ -42,6 +53,7 @@ export function mergeRecords(files: readonly NamedRecords[]): Records {
     lines,
     format,
     parts,
+    truncated: files.flatMap(({ file }) => file.truncated ?? []),
     notes: [
       `${files.length} files are merged into one history by their timestamps. ` +
       "The verdict assumes that all files use a common clock.",
@@ -69,12 +81,57 @@ export function withFileLines(
   });
 }
 
-/** Adds advice about the logs of killed clients to an error in reading a file. */
-export function withMergeAdvice(error: unknown): unknown {
-  if (!(error instanceof HistoryError)) return error;
-  return new HistoryError(
-    `${error.fault}. If its client was killed, omit an empty file or delete a ` +
-      "partial last line. That is safe if the client logs each request before sending it",
-    error.line,
-  );
+const NEWLINE = 0x0a;
+
+/**
+ * Reads one of the files to merge. Its client may have been killed, so the file
+ * may be empty or end in a partial line.
+ *
+ * @throws {HistoryError} if the file is malformed in any other way
+ */
+export async function readPart(
+  name: string,
+  chunks: Chunks,
+  format: string | undefined,
+): Promise<Records> {
+  let lastLine = 1;
+  async function* countingLines(): AsyncGenerator<Uint8Array> {
+    for await (
+      const chunk of { [Symbol.asyncIterator]: () => iteratorOf(chunks) }
+    ) {
+      for (
+        let i = chunk.indexOf(NEWLINE);
+        i >= 0;
+        i = chunk.indexOf(NEWLINE, i + 1)
+      ) lastLine++;
+      yield chunk;
+    }
+  }
+  const list = new RecordList();
+  const { records, lines } = list;
+  let isTorn = false;
+  try {
+    const facts = await streamRecords(countingLines(), {
+      add: (record, line) => list.add(record, line),
+      acceptsTruncation({ line }) {
+        isTorn = line === lastLine;
+        return isTorn;
+      },
+    }, format);
+    if (isTorn) {
+      const notes = [...facts.notes, "The partial last line is ignored."];
+      return { ...facts, records, lines, notes, truncated: [name] };
+    }
+    if (records.length > 0) return { ...facts, records, lines };
+  } catch (error) {
+    const isEmpty = error instanceof TruncationError &&
+      error.line === undefined;
+    if (!isEmpty) throw error;
+  }
+  return {
+    records,
+    lines,
+    notes: ["The file has no events."],
+    truncated: [name],
+  };
 }

@@ -17,6 +17,7 @@ import {
   quoted,
   type Reader,
   type TextFormat,
+  TruncationError,
 } from "./format.ts";
 import { dbcop } from "./dbcop.ts";
 import { dbcopJson } from "./dbcop_json.ts";
@@ -47,6 +48,8 @@ export interface Records {
    * The files that were merged to produce the records, if there were several.
    */
   readonly parts?: readonly FilePart[];
+  /** The names of the merged files that are empty or end in a partial line. */
+  readonly truncated?: readonly string[];
 }
 
 /** One of the files of a merged history. */
@@ -111,6 +114,8 @@ export type Chunks = AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>;
 /** A receiver of records and the lines on which they start. */
 export interface RecordSink {
   add(record: Fields, line: number): void;
+  /** Decides whether to keep the records that precede a partial last record. */
+  acceptsTruncation?(error: TruncationError): boolean;
 }
 
 /** A sink that keeps the records as they are. */
@@ -174,7 +179,7 @@ export async function streamRecords(
     if (reading !== undefined) reading.reader.add(chunk);
     else if ((text += chunk).length >= TEXT_PROBE_LENGTH) reading = start();
   }
-  if (text.trim() === "") throw new HistoryError("the file is empty");
+  if (text.trim() === "") throw new TruncationError("the file is empty");
   return (reading ?? start()).end();
 }
 
@@ -186,7 +191,7 @@ class Reading<Content> {
   constructor(
     private readonly format: Format,
     reader: (emit: Emit) => Reader<Content>,
-    sink: RecordSink,
+    private readonly sink: RecordSink,
     maxRecords: number,
   ) {
     this.reader = reader(packingKafkaRecords((record, line) => {
@@ -204,7 +209,13 @@ class Reading<Content> {
 
   end(): FileFacts {
     const { format, reader } = this;
-    reader.end();
+    try {
+      reader.end();
+    } catch (error) {
+      const isAccepted = error instanceof TruncationError &&
+        this.sink.acceptsTruncation?.(error);
+      if (!isAccepted) throw error;
+    }
     return { format, notes: reader.notes ?? [] };
   }
 }

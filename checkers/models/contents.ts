@@ -6,7 +6,7 @@
  */
 import { abridge } from "../findings/abridge.ts";
 import { type Converter, convertRecords } from "../formats/convert.ts";
-import { mergeRecords, withMergeAdvice } from "../formats/merge.ts";
+import { mergeRecords, readPart } from "../formats/merge.ts";
 import {
   type Chunks,
   type FormatInfo,
@@ -85,11 +85,10 @@ export async function parseFiles(
   const files = [];
   for (const name of names) {
     const file = await open(name, async (chunks) => {
-      const records = await readRecords(chunks, format).catch(
-        (error: unknown) => {
-          throw names.length > 1 ? withMergeAdvice(error) : error;
-        },
-      );
+      const records = names.length > 1
+        ? await readPart(name, chunks, format)
+        : await readRecords(chunks, format);
+      if (records.truncated && records.records.length === 0) return records;
       return converter ? convertRecords(records, converter, name) : records;
     });
     files.push({ name, file });

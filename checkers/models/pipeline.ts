@@ -67,6 +67,8 @@ export interface Prepared<Events = History | CompactHistory> {
   readonly recordedCount: number;
   /** Whether the workbench recorded the history. */
   readonly isVerbatim: boolean;
+  /** The files that may lack operations that took effect. */
+  readonly truncated?: readonly string[];
   /** The data for reading the file again, if it is ambiguous. */
   readonly ambiguous?: {
     readonly recording: Recording;
@@ -116,6 +118,7 @@ export function prepare(
       0,
     ),
     isVerbatim,
+    truncated: recording.mapping.ignoresTruncation ? [] : file.truncated,
     ambiguous: ambiguities.length > 0 ? { recording, ambiguities } : undefined,
     notes: weaker === undefined ? notes : [
       ...notes,
@@ -127,7 +130,8 @@ export function prepare(
 
 /** Checks a history against the model that it was prepared for. */
 export function checkPrepared(
-  { checker, history, checkerOptions, isVerbatim, ambiguous }: Prepared,
+  { checker, history, checkerOptions, isVerbatim, ambiguous, truncated = [] }:
+    Prepared,
 ): CheckResult {
   if (history instanceof CompactHistory) {
     return checkStandard(history, checker, checkerOptions);
@@ -154,6 +158,7 @@ export function checkPrepared(
     if (unchecked.length > 0) result = withoutPassedLevels(result);
     if (ambiguities.length > 0) result = withoutOtherViolations(result);
   }
+  if (truncated.length > 0) result = truncatedResult(result, truncated);
   // Skip these checks for histories that the workbench recorded. The workbench
   // has its own check that at least one operation succeeded.
   if (!isVerbatim) {
@@ -275,6 +280,23 @@ function ambiguousResult(
         ? []
         : [`${otherwise} it is invalid: ${violation}`],
     ].join(" "),
+  );
+}
+
+/** Makes a violation unknown, because an unrecorded write might explain it. */
+function truncatedResult(
+  result: CheckResult,
+  names: readonly string[],
+): CheckResult {
+  if (result.valid !== false) return withoutOtherViolations(result);
+  return unknownResult(
+    "ambiguous-input",
+    "The history is invalid unless a truncated file lacks operations",
+    `Writes may be missing from ${
+      names.join(", ")
+    }. If each client flushes a request ` +
+      "to its log before sending it, add --map truncated=ignore to confirm " +
+      `the violation. ${result.explanation?.at(0) ?? ""}`,
   );
 }
 

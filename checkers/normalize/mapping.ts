@@ -81,6 +81,8 @@ export class Mapping {
   readonly keyPlace: typeof KEY_PLACES[number] | undefined;
   /** The field by which statements are grouped into transactions, if any. */
   readonly transactionField: string | undefined;
+  /** Whether the user states that truncated files lack no request that was sent. */
+  readonly ignoresTruncation: boolean = false;
   readonly #roles = new Map<string, Role | "ignore">();
   /**
    * The right-hand sides of entries such as `status.acked=ok`, indexed by scope
@@ -100,7 +102,9 @@ export class Mapping {
       }
       const place = KEY_PLACES.find((place) => place === right);
       if (left === "key" && place !== undefined) this.keyPlace = place;
-      else if (left === "transaction") {
+      else if (left === "truncated" && right === "ignore") {
+        this.ignoresTruncation = true;
+      } else if (left === "transaction") {
         this.transactionField = right;
         this.#addFields("ignore", right);
       } else if (left.includes(".")) {

@@ -40,6 +40,7 @@ import { genericOperands, genericResults } from "./rules/schemaless.ts";
 import { shapes } from "./rules/shapes.ts";
 import { steps } from "./rules/steps.ts";
 import { sums } from "./rules/sums.ts";
+import { ungrouped } from "./rules/ungrouped.ts";
 import { unusedFields, unusedOutcomes } from "./rules/unused_fields.ts";
 import { updateResults } from "./rules/update_results.ts";
 import { versions } from "./rules/versions.ts";
@@ -64,6 +65,7 @@ const RULES: readonly Rule[] = [
   attempts,
   absentReads,
   unusedFields,
+  ungrouped,
 ];
 
 /**
@@ -156,10 +158,8 @@ function applyRules(
     decoder: new Decoder(mapping, log),
     log,
     operations: operationsOf(recording, exempt),
-    exemptResults: () =>
-      recording.operations.filter((_, position) => exempt[position] === 1).map((
-        { response },
-      ) => response?.value),
+    recording,
+    exempt,
     isKeyed: isSchemaless ? undefined : false,
     isChecked: schema !== "reader",
   };

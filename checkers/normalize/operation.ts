@@ -8,6 +8,7 @@ import { type Fields, HistoryError } from "../formats/format.ts";
 import { type Assumptions } from "./assumptions.ts";
 import { type Mapping } from "./mapping.ts";
 import { type Decoder } from "./records/decoder.ts";
+import { type Recording } from "./records/interpret.ts";
 import { type Signal } from "./records/parts.ts";
 import { type RecordedOperation, type Style } from "./records/recording.ts";
 import { type OperationSchema, type Schema } from "./schema.ts";
@@ -76,8 +77,9 @@ export interface Context {
    * The client operations. A rule may remove operations that have no effect.
    */
   operations: Operation[];
-  /** Returns the results of the operations that skip the rules. */
-  exemptResults(): unknown[];
+  readonly recording: Recording;
+  /** For each recorded operation, 1 if it skips the rules. */
+  readonly exempt: Uint8Array;
   /**
    * Whether operations have keys, which the rule `keys` decides. Without a
    * schema, undefined leaves the decision to the checker.

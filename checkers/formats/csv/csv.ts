@@ -26,6 +26,7 @@ import {
   show,
   type TextFormat,
   throwTooLong,
+  TruncationError,
 } from "../format.ts";
 
 export const csv: TextFormat = {
@@ -180,7 +181,7 @@ class Table implements Reader {
     const hasLostDigits = time < previous &&
       `${time}`.length < `${previous}`.length;
     if (!endsWithoutNewline || !hasLostDigits) return;
-    throw new HistoryError(
+    throw new TruncationError(
       `the file ends without a newline, and the timestamp in its last row drops from ${previous} ` +
         `to ${time}. If the file is not truncated, add a newline at its end`,
       this.#line,
@@ -188,7 +189,7 @@ class Table implements Reader {
   }
 
   #throwTruncated(): never {
-    throw new HistoryError(
+    throw new TruncationError(
       "the file ends in a row with missing cells and no newline. It may be " +
         "truncated",
       this.#line,

@@ -15,9 +15,9 @@ import { refuseDuplicateKeys } from "./duplicate_keys.ts";
 import {
   type Emit,
   type Fields,
-  HistoryError,
   type Reader,
   type TextFormat,
+  TruncationError,
 } from "../format.ts";
 import { JsonObjects } from "./json_objects.ts";
 import { parseEvent } from "./json_text.ts";
@@ -100,7 +100,7 @@ class JsonLines implements Reader {
   }
 
   #throwTruncated(what: string): never {
-    throw new HistoryError(
+    throw new TruncationError(
       `${what} in the middle of the event that begins here, which may be truncated`,
       this.#objects.begin,
     );

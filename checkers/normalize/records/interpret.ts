@@ -21,7 +21,7 @@ import {
   type Style,
   type Timeline,
 } from "./recording.ts";
-import { groupStatements, type Row } from "./statements.ts";
+import { asStatement, groupStatements } from "./statements.ts";
 
 /** The user's instructions for reading a history. */
 export interface Interpretation {
@@ -107,16 +107,16 @@ function interpretRecords(
     records.length,
   );
   const { transactionField } = mapping;
-  const statements: Row[] = [];
+  let hasInvocations = false;
   for (let position = 0; position < records.length; position++) {
     const record = records[position];
     const line = lines[position];
-    const parts = interpretation.isVerbatim
+    let parts = interpretation.isVerbatim
       ? decoder.decodeVerbatim(record)
       : decoder.decode(record, line);
-    if (transactionField !== undefined) {
-      statements.push({ parts, line });
-      continue;
+    if (transactionField !== undefined && !hasInvocations) {
+      hasInvocations = parts.type === "invoke";
+      parts = asStatement(parts, line, log);
     }
     // A log of events that names no client is the log of a single client.
     const isOwnLog = files !== undefined && isNothing(parts.process) &&
@@ -126,14 +126,10 @@ function interpretRecords(
       line,
     );
   }
-  if (transactionField !== undefined) {
-    const rows = groupStatements(statements, transactionField, mapping);
-    for (const { parts, line } of rows) pairing.add(parts, line);
-  }
   pairing.end();
 
   const { style, operations, processes } = pairing;
-  return {
+  const recording: Recording = {
     file,
     interpretation,
     mapping,
@@ -145,6 +141,9 @@ function interpretRecords(
     fields: decoder.roles,
     log,
   };
+  return transactionField === undefined
+    ? recording
+    : { ...recording, ...groupStatements(recording, transactionField) };
 }
 
 function timelineOf(

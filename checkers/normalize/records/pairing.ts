@@ -337,7 +337,7 @@ export class Pairing {
   }
 }
 
-function isWholeOperation(
+export function isWholeOperation(
   { type, start, end, duration, time }: Parts,
 ): boolean {
   if (type === "invoke") return false;

@@ -7,110 +7,219 @@
 import { fold } from "../../formats/field_names.ts";
 import { HistoryError } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
-import { canonicalJson } from "../../util/json.ts";
+import { canonicalJson, sameJson } from "../../util/json.ts";
 import { type Mapping } from "../mapping.ts";
 import { meaningOfWord } from "../outcome_words.ts";
 import { isNothing } from "../values.ts";
+import { isPair } from "../../util/keyed.ts";
+import { type Assumptions } from "../assumptions.ts";
+import { isListOfSteps, isWholeOperation } from "./pairing.ts";
 import { type Parts, signalsOf } from "./parts.ts";
+import {
+  completionOf,
+  type EventId,
+  invocationOf,
+  isCompletion,
+  operationOf,
+  type RecordedOperation,
+  type Timeline,
+} from "./recording.ts";
+import { missingInterval } from "./suggestions.ts";
 
-/** A decoded record and its line. */
-export interface Row {
-  readonly parts: Parts;
-  readonly line: number;
+/** Operations that are paired and ordered. */
+interface Ordered {
+  readonly operations: readonly RecordedOperation[];
+  readonly timeline: Timeline;
+}
+
+interface Statements extends Ordered {
+  readonly mapping: Mapping;
+  readonly hasProcesses: boolean;
 }
 
 const ROLLBACKS = ["rollback", "abort"];
 const ENDINGS = ["commit", ...ROLLBACKS];
 const CONTROLS = ["begin", ...ENDINGS];
 
-function nameOf({ parts: { f } }: Row, mapping: Mapping): string {
-  return fold(mapping.functionName(`${f}`) ?? `${f}`);
+/**
+ * Treats a record with neither an interval nor an outcome as a completion. A
+ * single timestamp does not bound the statement, so it gives no real-time order.
+ */
+export function asStatement(
+  parts: Parts,
+  line: number,
+  log: Assumptions,
+): Parts {
+  const hasOutcome = parts.type !== undefined || signalsOf(parts).length > 0;
+  if (
+    hasOutcome || parts.process === NEMESIS || isWholeOperation(parts) ||
+    missingInterval(parts, line)
+  ) return parts;
+  log.apply(
+    "pairing",
+    "A statement without an outcome is read as successful.",
+    line,
+  );
+  return { ...parts, type: "ok" };
 }
 
-/** Returns one row for each transaction, and the rows of the nemesis. */
+/**
+ * Replaces statements with transactions, each of which lasts from the start of
+ * its first statement to the end of its last.
+ */
 export function groupStatements(
-  rows: readonly Row[],
+  statements: Statements,
   field: string,
-  mapping: Mapping,
-): Row[] {
-  const groups: Row[][] = [];
-  const faults: Row[] = [];
-  const open = new Map<string, Row[]>();
-  for (const row of rows) {
-    const { process = null, kept, start, type } = row.parts;
-    if (process === NEMESIS) {
-      faults.push(row);
-      continue;
-    }
-    if (
-      (kept?.[field] ?? "") === "" || isNothing(start) || type === "invoke" ||
-      !isNothing(row.parts.duration)
-    ) {
+): Ordered {
+  const { operations, timeline, mapping, hasProcesses } = statements;
+  const logsCommits = operations.some(({ f }) => fold(f) === "commit");
+  const boundaries = new Map<EventId, EventId>();
+  const transactions = groupsOf(statements, field).map((group, position) => {
+    boundaries.set(invocationOf(group[0]), invocationOf(position));
+    boundaries.set(
+      completionOf(group[group.length - 1]),
+      completionOf(position),
+    );
+    const rows = group.map((member) => operations[member]);
+    if (rows[0].process === NEMESIS) return rows[0];
+    const transaction = transactionOf(rows, logsCommits, mapping);
+    return hasProcesses ? transaction : { ...transaction, process: position };
+  });
+  const isBoundary = (_: number, i: number): boolean =>
+    boundaries.has(timeline.events[i]);
+  return {
+    operations: transactions,
+    timeline: {
+      events: timeline.events.flatMap((event) => boundaries.get(event) ?? []),
+      times: timeline.times.filter(isBoundary),
+      indices: timeline.indices?.filter(isBoundary),
+      hasTimes: timeline.hasTimes,
+    },
+  };
+}
+
+/** Returns the positions of each transaction's statements, and of each fault. */
+function groupsOf(
+  { operations, timeline, hasProcesses }: Statements,
+  field: string,
+): number[][] {
+  const groups: number[][] = [];
+  const open = new Map<string, number[]>();
+  const latest = new Map<number, number[]>();
+  for (const event of timeline.events) {
+    const position = operationOf(event);
+    const { process, f, request, response, line } = operations[position];
+    if (process === NEMESIS) groups.push([position]);
+    if (process === NEMESIS || isCompletion(event)) continue;
+    const value = request.kept?.[field] ?? response?.kept?.[field] ?? "";
+    if (value === "") {
       throw new HistoryError(
-        `a statement needs a start, an end and a transaction ID in "${field}"`,
-        row.line,
+        `the statement has no transaction ID in "${field}"`,
+        line,
       );
     }
-    const id = canonicalJson([process, kept?.[field]]);
+    const id = canonicalJson([hasProcesses ? process : null, value]);
     const group = open.getOrInsert(id, []);
     if (group.length === 0) groups.push(group);
-    group.push(row);
-    if (ENDINGS.includes(nameOf(row, mapping))) open.delete(id);
+    else if (hasProcesses && latest.get(process) !== group) {
+      throw new HistoryError(
+        "the client resumes a transaction after starting another. " +
+          "Give each connection its own process ID",
+        line,
+      );
+    }
+    group.push(position);
+    latest.set(process, group);
+    if (ENDINGS.includes(fold(f))) open.delete(id);
   }
-  const logsCommits = rows.some((row) => nameOf(row, mapping) === "commit");
-  return [
-    ...groups.map((group) => transactionOf(group, logsCommits, mapping)),
-    ...faults,
-  ];
+  return groups;
 }
 
 function transactionOf(
-  rows: readonly Row[],
+  rows: readonly RecordedOperation[],
   logsCommits: boolean,
   mapping: Mapping,
-): Row {
-  const [first] = rows;
+): RecordedOperation {
+  const [{ line, request: opening }] = rows;
   const last = rows[rows.length - 1];
-  const ending = nameOf(last, mapping);
-  const statements = rows.filter((row) =>
-    !CONTROLS.includes(nameOf(row, mapping))
-  );
-  const parts: Parts = {
-    ...last.parts,
+  const ending = fold(last.f);
+  const statements = rows.filter(({ f }) => !CONTROLS.includes(fold(f)));
+  let type = last.response?.type;
+  if (ROLLBACKS.includes(ending)) type = "fail";
+  else if (last.response === undefined || logsCommits && ending !== "commit") {
+    type = "info";
+  } else requireSuccess(statements, mapping);
+
+  const contents: Parts = {
     f: "txn",
-    start: first.parts.start,
     key: undefined,
     input: undefined,
     output: undefined,
-    value: statements.map((row) => stepOf(row, mapping)),
-    unused: Object.assign({}, ...rows.map((row) => row.parts.unused)),
+    value: statements.flatMap((row) => stepsOf(row, row.response)),
+    unused: Object.assign(
+      {},
+      ...rows.flatMap((
+        { request, response },
+      ) => [request.unused, response?.unused]),
+    ),
   };
-  const { line } = first;
-  if (ROLLBACKS.includes(ending)) {
-    return { line, parts: { ...parts, type: "fail" } };
-  }
-  if (logsCommits && ending !== "commit") {
-    return { line, parts: { ...parts, type: "info" } };
-  }
-  const failed = statements.find((row) => !hasSucceeded(row, mapping));
-  if (failed !== undefined) {
-    throw new HistoryError(
-      "the statement is not known to have succeeded, but its transaction has " +
-        "no rollback. Record the rollback, or remove the statement if it had no effect",
-      failed.line,
-    );
-  }
-  return { line, parts };
+  const closing = { ...last.response ?? last.request, ...contents, type };
+  const request = opening.type === "invoke"
+    ? {
+      ...opening,
+      ...contents,
+      value: statements.flatMap((row) => stepsOf(row)),
+    }
+    : closing;
+  return {
+    ...last,
+    f: "txn",
+    request,
+    response: last.response && closing,
+    line,
+    responseLine: line,
+  };
 }
 
-function stepOf({ parts, line }: Row, mapping: Mapping): unknown[] {
-  const { f, key, input, output, value } = parts;
-  if (isNothing(key)) throw new HistoryError("the statement has no key", line);
-  const isRead = /^(r|read|get|select)$/.test(nameOf({ parts, line }, mapping));
-  return [f, key, value ?? (isRead ? output : input) ?? null];
+function requireSuccess(
+  statements: readonly RecordedOperation[],
+  mapping: Mapping,
+): void {
+  const failed = statements.find(({ response }) =>
+    response === undefined || !hasSucceeded(response, mapping)
+  );
+  if (failed === undefined) return;
+  throw new HistoryError(
+    "the statement is not known to have succeeded, but its transaction has " +
+      "no rollback. Record the rollback, or remove the statement if it had no effect",
+    failed.responseLine,
+  );
 }
 
-function hasSucceeded({ parts }: Row, mapping: Mapping): boolean {
+/** Returns a statement's steps, with the results in `response` if it is given. */
+function stepsOf(
+  { f, request, line }: RecordedOperation,
+  response?: Parts,
+): readonly unknown[] {
+  const isRead = /^(r|read|get|select)$/.test(fold(f));
+  const argument = request.value ?? request.input;
+  const result = response?.output ?? response?.value;
+  if (!isNothing(request.key)) {
+    return [[
+      f,
+      request.key,
+      (isRead ? result : argument ?? response?.value) ?? null,
+    ]];
+  }
+  if (isListOfSteps(argument)) return isListOfSteps(result) ? result : argument;
+  const pair = isRead ? result ?? argument : argument;
+  if (isPair(pair) && isPair(argument) && sameJson(pair[0], argument[0])) {
+    return [[f, ...pair]];
+  }
+  throw new HistoryError("the statement has no key", line);
+}
+
+function hasSucceeded(parts: Parts, mapping: Mapping): boolean {
   if (parts.type === "fail" || parts.type === "info") return false;
   return signalsOf(parts).every(({ field, role, value }) => {
     if (role === "success" || role === "found") return value === true;

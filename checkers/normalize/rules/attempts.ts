@@ -4,24 +4,46 @@
  * @module
  */
 import { canonicalJson, sameJson } from "../../util/json.ts";
-import { type Rule } from "../operation.ts";
-import { stepsIn } from "./steps.ts";
+import { type Assume, type Context, type Rule } from "../operation.ts";
+import { completionOf, invocationOf } from "../records/recording.ts";
+import { possibleCommits, type Step, stepsIn } from "./steps.ts";
 
-/** Returns the key and value of each write, as JSON. */
-function writesIn(steps: unknown): string[] {
-  return stepsIn(steps)
-    .filter((step) =>
-      Array.isArray(step) && step[0] !== "r" && (step[2] ?? null) !== null
-    )
-    .map(([, key, value]) => canonicalJson([key, value]));
+/** A value that a failed transaction wrote to a key. */
+interface FailedWrite {
+  /** The position of the first failed transaction that wrote it. */
+  readonly first: number;
+  /** The position of another writer that may have committed. */
+  retry?: number;
+  /** Whether the value was read before the retry began. */
+  isReadEarly?: boolean;
+}
+
+/** Failed writes by the identities of their key and value. */
+type FailedWrites = Map<unknown, Map<unknown, FailedWrite>>;
+
+/** Returns a key for a `Map`. Numbers and most strings need no serialization. */
+function identityOf(value: unknown): unknown {
+  const needsJson = typeof value === "object" ||
+    typeof value === "string" && value.startsWith("#");
+  return needsJson ? `#${canonicalJson(value)}` : value;
+}
+
+function find(
+  writes: FailedWrites,
+  key: unknown,
+  value: unknown,
+): FailedWrite | undefined {
+  return writes.get(identityOf(key))?.get(identityOf(value));
+}
+
+function isWrite(step: Step): boolean {
+  return Array.isArray(step) && step[0] !== "r" && (step[2] ?? null) !== null;
 }
 
 export const attempts: Rule = {
   name: "attempts",
-  apply(
-    { operations, schema: { operations: { txn } }, exemptResults },
-    assume,
-  ) {
+  apply(context, assume) {
+    const { operations, schema: { operations: { txn } } } = context;
     if (txn?.kind !== "transaction" || txn.reads[0] !== "r") return;
     for (const operation of operations) {
       if (operation.outcome === "ok") continue;
@@ -38,25 +60,88 @@ export const attempts: Rule = {
       }
     }
 
-    const failed = operations.filter(({ outcome }) => outcome === "fail");
-    if (failed.length === 0) return;
-    const others = operations.filter(({ outcome }) => outcome !== "fail")
-      .map(({ argument, result }) => result ?? argument);
-    const written = new Set([...exemptResults(), ...others].flatMap(writesIn));
-    for (const operation of failed) {
-      const steps = stepsIn(operation.argument);
-      const own = steps.filter((step) =>
-        !writesIn([step]).some((write) => written.has(write))
-      );
-      for (const write of writesIn(own)) written.add(write);
-      if (own.length === steps.length) continue;
-      operation.argument = own;
-      operation.result = undefined;
-      assume(
-        "A failed transaction shares a written value with another attempt. " +
-          "Reads of the value are attributed to that attempt.",
-        operation,
-      );
-    }
+    removeRepeatedWrites(context, assume);
   },
 };
+
+function removeRepeatedWrites(context: Context, assume: Assume): void {
+  const failed = context.operations.filter(({ outcome }) => outcome === "fail");
+  const writes: FailedWrites = new Map();
+  for (const { argument, position } of failed) {
+    for (const [, key, value] of stepsIn(argument).filter(isWrite)) {
+      writes.getOrInsertComputed(identityOf(key), () => new Map()).getOrInsert(
+        identityOf(value),
+        { first: position },
+      );
+    }
+  }
+  if (writes.size === 0) return;
+  if (markRetries(writes, context)) markEarlyReads(writes, context);
+  for (const operation of failed) {
+    const steps = stepsIn(operation.argument);
+    const own = steps.filter((step) => {
+      const write = isWrite(step) && find(writes, step[1], step[2]);
+      if (!write) return true;
+      return write.first === operation.position &&
+        (write.retry === undefined || write.isReadEarly);
+    });
+    if (own.length === steps.length) continue;
+    operation.argument = own;
+    operation.result = undefined;
+    assume(
+      "A failed transaction shares a written value with another attempt. " +
+        "Reads of the value are attributed to that attempt.",
+      operation,
+    );
+  }
+}
+
+/** Finds the retry of each write, and returns whether there is any. */
+function markRetries(writes: FailedWrites, context: Context): boolean {
+  let hasRetries = false;
+  for (const { position, steps } of possibleCommits(context)) {
+    for (const step of steps) {
+      const write = isWrite(step) && find(writes, step[1], step[2]);
+      if (!write) continue;
+      write.retry = position;
+      hasRetries = true;
+    }
+  }
+  return hasRetries;
+}
+
+/**
+ * Finds the reads that a retry cannot explain. A level that ignores real time
+ * would order such a read after the retry, so the failed write must remain.
+ */
+function markEarlyReads(writes: FailedWrites, context: Context): void {
+  const { operations, timeline, hasRealTime } = context.recording;
+  const ranks = new Int32Array(2 * operations.length);
+  for (const [rank, event] of timeline.events.entries()) ranks[event] = rank;
+  const precedes = (a: number, b: number): boolean =>
+    ranks[completionOf(a)] < ranks[invocationOf(b)] &&
+    (hasRealTime || operations[a].process === operations[b].process);
+  const hasLists = Object.values(context.schema.operations).some((schema) =>
+    schema.kind === "transaction" && "append" in schema.steps
+  );
+  let line: number | undefined;
+  for (const { position, steps, isOk } of possibleCommits(context)) {
+    if (!isOk) continue;
+    for (const [name, key, read] of steps) {
+      if (name !== "r") continue;
+      for (const value of hasLists && Array.isArray(read) ? read : [read]) {
+        const write = find(writes, key, value);
+        if (write?.retry === undefined || !precedes(position, write.retry)) {
+          continue;
+        }
+        write.isReadEarly = true;
+        line ??= operations[position].responseLine;
+      }
+    }
+  }
+  if (line === undefined) return;
+  context.log.observe(
+    `The transaction on line ${line} read a value of a failed transaction ` +
+      "before its retry began, which indicates an aborted read (G1a).",
+  );
+}

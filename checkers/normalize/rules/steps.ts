@@ -28,6 +28,28 @@ export function stepsIn(value: unknown): readonly Step[] {
   return Array.isArray(value) ? value : [];
 }
 
+/**
+ * Yields the position and steps of each transaction that may have committed,
+ * including those that skip the rules.
+ */
+export function* possibleCommits(
+  { operations, recording, exempt }: Context,
+): Generator<{ position: number; steps: readonly Step[]; isOk: boolean }> {
+  for (const { position, outcome, argument, result } of operations) {
+    if (outcome === "fail") continue;
+    yield {
+      position,
+      steps: stepsIn(result ?? argument),
+      isOk: outcome === "ok",
+    };
+  }
+  for (let position = 0; position < exempt.length; position++) {
+    if (exempt[position] === 0) continue;
+    const { response } = recording.operations[position];
+    yield { position, steps: stepsIn(response?.value), isOk: true };
+  }
+}
+
 export const steps: Rule = {
   name: "steps",
   apply(context, assume) {

@@ -7,15 +7,14 @@
  * @module
  */
 import {
-  fold,
   isDuration,
   isTimeLike,
   nameInPath,
   wordsOf,
 } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
-import { canonicalJson, sameJson } from "../../util/json.ts";
-import { asFlags, MappingError, UnmappedError } from "../mapping.ts";
+import { sameJson } from "../../util/json.ts";
+import { asFlags, MappingError } from "../mapping.ts";
 import {
   type Context,
   lineOf,
@@ -123,9 +122,6 @@ export const unusedFields: Rule = {
       }
     }
     refuseHiddenResults(context.operations);
-    for (const name of fields.keys()) {
-      refuseStatements(name, context.operations);
-    }
     const names = [...fields.keys()];
     if (names.length > 0) context.log.observe(describeUnused(names));
   },
@@ -158,39 +154,6 @@ function refuseHiddenResults(operations: readonly Operation[]): void {
       if (telling === undefined) continue;
       throw refuse(name, valueOf(telling), "output", { ...telling, f });
     }
-  }
-}
-
-// cspell:ignore xact
-const TRANSACTION_FIELD =
-  /^((txn?|trx|xact|trans|transaction)(id|no|num|number)?|xid)$/;
-
-/** Rejects the history if a field puts several operations in one transaction. */
-function refuseStatements(
-  name: string,
-  operations: readonly Operation[],
-): void {
-  if (!TRANSACTION_FIELD.test(fold(nameInPath(name)))) return;
-  const seen = new Set<string>();
-  for (const operation of operations) {
-    const { unused, schema, recorded: { request } } = operation;
-    const id = unused?.[name];
-    if (isNothing(id) || id === "" || schema.kind === "transaction") continue;
-    const transaction = canonicalJson([request.process ?? null, id]);
-    if (seen.has(transaction)) {
-      throw new UnmappedError(
-        `several records have ${
-          show(id)
-        } in "${name}", so they look like the ` +
-          "statements of one transaction. To group them, add " +
-          asFlags(`transaction=${name}`) +
-          " with --model rw-register or list-append. " +
-          "To check each as a transaction of its own, add " +
-          asFlags(`ignore=${name}`),
-        lineOf(operation),
-      );
-    }
-    seen.add(transaction);
   }
 }
 

@@ -1,6 +1,11 @@
 /** Tests of the logs that clients of SQL databases write. */
 import assert from "node:assert/strict";
-import { jsonLines, verdictOn } from "@glomers/test-support/histories";
+import {
+  chunksOf,
+  jsonLines,
+  verdictOn,
+} from "@glomers/test-support/histories";
+import { check, readHistory } from "../../mod.ts";
 
 const txn = (type: string, step: unknown[], completed = step): object[] => [
   { type: "invoke", process: 0, f: "txn", value: [step] },
@@ -86,3 +91,87 @@ Deno.test("SQL logs: grouped statements lose an update only if both commit", asy
     assert.equal(valid, expected, report);
   }
 });
+
+const lostUpdate = (ending: string): object[] => [
+  { client: 0, unit: 1, f: "read", key: "x", value: null },
+  { client: 1, unit: 2, f: "read", key: "x", value: null },
+  { client: 0, unit: 1, f: "write", key: "x", value: 1 },
+  { client: 1, unit: 2, f: "write", key: "x", value: 2 },
+  { client: 0, unit: 1, f: "commit" },
+  { client: 1, unit: 2, f: ending },
+  { client: 0, unit: 3, f: "read", key: "x", value: 1 },
+  { client: 0, unit: 3, f: "commit" },
+];
+const styles: Record<string, (row: object, i: number) => object[]> = {
+  "durations": (row, i) => [{ ...row, start_ms: 2 * i, duration_ms: 1 }],
+  "one timestamp": (row, time) => [{ ...row, time }],
+  "one timestamp and a status": (row, time) => [{ ...row, time, status: "ok" }],
+  "invocations": (row) => [{ ...row, type: "invoke" }, { ...row, type: "ok" }],
+};
+for (const [name, style] of Object.entries(styles)) {
+  Deno.test(`SQL logs: statements with ${name} are grouped`, async () => {
+    for (const ending of ["commit", "rollback"]) {
+      const log = jsonLines(lostUpdate(ending).flatMap(style));
+      const { valid, report } = await verdictOn(log, "rw-register", {
+        map: ["transaction=unit"],
+      });
+      assert.equal(valid, ending === "rollback", report);
+    }
+  });
+}
+
+Deno.test("SQL logs: a transaction column is recognized by its values", async () => {
+  const log = (...units: number[]): string =>
+    jsonLines(
+      rows(...units.map((unit, value) => ({ f: "write", value, unit }))),
+    );
+  const { report } = await verdictOn(log(1, 1, 2), "rw-register");
+  assert.match(report, /^refused.*--map transaction=unit/);
+  for (const text of [log(1, 1, 1), log(1, 2, 3), log(1, 1, 2, 1)]) {
+    assert.equal((await verdictOn(text, "rw-register")).valid, true);
+  }
+});
+
+Deno.test("SQL logs: a missing start is located", async () => {
+  const { report } = await verdictOn(
+    "client,op,key,value,start,end,status\n0,put,x,a,,2,ok\n0,put,x,b,3,4,ok\n",
+    "kv",
+  );
+  assert.match(report, /line 2: the record has no start time.*line 3/);
+});
+
+// An unused field keeps a history off the fast path.
+for (const extra of [{}, { comment: "a" }]) {
+  for (
+    const [model, name, seen] of [["rw-register", "w", 1], [
+      "list-append",
+      "append",
+      [1],
+    ]] as const
+  ) {
+    Deno.test(`SQL logs: a retry explains only later reads (${model}, ${JSON.stringify(extra)})`, async () => {
+      const failure = txn("fail", [name, "x", 1]);
+      const retry = txn("ok", [name, "x", 1]);
+      const reader = txn("ok", ["r", "x", null], ["r", "x", seen]).map((
+        event,
+      ) => ({ ...event, process: 1 }));
+      const resultOf = async (...events: object[]) => {
+        const text = jsonLines(events.map((event) => ({ ...event, ...extra })));
+        return check(await readHistory(chunksOf(text)), model, {
+          consistencyModels: ["read-committed"],
+        });
+      };
+      const concurrent = await resultOf(
+        ...failure,
+        retry[0],
+        ...reader,
+        retry[1],
+      );
+      assert.equal(concurrent.valid, true);
+      assert.match(`${concurrent.notes}`, /Every transaction has one step/);
+      const early = await resultOf(...failure, ...reader, ...retry);
+      assert.equal(early.valid, "unknown");
+      assert.match(`${early.notes}`, /line 4 .* aborted read/);
+    });
+  }
+}

@@ -242,3 +242,40 @@ Deno.test("convert: the example model of etcd checks the reports of several clie
     assert.equal(code, expected, out + err);
   }
 });
+
+Deno.test("merge: the logs of killed clients are read, but other damage is refused", async () => {
+  using folder = new CheckFolder()
+    .write("writer", ...logOf("write", 1, 1))
+    .write("reader", ...logOf("read", 2, 5));
+  const mergeWith = (text: string, ...args: string[]) => {
+    Deno.writeTextFileSync(`${folder.path}/killed`, text);
+    return folder.check("--merge", "--no-report", "killed", "writer", ...args);
+  };
+  const [invocation] = logOf("write", 2, 3);
+  const torn = await mergeWith(`${invocation}\n{"type":"o`, "reader");
+  assert.equal(torn.code, 0, torn.err);
+  assertMentions(torn.out, "partial last line is ignored");
+  for (const text of ["", '{"type":"inv']) {
+    assert.equal((await mergeWith(text)).code, 0);
+    const { out } = await mergeWith(text, "reader");
+    assertMentions(out, "Unknown", "--map truncated=ignore");
+    const confirmed = await mergeWith(text, "reader", "--map=truncated=ignore");
+    assert.equal(confirmed.code, 1);
+  }
+  for (const text of [`{"type":\n${invocation}`, `${invocation}\n{"type":?}`]) {
+    const { code, err } = await mergeWith(text);
+    assert.equal(code, 2);
+    assert.doesNotMatch(err, /was killed|truncated=ignore/);
+  }
+});
+
+Deno.test("merge: a shared process ID is reported with both files", async () => {
+  const log = (time: number): string[] =>
+    json([
+      { type: "invoke", process: 7, f: "write", value: 1, time },
+      { type: "ok", process: 7, f: "write", value: 1, time: time + 2 },
+    ]);
+  using folder = new CheckFolder().write("a", ...log(1)).write("b", ...log(2));
+  const { err } = await folder.check("--merge", "a", "b");
+  assertMentions(err, "process 7", "line 2 of a", "line 1 of b");
+});
