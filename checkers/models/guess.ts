@@ -5,6 +5,7 @@
  */
 import { isPair, looksKeyed } from "../util/keyed.ts";
 import { type History, NEMESIS } from "../history.ts";
+import { WRITE_STEP } from "./schemas.ts";
 
 /** The number of events to examine. */
 export const SAMPLE_SIZE = 10_000;
@@ -41,7 +42,10 @@ export function guessModel(history: History): string | undefined {
     hasOpenVersions ||= f === "write" && isPair(data) && data[0] === null;
     hasLists ||= f === "read" && type === "ok" &&
       Array.isArray(data);
-    for (const mop of value) if (Array.isArray(mop)) micro.add(mop[0]);
+    for (const [name] of value.filter(Array.isArray)) {
+      const step = f === "txn" ? `${name}`.toLowerCase() : name;
+      micro.add(f === "txn" && WRITE_STEP.includes(step) ? "w" : step);
+    }
   }
   const hasOnly = (...names: readonly string[]) =>
     functions.size > 0 && functions.isSubsetOf(new Set(names));

@@ -65,6 +65,10 @@ export function whyNoModel({ recording }: Contents): string {
     return "choose a model with --model. The models that support the " +
       `history's functions (${listed}) are: ${names.join(", ")}`;
   }
+  if (functions.some((name) => name.toLowerCase() === "commit")) {
+    return `the functions ${listed} look like SQL statements. Group them by ` +
+      `their transaction's ID with ${asFlags("transaction=FIELD")}`;
+  }
   return `no model has the functions ${listed}. Choose a model with --model ` +
     "(check --help lists them), and rename each function that the model " +
     `lacks with ${asFlags("f.FUNCTION=NAME")}. If no model fits, write your ` +

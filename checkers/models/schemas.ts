@@ -67,7 +67,14 @@ export const keyValue: Schema = {
 // ---------------------------------------------------------------- transactions
 
 const READ_STEP = ["r", "read", "get", "select"];
-const WRITE_STEP = ["w", "write", "set", "put", "update"];
+export const WRITE_STEP: readonly string[] = [
+  "w",
+  "write",
+  "set",
+  "put",
+  "update",
+  "insert",
+];
 const DELETE_STEP = ["d", "delete", "del", "remove"];
 const APPEND_STEP = ["append", "a", "push"];
 

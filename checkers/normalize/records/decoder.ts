@@ -285,7 +285,9 @@ export class Decoder {
       ...fields.filter(({ role }) => role === "type"),
       ...fields.filter(({ role }) => role === "type-or-f"),
     ];
-    const type = candidates.find((field) => this.#isEventType(field));
+    const type = candidates.find((field) =>
+      this.#isEventType(field) && !isBeginStatement(field, fields)
+    );
     const others = candidates.filter((field) => field !== type);
     const isName = ({ value }: Field) =>
       value !== null && asWord(value) !== undefined;
@@ -517,6 +519,16 @@ function resolveStart(fields: readonly Field[]): void {
     if (isRecord(value)) field.role = hasNestedEnd ? "start" : "input";
     else if (!lacksOnlyStart) field.role = "type-or-f";
   }
+}
+
+/** Checks for SQL's `BEGIN` in the only field that can name the function. */
+function isBeginStatement(field: Field, fields: readonly Field[]): boolean {
+  const mayNameFunction = ({ role, value }: Field): boolean =>
+    role === "f" || role === "type-or-f" || isRecord(value) ||
+    Array.isArray(value) ||
+    role === "type" && meaningOfWord(value) === undefined;
+  return field.role === "type-or-f" && fold(`${field.value}`) === "begin" &&
+    !fields.some((other) => other !== field && mayNameFunction(other));
 }
 
 function fieldIn(record: unknown, name: string): unknown {

@@ -143,7 +143,7 @@ function interpretRecords(
   };
   return transactionField === undefined
     ? recording
-    : { ...recording, ...groupStatements(recording, transactionField) };
+    : { ...recording, ...groupStatements(recording, transactionField, log) };
 }
 
 function timelineOf(

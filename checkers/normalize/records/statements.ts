@@ -41,6 +41,12 @@ const ROLLBACKS = ["rollback", "abort"];
 const ENDINGS = ["commit", ...ROLLBACKS];
 const CONTROLS = ["begin", ...ENDINGS];
 
+const AUTOCOMMIT =
+  "A statement without a transaction ID is read as a transaction of its own.";
+const NO_ENDING = "A transaction with neither a commit nor a rollback is " +
+  "indeterminate, so its reads are not checked. For autocommit, leave the " +
+  "transaction ID empty.";
+
 /**
  * Treats a record with neither an interval nor an outcome as a completion. A
  * single timestamp does not bound the statement, so it gives no real-time order.
@@ -70,6 +76,7 @@ export function asStatement(
 export function groupStatements(
   statements: Statements,
   field: string,
+  log: Assumptions,
 ): Ordered {
   const { operations, timeline, mapping, hasProcesses } = statements;
   const logsCommits = operations.some(({ f }) => fold(f) === "commit");
@@ -82,7 +89,12 @@ export function groupStatements(
     );
     const rows = group.map((member) => operations[member]);
     if (rows[0].process === NEMESIS) return rows[0];
-    const transaction = transactionOf(rows, logsCommits, mapping);
+    const isAutocommit = idOf(rows[0], field) === "";
+    const lacksEnding = logsCommits && !isAutocommit &&
+      !ENDINGS.includes(fold(rows[rows.length - 1].f));
+    if (isAutocommit) log.apply("pairing", AUTOCOMMIT, rows[0].line);
+    if (lacksEnding) log.apply("pairing", NO_ENDING, rows[0].line);
+    const transaction = transactionOf(rows, lacksEnding, mapping);
     return hasProcesses ? transaction : { ...transaction, process: position };
   });
   const isBoundary = (_: number, i: number): boolean =>
@@ -98,6 +110,14 @@ export function groupStatements(
   };
 }
 
+/** Returns a statement's transaction ID, or "" if it has none. */
+function idOf(
+  { request, response }: RecordedOperation,
+  field: string,
+): unknown {
+  return request.kept?.[field] ?? response?.kept?.[field] ?? "";
+}
+
 /** Returns the positions of each transaction's statements, and of each fault. */
 function groupsOf(
   { operations, timeline, hasProcesses }: Statements,
@@ -106,13 +126,14 @@ function groupsOf(
   const groups: number[][] = [];
   const open = new Map<string, number[]>();
   const latest = new Map<number, number[]>();
+  const hasIds = operations.some((row) => idOf(row, field) !== "");
   for (const event of timeline.events) {
     const position = operationOf(event);
-    const { process, f, request, response, line } = operations[position];
+    const { process, f, line } = operations[position];
     if (process === NEMESIS) groups.push([position]);
     if (process === NEMESIS || isCompletion(event)) continue;
-    const value = request.kept?.[field] ?? response?.kept?.[field] ?? "";
-    if (value === "") {
+    const value = idOf(operations[position], field);
+    if (value === "" && (!hasIds || CONTROLS.includes(fold(f)))) {
       throw new HistoryError(
         `the statement has no transaction ID in "${field}"`,
         line,
@@ -130,14 +151,14 @@ function groupsOf(
     }
     group.push(position);
     latest.set(process, group);
-    if (ENDINGS.includes(fold(f))) open.delete(id);
+    if (value === "" || ENDINGS.includes(fold(f))) open.delete(id);
   }
   return groups;
 }
 
 function transactionOf(
   rows: readonly RecordedOperation[],
-  logsCommits: boolean,
+  lacksEnding: boolean,
   mapping: Mapping,
 ): RecordedOperation {
   const [{ line, request: opening }] = rows;
@@ -146,9 +167,9 @@ function transactionOf(
   const statements = rows.filter(({ f }) => !CONTROLS.includes(fold(f)));
   let type = last.response?.type;
   if (ROLLBACKS.includes(ending)) type = "fail";
-  else if (last.response === undefined || logsCommits && ending !== "commit") {
+  else if (last.response === undefined || lacksEnding) {
     type = "info";
-  } else requireSuccess(statements, mapping);
+  } else if (rows.length > 1) requireSuccess(statements, mapping);
 
   const contents: Parts = {
     f: "txn",
@@ -191,7 +212,9 @@ function requireSuccess(
   if (failed === undefined) return;
   throw new HistoryError(
     "the statement is not known to have succeeded, but its transaction has " +
-      "no rollback. Record the rollback, or remove the statement if it had no effect",
+      "no rollback. PostgreSQL then rolls back, whereas MariaDB commits the " +
+      "rest, so record the rollback or remove the statement. If it did " +
+      "succeed, name its outcome, as in --map status=sqlstate --map status.00000=ok",
     failed.responseLine,
   );
 }

@@ -175,3 +175,19 @@ for (const extra of [{}, { comment: "a" }]) {
     });
   }
 }
+
+Deno.test("SQL logs: BEGIN, INSERT and autocommit need no flags", async () => {
+  const resultOf = async (id: string) => {
+    const log = [
+      "session,txn,op,key,value,status,start,end",
+      "a,1,BEGIN,,,ok,1,2",
+      "a,1,INSERT,x,1,ok,3,4",
+      "a,1,COMMIT,,,ok,5,6",
+      `b,${id},SELECT,x,NULL,ok,7,8`,
+    ].join("\n");
+    const map = ["transaction=txn"];
+    return check(await readHistory(chunksOf(log), { map }), "rw-register");
+  };
+  assert.equal((await resultOf("")).valid, false);
+  assert.match(`${(await resultOf("2")).notes}`, /reads are not checked/);
+});
