@@ -19,5 +19,5 @@ export { dryRunOf, formatDryRun } from "../models/dry_run.ts";
 export { inferModel, whyNoModel } from "../models/infer_model.ts";
 export { countOutcomes, type OutcomeCounts } from "../models/outcome_counts.ts";
 export { checkPrepared, type Prepared } from "../models/pipeline.ts";
-export { realTimeNotes } from "../models/real_time_notes.ts";
+export { explainRealTime } from "../models/real_time_notes.ts";
 export { schemaOfWorkload } from "../models/schemas.ts";

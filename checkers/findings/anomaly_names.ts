@@ -326,6 +326,16 @@ export const anomalyNames = {
     "A read of {key} contradicts an earlier step of the same transaction",
     "A read contradicts an earlier step of the same transaction",
   ),
+  "non-repeatable-read": entry(
+    "non-repeatable read",
+    "A transaction read a key twice before any write of its own to that key, and the results differ.",
+    "A transaction read a key twice with different results",
+  ),
+  "unread-write": entry(
+    "lost write",
+    "An acknowledged write was never read, and all later reads (at least two) returned the same older value.",
+    "An acknowledged write was lost",
+  ),
   "missed-own-write": missedOwnWrite,
   "fractured-read": entry(
     "fractured read",

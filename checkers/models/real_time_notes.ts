@@ -6,6 +6,8 @@
  */
 import { plain } from "../findings/sentence.ts";
 import { type History } from "../history.ts";
+import { type CheckResult } from "../result.ts";
+import { withViolationsOf } from "../txn/levels/table.ts";
 import { type Checker, type ModelOptions } from "./definition.ts";
 
 /**
@@ -18,29 +20,39 @@ const STRICT = "strict-serializable";
 
 /**
  * Returns a note explaining that the selected consistency models do not require
- * real-time order. Call it only for a valid history.
+ * real-time order, and the result with the cited violation in its table of
+ * isolation levels. Call it only for a valid history.
  */
-export function realTimeNotes(
+export function explainRealTime(
   history: History,
   checker: Checker,
   options: ModelOptions,
-): string[] {
+  checked: CheckResult,
+): { notes: string[]; checked: CheckResult } {
   const { consistencyModels: models } = options;
   if (!Array.isArray(models) || checker.needsRealTime?.(options) !== false) {
-    return [];
+    return { notes: [], checked };
   }
   const allowed =
     `Real-time order is not required by ${models.join(" and ")}, ` +
     "so a transaction may be ordered before one that ended before it began.";
   const flag = `--consistency-models ${STRICT}`;
-  if (history.length > MAX_EVENTS) return [`${allowed} ${flag} forbids that.`];
-  const { stories = [] } = checker.check(history, {
+  if (history.length > MAX_EVENTS) {
+    return { notes: [`${allowed} ${flag} forbids that.`], checked };
+  }
+  const strict = checker.check(history, {
     ...options,
     consistencyModels: [STRICT],
     allLevels: false,
   });
-  const story = stories.find(({ type }) => /-(realtime|process)$/.test(type));
-  return story === undefined
-    ? []
-    : [`${allowed}\nWith ${flag} this is invalid: ${plain(story.headline)}.`];
+  const story = strict.stories?.find(({ type }) =>
+    /-(realtime|process)$/.test(type)
+  );
+  if (story === undefined) return { notes: [], checked };
+  return {
+    notes: [
+      `${allowed}\nWith ${flag} this is invalid: ${plain(story.headline)}.`,
+    ],
+    checked: withViolationsOf(checked, strict),
+  };
 }

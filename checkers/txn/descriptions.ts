@@ -24,6 +24,7 @@ import { type History, type Op, type Pair, who } from "../history.ts";
 import { canonicalJson, sameJson } from "../util/json.ts";
 import { displayAgainst } from "../findings/differences.ts";
 import { hasFracturedRead } from "./fractured.ts";
+import { isNonRepeatableRead } from "./non_repeatable.ts";
 
 /** The maximum number of transactions in a timeline. */
 const MAX_STEPS = 6;
@@ -53,6 +54,11 @@ export function describeAnomaly(
 ): Description {
   const description = describeCycle(history, instance) ??
     describeOperations(history, type, instance, recheck);
+  const isGeneric = description.called === undefined ||
+    description.called === "internal";
+  if (isGeneric && isNonRepeatableRead(history, type, instance)) {
+    return { ...description, called: "non-repeatable-read" };
+  }
   if (description.called !== undefined || !PARTIAL_VIEW.test(type)) {
     return description;
   }

@@ -84,7 +84,7 @@ function checkEachModel(
 /**
  * Checks whether a verdict is unknown only because no dependencies were found.
  */
-function hasNoDependencies({ anomalies = [] }: CheckResult): boolean {
+export function hasNoDependencies({ anomalies = [] }: CheckResult): boolean {
   return anomalies.length > 0 &&
     anomalies.every(({ type }) => type === "empty-transaction-graph");
 }

@@ -318,7 +318,7 @@ testCases("transactions", [
     "a non-repeatable read",
     "read-atomic",
     "w x 1\nr x _, r x 1",
-    "internal",
+    "non-repeatable-read",
   ),
   transactions(
     "read skew",
@@ -331,7 +331,7 @@ testCases("transactions", [
     "a cycle on one key",
     "consistent-view",
     "append x 1\nr x [], r x [1]",
-    "internal",
+    "non-repeatable-read",
     "list-append",
   ),
   transactions(

@@ -108,7 +108,7 @@ Deno.test("the verdict names each kind once and omits none", () => {
     "r c [], append d 1\nr d [], append c 1",
   ].join("\n\n"));
   assert.deepEqual(explainedTypes(check(history, "list-append")), [
-    "internal inconsistency (internal)",
+    "non-repeatable read (internal)",
     "lost update (G-single-item)",
     "write skew (G2-item)",
   ]);

@@ -1,9 +1,14 @@
 import assert from "node:assert/strict";
 import { Random } from "@glomers/cluster";
 import { tries } from "@glomers/test-support";
-import { consistencyModelNames } from "../../dependencies/consistency_models.ts";
+import {
+  canonical,
+  consistencyModelNames,
+  weakerThan,
+} from "../../dependencies/consistency_models.ts";
 import { type History } from "../../history.ts";
 import { checkRwRegisterFromInitial } from "../../models/transaction_initial_values.ts";
+import { hasNoDependencies } from "../../txn/each_model.ts";
 import { checkLevels } from "../../txn/levels/check_levels.ts";
 import { checkListAppend } from "../../txn/list/list_append.ts";
 import { runDatabase } from "../oracles/txn_database.ts";
@@ -56,7 +61,15 @@ for (const write of ["w", "append"] as const) {
       const { isolation, ...result } = checkLevels(history, options, check);
       assert.deepEqual(result, check(history, { consistencyModels }), seed);
       for (const { level, status, requested } of isolation?.levels ?? []) {
-        const { valid } = check(history, { consistencyModels: [level] });
+        const separate = check(history, { consistencyModels: [level] });
+        // A level without dependencies to check follows from a stronger row.
+        const isImplied = hasNoDependencies(separate) &&
+          isolation?.levels.some((row) =>
+            row.status === "not violated" &&
+            weakerThan([row.level]).has(canonical(level)) &&
+            check(history, { consistencyModels: [row.level] }).valid === true
+          );
+        const valid = isImplied ? true : separate.valid;
         const agrees = {
           "not violated": valid === true,
           "violated": valid === false,

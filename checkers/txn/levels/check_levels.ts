@@ -13,7 +13,7 @@ import { modelsOf, type TxnOptions } from "../result.ts";
 import { type Analysis } from "./analysis.ts";
 import { LevelKnowledge } from "./knowledge.ts";
 import { rowNotes, unreadWritesNotes } from "./notes.ts";
-import { type IsolationLevel } from "./table.ts";
+import { ALL_LEVELS_HINT, type IsolationLevel } from "./table.ts";
 
 const STRICT = "strict-serializable";
 
@@ -80,13 +80,19 @@ export function checkLevels<Options extends LevelOptions>(
     };
   });
   const notes = [...unreadWritesNotes(history), ...rowNotes(levels)];
+  if (names.some((level) => knowledge.isOnlyImplied(level))) {
+    notes.push(
+      "No transaction depends on another's data, so the weaker levels hold " +
+        "trivially. A check of only such a level gives the verdict Unknown.",
+    );
+  }
   const unchecked = levels.filter(({ status }) => status === "not checked")
     .map(({ level }) => level);
   if (!unchecked.every(isCheckable)) {
     notes.push(`The history lacks the real-time order that ${STRICT} needs.`);
   }
   if (unchecked.some(isCheckable)) {
-    notes.push("Add --all-levels to check the remaining levels.");
+    notes.push(ALL_LEVELS_HINT);
   }
   return { ...result, isolation: { levels, allLevels, notes } };
 }

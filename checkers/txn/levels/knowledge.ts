@@ -13,6 +13,8 @@ import {
   formatAnomalyName,
 } from "../../findings/anomaly_names.ts";
 import { type CheckResult, type Validity, worst } from "../../result.ts";
+import { type Finding } from "../../findings/finding.ts";
+import { hasNoDependencies } from "../each_model.ts";
 import { reliableTypes } from "../findings.ts";
 import { type Analysis } from "./analysis.ts";
 import { type LevelAnomaly, type LevelStatus } from "./table.ts";
@@ -54,12 +56,29 @@ function nameOf(
 interface Violation {
   readonly anomaly: LevelAnomaly;
   readonly violates: (level: string) => boolean;
+  /** The finding that describes the instance, if there is only one. */
+  readonly finding?: Finding;
+}
+
+/** Checks whether two findings give one name to the same transactions. */
+function isSameInstance(a?: Finding, b?: Finding): boolean {
+  if (a === undefined || b === undefined) return false;
+  const [name, otherName] = [a, b].map(({ type, called = type }) =>
+    anomalyName(called)?.name ?? called
+  );
+  const [shown, otherShown] = [a, b].map(({ steps }) =>
+    new Set(steps.flatMap(({ operation }) => operation ?? []))
+  );
+  return name === otherName &&
+    (shown.isSubsetOf(otherShown) || otherShown.isSubsetOf(shown));
 }
 
 /** The accumulated results of the checks of one history. */
 export class LevelKnowledge {
   readonly #checked = new Map<string, Validity>();
   readonly #satisfied = new Set<string>();
+  /** The levels whose checks found no dependencies between transactions. */
+  readonly #untested = new Set<string>();
   readonly #violations: Violation[] = [];
 
   /**
@@ -77,6 +96,9 @@ export class LevelKnowledge {
       const analysis: Analysis = isOverridden ? { result } : original;
       this.#checked.set(canonical(model), analysis.result.valid);
       this.#addViolations(model, analysis);
+      if (hasNoDependencies(analysis.result)) {
+        this.#untested.add(canonical(model));
+      }
       if (analysis.assumesInitialValues && result.valid !== true) continue;
       if (analysis.result.valid === true) this.#satisfied.add(canonical(model));
       if (analysis.proven === undefined) continue;
@@ -92,6 +114,14 @@ export class LevelKnowledge {
       (result.valid === false ? result.anomalies ?? [] : [])
         .map(({ type, count }) => [type, count]),
     );
+    const { findings = [] } = result;
+    // A stale read has no count of its own, but the verdict names it.
+    const stale = findings.find(({ type }) => type === "stale");
+    const isUncounted = stale !== undefined &&
+      !findings.some(({ type, called }) =>
+        reported.has(type) && called === (stale.called ?? stale.type)
+      );
+    if (isUncounted) reported.set(stale.type, 1);
     const all = new Map<string, number>([...reported, ...counts]);
     const reliable = reliableTypes([...all.keys()]);
     for (const [type, count] of all) {
@@ -99,6 +129,9 @@ export class LevelKnowledge {
       const readings = perhapsAborted?.has(type) ? [type, "G1a"] : [type];
       this.#violations.push({
         anomaly: { type, name, count },
+        finding: count === 1
+          ? findings.find((finding) => finding.type === type)
+          : undefined,
         violates: (level) =>
           reliable.includes(type) &&
             readings.every((reading) => forbids(level, reading)) ||
@@ -113,18 +146,34 @@ export class LevelKnowledge {
     return this.#checked.has(name) || this.#satisfied.has(name);
   }
 
-  /** Returns the anomalies that violate a level, each type once. */
+  /** Returns the anomalies that violate a level, without repetitions. */
   anomaliesOf(level: string): LevelAnomaly[] {
-    const byType = new Map<string, LevelAnomaly>();
-    for (const { anomaly, violates } of this.#violations) {
-      const known = byType.get(anomaly.type);
+    const byType = new Map<string, Violation>();
+    for (const violation of this.#violations) {
+      const { anomaly, violates } = violation;
+      const known = byType.get(anomaly.type)?.anomaly;
       const isNamed = known !== undefined && known.name !== known.type;
-      if (!isNamed && violates(level)) byType.set(anomaly.type, anomaly);
+      if (!isNamed && violates(level)) byType.set(anomaly.type, violation);
     }
-    return [...byType.values()];
+    return [...byType.values()].filter(({ finding }, position, all) =>
+      !all.slice(0, position).some((earlier) =>
+        isSameInstance(earlier.finding, finding)
+      )
+    ).map(({ anomaly }) => anomaly);
+  }
+
+  /**
+   * Checks whether a level follows from a stronger one, although its own check
+   * had no dependencies to examine.
+   */
+  isOnlyImplied(level: string): boolean {
+    const name = canonical(level);
+    return this.#untested.has(name) &&
+      weakerThan([...this.#satisfied]).has(name);
   }
 
   statusOf(level: string): LevelStatus {
+    if (this.isOnlyImplied(level)) return "not violated";
     if (this.#checked.get(canonical(level)) === "unknown") return "unknown";
     if (this.#violations.some(({ violates }) => violates(level))) {
       return "violated";

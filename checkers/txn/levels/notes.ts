@@ -43,6 +43,7 @@ export function unreadWritesNotes(history: History): string[] {
   let acknowledged = 0;
   let writesZero = false;
   let readsZero = false;
+  let reader = "transaction";
   for (const event of history) {
     if (typeof event.process !== "number") continue;
     const written = new Map<unknown, unknown[]>();
@@ -55,6 +56,9 @@ export function unreadWritesNotes(history: History): string[] {
         if (event.type === "ok" && !isNothing(value)) acknowledged++;
         writesZero ||= isZeroValue(value);
         own.push(value);
+      } else if (event.type === "info" || event.type === "fail") {
+        // The results of these reads are not checked, and may be unrecorded.
+        reader = "transaction that is known to have committed";
       } else if (event.type === "ok" && !isNothing(value)) {
         if (isZeroValue(value)) readsZero = true;
         else if (![value].flat().every(isOwn)) return [];
@@ -63,7 +67,7 @@ export function unreadWritesNotes(history: History): string[] {
   }
   if (acknowledged === 0 || readsZero && writesZero) return [];
   return [
-    `No ${noun} was ever read by another transaction, although the history ` +
+    `No ${noun} was ever read by another ${reader}, although the history ` +
     `has ${counted(acknowledged, `acknowledged ${noun}`)}. A database that ` +
     "stores nothing would give the same results.",
   ];

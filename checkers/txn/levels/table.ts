@@ -51,6 +51,32 @@ interface WithTable {
   readonly isolation?: IsolationTable;
 }
 
+/** The note below a table that has unchecked levels. */
+export const ALL_LEVELS_HINT =
+  "Add --all-levels to check the remaining levels.";
+
+/** Fills unchecked rows with the violations that another check found. */
+export function withViolationsOf<R extends WithTable>(
+  result: R,
+  other: WithTable,
+): R {
+  const { isolation } = result;
+  if (isolation === undefined) return result;
+  const levels = isolation.levels.map((row): IsolationLevel => {
+    const found = other.isolation?.levels.find(({ level }) =>
+      level === row.level
+    );
+    return row.status === "not checked" && found?.status === "violated"
+      ? { ...found, requested: row.requested }
+      : row;
+  });
+  const hasUnchecked = levels.some(({ status }) => status === "not checked");
+  const notes = isolation.notes.filter((note) =>
+    hasUnchecked || note !== ALL_LEVELS_HINT
+  );
+  return { ...result, isolation: { ...isolation, levels, notes } };
+}
+
 /**
  * Changes the status of some levels in a result's table to unknown.
  *

@@ -297,6 +297,7 @@ class RwRegister {
   /**
    * If the first finding is a long cycle and the history also contains a stale
    * read, puts the stale read first, because it is easier to understand.
+   * A cycle that contains a stale read is named after it.
    * Applies only to models that require real-time order.
    */
   #withStaleRead(result: CheckResult, options: TxnOptions): CheckResult {
@@ -308,13 +309,30 @@ class RwRegister {
     const isLongCycle = result.evidence?.some(({ kind }) => kind === "cycle") &&
       first.key === undefined && first.steps.length > 2;
     if (!isTimed || !isLongCycle) return result;
-    const stale = findStaleRead(
-      this.txns,
-      (key) => this.versions.isInitial(key),
-      modelsOf(options),
-    );
+    const staleAmong = (includes?: (txn: number) => boolean) =>
+      findStaleRead(
+        this.txns,
+        (key) => this.versions.isInitial(key),
+        modelsOf(options),
+        includes,
+      );
+    const stale = staleAmong();
     if (stale === undefined) return result;
-    return { ...result, ...reported([stale, ...findings]) };
+    const named = findings.map((finding) => {
+      const { type, called, steps } = finding;
+      if (type !== "G-single-item-realtime" || called !== undefined) {
+        return finding;
+      }
+      const shown = new Set(steps.map(({ operation }) => operation));
+      const cause = staleAmong((txn) => shown.has(this.txns.ops[txn].index));
+      if (cause === undefined) return finding;
+      return {
+        ...finding,
+        called: cause.called ?? cause.type,
+        meaning: cause.meaning,
+      };
+    });
+    return { ...result, ...reported([stale, ...named]) };
   }
 
   /**

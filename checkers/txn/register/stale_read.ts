@@ -16,6 +16,7 @@ import { who } from "../../history.ts";
 import { transactionStep } from "../descriptions.ts";
 import { forbidden } from "../findings.ts";
 import { NIL, type Transactions } from "../transactions.ts";
+import { isZeroValue } from "./versions.ts";
 
 /**
  * A committed write, with the history indices of its transaction's invocation
@@ -36,30 +37,32 @@ interface Write {
  *
  * @param isInitial whether a read of null from a key returns its initial state
  * @param models the requested consistency models
+ * @param includes whether a transaction may be part of the finding
  */
 export function findStaleRead(
   txns: Transactions,
   isInitial: (key: number) => boolean,
   models: readonly string[],
+  includes: (txn: number) => boolean = () => true,
 ): Draft | undefined {
   const { count, start, status, isWrite, key, version } = txns;
   const { ops, invocations, keys } = txns;
   const writes = keys.map((): Write[] => []);
   const writeOf = new Map<number, Write>();
   for (let t = 0; t < count; t++) {
-    if (status[t] !== Status.ok) continue;
+    if (status[t] !== Status.ok || !includes(t)) continue;
     for (let m = start[t]; m < start[t + 1]; m++) {
-      if (isWrite[m] === 0 || version[m] === NIL) continue;
+      if (isWrite[m] === 0) continue;
       const begin = invocations[t].index;
       const end = ops[t].index;
       const write = { txn: t, version: version[m], begin, end };
       writes[key[m]].push(write);
-      writeOf.set(version[m], write);
+      if (version[m] !== NIL) writeOf.set(version[m], write);
     }
   }
   const latest = writes.map(latestOf);
   for (let t = 0; t < count; t++) {
-    if (status[t] !== Status.ok) continue;
+    if (status[t] !== Status.ok || !includes(t)) continue;
     for (let m = start[t]; m < start[t + 1]; m++) {
       const k = key[m];
       const isNothing = version[m] === NIL;
@@ -72,10 +75,33 @@ export function findStaleRead(
       );
       const other = latest[k][ended - 1]?.last;
       if (other === undefined || other.begin < (writer?.end ?? -1)) continue;
+      // After a delete, a read of 0 may stand for the missing key.
+      const mayBeMissing = isNothing || isZeroValue(txns.values[version[m]]);
+      if (other.version === NIL && mayBeMissing) continue;
       return staleReadFinding(txns, t, m, writer, other, models);
     }
   }
   return undefined;
+}
+
+/**
+ * Checks whether no other transaction read a write, and all later reads agree
+ * with a stale read. A single read does not distinguish a loss from a delay.
+ */
+function isLost(txns: Transactions, write: Write, staleRead: number): boolean {
+  const { count, start, status, isWrite, key, version, invocations } = txns;
+  let laterReads = 0;
+  for (let t = 0; t < count; t++) {
+    if (status[t] !== Status.ok || t === write.txn) continue;
+    for (let m = start[t]; m < start[t + 1]; m++) {
+      if (isWrite[m] === 1 || key[m] !== key[staleRead]) continue;
+      if (version[m] === write.version) return false;
+      if (invocations[t].index < write.end) continue;
+      if (version[m] !== version[staleRead]) return false;
+      laterReads++;
+    }
+  }
+  return laterReads > 1;
 }
 
 /**
@@ -85,16 +111,23 @@ export function findStaleRead(
  * @param old the write of that value, or undefined for the initial state
  */
 function staleReadFinding(
-  { ops, invocations, keys, key: keyOf, values }: Transactions,
+  txns: Transactions,
   reader: number,
   read: number,
   old: Write | undefined,
   newer: Write,
   models: readonly string[],
 ): Draft {
+  const { ops, invocations, keys, key: keyOf, values } = txns;
   const key = keys[keyOf[read]];
   const oldValue = old === undefined ? null : values[old.version];
-  const newValue = values[newer.version];
+  const newValue = newer.version === NIL ? null : values[newer.version];
+  const change = newValue === null
+    ? say`it had been deleted`
+    : say`${token(newValue)} had replaced it`;
+  const called = newValue !== null && isLost(txns, newer, read)
+    ? "unread-write"
+    : undefined;
   const begin = (txn: number): Step =>
     eventStep(
       invocations[txn],
@@ -105,11 +138,19 @@ function staleReadFinding(
   const client = capital(who(ops[reader]));
   const headline = say`${client} read ${token(oldValue)} from ${
     nameOf(key)
-  } after ${token(newValue)} had replaced it`;
+  } after ${change}`;
   const draft = describedDraft(
     "stale",
     {
       headline,
+      ...called && {
+        called,
+        remarks: [
+          say`The write of ${
+            token(newValue)
+          } was lost: every later read returned ${token(oldValue)}.`,
+        ],
+      },
       steps: [
         ...old === undefined ? [] : [end(old.txn), begin(newer.txn)],
         end(newer.txn),
@@ -125,7 +166,7 @@ function staleReadFinding(
   return {
     ...draft,
     key,
-    meaning: forbidden(meaningOf("stale", "") ?? [], models),
+    meaning: forbidden(meaningOf(called ?? "stale", "") ?? [], models),
   };
 }
 

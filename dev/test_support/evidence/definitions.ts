@@ -11,7 +11,9 @@ import { contains, isSame } from "./values.ts";
 
 interface Definition {
   readonly needs: string;
-  /** Tests two different operations of the finding. */
+  /** Whether one operation can meet the definition by itself. */
+  readonly isSingle?: boolean;
+  /** Tests two operations of the finding, which differ unless `isSingle`. */
   readonly holds: (
     a: Operation,
     b: Operation,
@@ -86,6 +88,23 @@ const DEFINITIONS: Readonly<Partial<Record<string, Definition>>> = {
         !all.some((later) => reader.end < later.begin && sees(later, write))
       ),
   },
+  "unread-write": {
+    needs: "an acknowledged write that is missed and that no one else reads",
+    holds: (writer, reader, all) =>
+      precedes(writer, reader) &&
+      writer.writes.some((write) =>
+        misses(reader, write) &&
+        !all.some((other) => other !== writer && sees(other, write))
+      ),
+  },
+  "non-repeatable-read": {
+    needs: "a transaction that reads a key twice with different results",
+    isSingle: true,
+    holds: ({ reads }) =>
+      reads.some((read) =>
+        ofKey(reads, read).some(({ value }) => !isSame(value, read.value))
+      ),
+  },
   "lost-append": {
     needs: "an acknowledged append that is never read, unlike a later one",
     holds: (writer, _, all) => {
@@ -144,7 +163,9 @@ export function unmetDefinition(
   );
   if (shown.some(({ isUnderstood }) => !isUnderstood)) return [];
   const isMet = shown.some((a) =>
-    shown.some((b) => a !== b && definition.holds(a, b, all))
+    shown.some((b) =>
+      (a !== b || definition.isSingle) && definition.holds(a, b, all)
+    )
   );
   return isMet ? [] : [`the name ${called} needs ${definition.needs}`];
 }

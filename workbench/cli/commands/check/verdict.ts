@@ -20,9 +20,9 @@ import {
 import { latenciesOf } from "@glomers/checkers/run";
 import {
   countOutcomes,
+  explainRealTime,
   type OutcomeCounts,
   type Prepared,
-  realTimeNotes,
 } from "@glomers/checkers/pipeline";
 
 /** The verdict on a history, with its findings and statistics. */
@@ -48,19 +48,18 @@ export function verdictOn(prepared: Prepared, checked: CheckResult): Verdict {
   const latencies = () =>
     isCompact ? quantiles(history.latencies()) ?? {} : latenciesOf(history);
   const outcomes = countOutcomes(history, prepared.recordedCount);
-  const orderNotes =
-    checked.valid === true && prepared.hasRealTime && !isCompact
-      ? realTimeNotes(history, checker, options)
-      : [];
+  const explained = checked.valid === true && prepared.hasRealTime && !isCompact
+    ? explainRealTime(history, checker, options, checked)
+    : { notes: [], checked };
   return {
     valid: checked.valid,
     asMaelstrom: asMaelstrom([checked]),
-    checked,
+    checked: explained.checked,
     latencies: prepared.hasTimestamps ? latencies() : {},
     operations: outcomes.checked + outcomes.failed + outcomes.indeterminate,
     outcomes,
     ...reported(findingsOf(checked)),
-    notes: [...orderNotes, ...notes, ...checked.notes ?? []],
+    notes: [...explained.notes, ...notes, ...checked.notes ?? []],
   };
 }
 

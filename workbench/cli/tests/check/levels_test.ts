@@ -55,3 +55,12 @@ Deno.test("--all-levels exposes a store that keeps nothing", async (t) => {
   assert.equal(notes.length, 1);
   wording.assert(t, notes[0]);
 });
+
+Deno.test("the table includes the violation that the note on real time cites", async () => {
+  const { levels } = await tableOf(history(
+    ...op(0, "txn", [append]),
+    ...op(1, "txn", [read(null)], [read([])]),
+  ));
+  assert.equal(levels.at(-1)?.status, "violated");
+  assert.equal(levels.at(-1)?.requested, false);
+});
