@@ -12,6 +12,7 @@ import { median } from "@glomers/checkers/history";
 import { parseRun } from "@glomers/cluster/options";
 import { LiveDocument } from "@glomers/store/document";
 import { simulate } from "@glomers/cluster/run";
+import { editorRows } from "./editor.ts";
 import { checkRows } from "./exercise_check.ts";
 import { openPage, pollPage } from "./page.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";
@@ -197,6 +198,7 @@ export async function* rows(): AsyncGenerator<Row> {
     unit: "x",
     peer: `${page.toFixed(0)} ms in the browser, ${deno.toFixed(0)} ms in Deno`,
   });
+  yield* editorRows(browser);
   yield* checkRows(browser, site);
   const large = await open(browser, site.addressOf(run3d));
   await firstPicture(large);

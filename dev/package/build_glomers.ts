@@ -24,7 +24,14 @@ import { readManifest } from "./manifest.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const dist = `${root}dist`;
-const pages = ["report", "runs", "app", "editor", "worker"] as const;
+const pages = [
+  "report",
+  "runs",
+  "app",
+  "editor",
+  "language",
+  "worker",
+] as const;
 
 /**
  * Builds `dist/`.

@@ -19,6 +19,7 @@ import { INSTALLATION, IS_PACKAGE } from "./installation.ts";
 import { RunError } from "@glomers/cluster/errors";
 import { writeBundle } from "./bundler.ts";
 import { LOCK_FLAGS } from "./lock.ts";
+import { appendStandardLibrary } from "./standard_library.ts";
 
 /** The entry point of each bundle. */
 const entries = {
@@ -26,6 +27,7 @@ const entries = {
   runs: "workbench/lab/page/runs/runs.tsx",
   app: "workbench/lab/page/app.tsx",
   editor: "workbench/lab/page/editor/text_editor.ts",
+  language: "workbench/lab/language/worker.ts",
   worker: "workbench/lab/worker/worker.ts",
 } as const;
 
@@ -37,12 +39,17 @@ function recipeOf(name: Entry): Recipe {
     name,
     entry,
     root: INSTALLATION,
-    settings: ["deno.lock", "workbench/bundles/bundler.ts"]
+    settings: [
+      "deno.lock",
+      "workbench/bundles/bundler.ts",
+      "workbench/bundles/standard_library.ts",
+    ]
       .map((path) => INSTALLATION + path),
     configure: () => [...LOCK_FLAGS],
     write(folder, flags) {
       const script = `${folder}/${name}.js`;
-      writeBundle(entry, script, flags);
+      const packages = writeBundle(entry, script, flags);
+      if (name === "language") appendStandardLibrary(script, packages);
       return script;
     },
   };

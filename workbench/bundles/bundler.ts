@@ -16,13 +16,14 @@ import { LOCK_FLAGS } from "./lock.ts";
  * Bundles a module into a single script for browsers.
  *
  * @param flags additional flags for the bundler
+ * @returns the folders of the bundled packages
  * @throws {Error} with the bundler's error output, if it fails
  */
 export function writeBundle(
   entry: string,
   output: string,
   flags: readonly string[] = LOCK_FLAGS,
-): void {
+): string[] {
   runDeno([
     "bundle",
     ...flags,
@@ -40,11 +41,13 @@ export function writeBundle(
   const folders = sources.flatMap((source) =>
     PACKAGE.exec(resolve(dirname(output), source))?.[0] ?? []
   );
-  const licenses = [...new Set(folders)].toSorted().map(licenseOf);
+  const packages = [...new Set(folders)].toSorted();
+  const licenses = packages.map(licenseOf);
   if (licenses.length > 0) {
     const text = licenses.join("\n\n").replaceAll("*/", "* /");
     appendFileSync(output, `\n/*! Packages in this file:\n\n${text}\n*/\n`);
   }
+  return packages;
 }
 
 /** Matches a package's folder in Deno's cache: `npm/REGISTRY/NAME/VERSION/`. */

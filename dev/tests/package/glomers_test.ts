@@ -368,6 +368,10 @@ if (HAS_NPM && TRIES_ALL) {
       new URL("#play/-w+echo+--program+echo.ts+--time-limit+2", address),
     );
     await seeVerdict(shown.page, "valid");
+    await shown.page.getByRole("textbox", { name: "Source code" })
+      .fill('import { run, missing } from "glomers";');
+    await shown.page.locator(".cm-lintRange-error", { hasText: /^missing$/ })
+      .waitFor();
     assert.deepEqual(shown.problems, []);
   });
 }

@@ -7,3 +7,4 @@
 export { planIn, runOf } from "../run/plan.ts";
 export { type Answer, type Job, type Outcome } from "../run/protocol.ts";
 export { catalog, currentPrograms, playgroundFiles } from "../site/lab_page.ts";
+export { languageScript } from "../site/language_script.ts";

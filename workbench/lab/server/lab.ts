@@ -83,7 +83,7 @@ function parseLabOptions(args: readonly string[], syntax: ServerCommand) {
   return { folder, port, noOpen };
 }
 
-/** The bundles that the lab serves. */
+/** The bundles that the lab needs at once. `language` is built on demand. */
 const pages = ["runs", "app", "editor", "worker"] as const;
 
 /**

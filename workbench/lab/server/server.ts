@@ -25,6 +25,7 @@ import {
   playgroundPolicy,
   playgroundStyle,
 } from "../site/lab_page.ts";
+import { languageScript } from "../site/language_script.ts";
 import { Runs } from "./runs.ts";
 import { signatureOf } from "./signature.ts";
 
@@ -133,6 +134,9 @@ export function createLabHandler(store: string, port: number): Handler {
         status: 308,
         headers: { Location: "/playground/" },
       });
+    }
+    if (pathname === "/playground/language.js") {
+      return pageResponse("text/javascript", await languageScript());
     }
     if (pathname.startsWith("/playground/")) {
       return playground(request, pathname.slice("/playground/".length));

@@ -38,7 +38,7 @@ export const playgroundPolicy = (host: PlaygroundHost): string =>
 
 /**
  * Returns the contents of the lab's files, keyed by file name. All of the files
- * must be served from the same folder.
+ * must be served from the same folder, along with `language.js`.
  */
 export const playgroundFiles = (
   host: PlaygroundHost,

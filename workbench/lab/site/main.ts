@@ -6,11 +6,15 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { playgroundFiles } from "./lab_page.ts";
+import { languageScript } from "./language_script.ts";
 
 /** Writes the lab's files to a folder, creating it if necessary. */
-export function buildSite(folder: string): void {
+export async function buildSite(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
-  const files = playgroundFiles("files");
+  const files = {
+    ...playgroundFiles("files"),
+    "language.js": await languageScript(),
+  };
   for (const [name, text] of Object.entries(files)) {
     writeFileSync(`${folder}/${name}`, text);
   }
@@ -18,7 +22,7 @@ export function buildSite(folder: string): void {
 
 if (import.meta.main) {
   const folder = resolve("site");
-  buildSite(folder);
+  await buildSite(folder);
   console.log(
     `Built the lab in ${
       relative("", folder)

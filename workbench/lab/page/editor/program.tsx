@@ -125,6 +125,7 @@ export function ProgramPanel(props: Props) {
             <Editor
               name={path}
               text={text}
+              files={{ ...programs, ...plan.edits }}
               original={original}
               mark={mark}
               run={run}

@@ -7,7 +7,6 @@
  *
  * @module
  */
-import { autocompletion, completeAnyWord } from "@codemirror/autocomplete";
 import {
   defaultKeymap,
   history,
@@ -22,7 +21,12 @@ import {
   indentUnit,
   syntaxHighlighting,
 } from "@codemirror/language";
-import { linter, lintGutter, setDiagnostics } from "@codemirror/lint";
+import {
+  type Diagnostic,
+  linter,
+  lintGutter,
+  setDiagnostics,
+} from "@codemirror/lint";
 import {
   highlightSelectionMatches,
   search,
@@ -31,6 +35,7 @@ import {
 import {
   Annotation,
   EditorState,
+  type Extension,
   Prec,
   RangeSet,
   StateEffect,
@@ -51,8 +56,11 @@ import {
   WidgetType,
 } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
+import { type Files } from "../../language/protocol.ts";
 import { changedLines } from "../../run/changed_lines.ts";
 import { KEYS } from "./editor_keys.ts";
+import { diagnosticsIn, isFromTypeScript } from "./language/diagnostics.ts";
+import { languageSupport } from "./language/support.ts";
 import { lineMarker, type Marker, showMarker } from "./line_marker.ts";
 
 /** An error and its position in the text. */
@@ -65,9 +73,11 @@ export interface Mark {
 }
 
 export interface EditorProps {
-  /** The name of the document. Each name has its own undo history. */
+  /** The path of the file. Each file has its own undo history. */
   readonly name: string;
   readonly text: string;
+  /** The files that the text may import besides the library. */
+  readonly files?: Files;
   /** The unedited text. Lines that differ from it are marked in the gutter. */
   readonly original?: string;
   /**
@@ -104,6 +114,11 @@ export class TextEditor {
     this.#props = props;
     this.#emitted = [props.text];
     const root = host.shadowRoot ?? host.attachShadow({ mode: "open" });
+    const language = languageSupport(({ doc }) => ({
+      path: props.name,
+      text: doc.toString(),
+      files: this.#props.files,
+    }));
     this.#view = new EditorView({
       root,
       parent: root,
@@ -113,7 +128,7 @@ export class TextEditor {
           this.#props.change?.(text);
         },
         run: () => this.#props.run?.(),
-      }),
+      }, language),
     });
     this.#compare();
     this.#mark();
@@ -168,7 +183,8 @@ export class TextEditor {
     const { state } = this.#view;
     const { mark } = this.#props;
     const shown = mark && mark.line <= state.doc.lines ? mark : undefined;
-    const diagnostics = shown ? [toDiagnostic(state, shown)] : [];
+    const diagnostics = diagnosticsIn(state).filter(isFromTypeScript);
+    if (shown) diagnostics.push(toDiagnostic(state, shown));
     this.#view.dispatch(setDiagnostics(state, diagnostics));
     this.#view.dispatch({ effects: showError.of(shown) });
   }
@@ -272,18 +288,22 @@ const compared = StateField.define<Compared>({
   provide: (field) => gutterLineClass.from(field, ({ marks }) => marks),
 });
 
+/** Omits the error of a run, which is already shown below its line. */
+const tooltipFilter = (diagnostics: readonly Diagnostic[]): Diagnostic[] =>
+  diagnostics.filter(isFromTypeScript);
+
 function stateOf(
   props: EditorProps,
   { change, run }: Required<Pick<EditorProps, "change" | "run">>,
+  language: Extension,
 ): EditorState {
   return EditorState.create({
     doc: props.text,
     extensions: [
       EditorState.readOnly.of(props.change === undefined),
-      // Disable tooltips, which would cover the error shown below the line.
-      linter(null, { tooltipFilter: () => [] }),
+      linter(null, { tooltipFilter }),
       // Unwrapped code needs the width of this gutter to fit 80 columns.
-      props.isUnwrapped ? [] : lintGutter({ tooltipFilter: () => [] }),
+      props.isUnwrapped ? [] : lintGutter({ tooltipFilter }),
       lineNumbers(),
       props.isUnwrapped ? [] : EditorView.lineWrapping,
       lineMarker,
@@ -297,11 +317,7 @@ function stateOf(
       highlightSelectionMatches(),
       search({ top: true }),
       indentUnit.of("  "),
-      autocompletion({
-        override: [completeAnyWord],
-        activateOnTyping: false,
-        icons: false,
-      }),
+      language,
       javascript({ typescript: true }),
       syntaxHighlighting(highlightStyle),
       theme,

@@ -1,0 +1,129 @@
+/**
+ * Connects an editor to TypeScript's language service. The service loads when
+ * the user first points at the code or focuses it.
+ *
+ * @module
+ */
+import {
+  acceptCompletion,
+  autocompletion,
+  completeAnyWord,
+  type CompletionContext,
+  type CompletionResult,
+} from "@codemirror/autocomplete";
+import { type Diagnostic, linter, nextDiagnostic } from "@codemirror/lint";
+import {
+  Compartment,
+  type EditorState,
+  type Extension,
+  Facet,
+} from "@codemirror/state";
+import { EditorView, hoverTooltip, keymap, showPanel } from "@codemirror/view";
+import { type Remote } from "comlink";
+import { type Language, type Source } from "../../../language/protocol.ts";
+import { connect } from "./connection.ts";
+import {
+  descriptionTheme,
+  renderDescription,
+  renderParagraph,
+} from "./description.ts";
+import { diagnosticsIn, isFromTypeScript, TYPESCRIPT } from "./diagnostics.ts";
+import { signatureHelp } from "./signature.ts";
+
+type SourceOf = (state: EditorState) => Source;
+
+/** The language service, once it has loaded. */
+const service = Facet.define<Remote<Language>>();
+
+/** The pause in typing after which the text is checked, in ms. */
+const CHECK_DELAY = 400;
+
+export function languageSupport(sourceOf: SourceOf): Extension {
+  const features = new Compartment();
+  let isRequested = false;
+  const load = (_event: Event, view: EditorView): void => {
+    if (isRequested) return;
+    isRequested = true;
+    connect().then(
+      (language) => featuresOf(language, sourceOf),
+      failureNotice,
+    ).then((extension) =>
+      view.dispatch({ effects: features.reconfigure(extension) })
+    );
+  };
+  return [
+    features.of([]),
+    EditorView.domEventObservers({ focus: load, mousemove: load }),
+    autocompletion({
+      override: [(context) => complete(context, sourceOf(context.state))],
+      activateOnTypingDelay: 30,
+      icons: false,
+    }),
+    keymap.of([
+      { key: "Tab", run: acceptCompletion },
+      { key: "F8", run: nextDiagnostic },
+    ]),
+    descriptionTheme,
+  ];
+}
+
+function failureNotice({ message }: Error): Extension {
+  const dom = renderParagraph(
+    "Type information could not be loaded, but your program still runs. " +
+      `Reload the page to try again. ${message}`,
+  );
+  dom.role = "status";
+  return showPanel.of(() => ({ dom }));
+}
+
+function featuresOf(language: Remote<Language>, sourceOf: SourceOf): Extension {
+  const check = async (view: EditorView): Promise<Diagnostic[]> => {
+    const problems = await language.problems(sourceOf(view.state));
+    return [
+      ...diagnosticsIn(view.state).filter((other) => !isFromTypeScript(other)),
+      ...problems.map((problem) => ({ ...problem, source: TYPESCRIPT })),
+    ];
+  };
+  return [
+    service.of(language),
+    EditorView.editorAttributes.of({ "data-types": "ready" }),
+    linter(check, {
+      delay: CHECK_DELAY,
+      hideOn: ({ docChanged }) => docChanged || null,
+    }),
+    hoverTooltip(async ({ state }, at) => {
+      const found = await language.hover(sourceOf(state), at);
+      if (found === undefined) return null;
+      const create = () => ({ dom: renderDescription(found) });
+      return { pos: found.from, end: found.to, create };
+    }, { hideOnChange: true }),
+    signatureHelp((state) =>
+      language.signature(sourceOf(state), state.selection.main.head)
+    ),
+  ];
+}
+
+/** Until the service has loaded, Ctrl-Space offers the words in the file. */
+async function complete(
+  context: CompletionContext,
+  source: Source,
+): Promise<CompletionResult | null> {
+  const { state, pos, explicit } = context;
+  const [language] = state.facet(service);
+  if (language === undefined) return explicit ? completeAnyWord(context) : null;
+  const isTriggered = context.matchBefore(/[A-Za-z_$#][\w$]*|\.|[\s([]["']/);
+  if (!explicit && !isTriggered) return null;
+  const found = await language.completions(source, pos);
+  if (found === undefined) return null;
+  return {
+    from: found.from,
+    validFor: /^[\w$]*$/,
+    options: found.options.map((option) => ({
+      ...option,
+      async info() {
+        const details = await language.details(source, pos, option.label);
+        return details ? renderDescription(details) : null;
+      },
+    })),
+  };
+}

@@ -1,0 +1,107 @@
+/** Tests of the problems that the editor underlines. */
+import assert from "node:assert/strict";
+import { TRIES_ALL } from "@glomers/test-support";
+import { type Language } from "../../language/protocol.ts";
+import { catalog } from "../../site/lab_page.ts";
+import { languageScript } from "../../site/language_script.ts";
+
+let loading: Promise<Language> | undefined;
+
+async function load(): Promise<Language> {
+  const { LanguageService } = await import("../../language/service.ts");
+  const libraries = (await languageScript())
+    .matchAll(/^export const \w+Library = ([^\n]*);$/gm)
+    .map(([, json]) => JSON.parse(json));
+  return new LanguageService(Object.assign({}, ...libraries));
+}
+
+function test(name: string, check: (language: Language) => void): void {
+  Deno.test(`language: ${name}`, { ignore: !TRIES_ALL }, async () => {
+    check(await (loading ??= load()));
+  });
+}
+
+/** Returns the underlined texts in the body of a program. */
+function underlined(
+  language: Language,
+  body: string,
+  severity?: string,
+): string[] {
+  const text = `import { type Node } from "glomers";
+    export default async function main(node: Node) { ${body} }`;
+  return language.problems({ path: "main.ts", text })
+    .filter((problem) => !severity || problem.severity === severity)
+    .map(({ from, to }) => text.slice(from, to));
+}
+
+test("the project's own programs have no problems", (language) => {
+  const { programs, exerciseFiles } = catalog();
+  const files = { ...programs, ...exerciseFiles };
+  const problems = Object.entries(files).flatMap(([path, text]) =>
+    language.problems({ path, text, files })
+      .map(({ from, to, message }) => [path, text.slice(from, to), message])
+  );
+  assert.deepEqual(problems, []);
+});
+
+test("plain JavaScript is not underlined", (language) => {
+  const body = `
+    const state = { leader: null, log: [] }, counts = {}, seen = new Set();
+    state.leader = node.id;
+    state.log.push(1);
+    counts.total = counts[node.id] + 1;
+    class Log { constructor() { this.entries = []; } }
+    const add = (a, b) => a + (b ?? 1);
+    add(1);
+    node.serve("txn-rw-register", {
+      txn({ txn }) {
+        const done = txn.map(([f, key]) => [f, key, counts[key]]);
+        return { type: "txn_ok", txn: done };
+      },
+    });
+    await new Promise((resolve) => setTimeout(() => resolve(), 1));
+    try {
+      console.log(1 + await node.seqKv.read("sum"));
+      const list = await node.linKv.read("list");
+      await node.linKv.write("list", [...list, list.length]);
+      const reply = await node.rpc("n1", { type: "ask" });
+      for (const value of reply.values) seen.add(value);
+      counts.total += reply.count * 2;
+    } catch (error) { console.log(error.code); }
+    node.send("n1", { type: "gossip", values: [...seen] });`;
+  assert.deepEqual(underlined(language, body), []);
+});
+
+test("real mistakes are underlined", (language) => {
+  assert.deepEqual(
+    underlined(language, "nod.id; node.sent(); const a = 1; a = 2;"),
+    ["nod", "sent", "a"],
+  );
+  assert.deepEqual(
+    underlined(language, "const n: number = new Map<1, 1>().get(1);"),
+    ["n"],
+  );
+});
+
+test("only a promise that is used as a value gets a warning", (language) => {
+  const warnings = (use: string): string[] =>
+    underlined(language, `const p = node.seqKv.read("k"); ${use}`, "warning");
+  const mistakes = [
+    "let sum = 0; sum += p",
+    "`${p}`",
+    "if (p) return",
+    "p ?? 0",
+    "p === 1",
+    "Number(p)",
+    "p.length",
+    "[...p]",
+    'node.send("n1", { type: "a", p })',
+  ];
+  for (const use of mistakes) assert.deepEqual(warnings(use), ["p"], use);
+  assert.deepEqual(
+    warnings(`await Promise.all([p, p.catch(() => 0)]);
+      const pending = new Map([[1, p]]);
+      if (pending.get(1) && pending.get(1) === p) return p;`),
+    [],
+  );
+});
