@@ -99,6 +99,8 @@ async function captureExercise(): Promise<void> {
   await page.getByRole("button", { name: "Stop" }).waitFor({ state: "hidden" });
   await page.locator(".cm-line.marked").waitFor();
   await page.keyboard.press("ControlOrMeta+Home");
+  await page.locator(".path-steps li", { hasText: /n\d → n\d/ }).first()
+    .click();
   await take(page, "exercise");
 }
 

@@ -8,6 +8,11 @@ export {
   type FailureView,
   FailureViewChoice,
 } from "../explanation/explanation_view.tsx";
+export {
+  type PathPosition,
+  stepByKey,
+  type Stepping,
+} from "../explanation/stepping.ts";
 export { Picture } from "../pictures/picture.tsx";
 export { PlaybackControls } from "../playback/controls.tsx";
 export { Player } from "../playback/player.ts";
@@ -21,3 +26,4 @@ export { Ring } from "../ring/ring.tsx";
 export { blank, useSize } from "../ui/canvas.ts";
 export { createPoller } from "../ui/changes.ts";
 export { type Colors, useColors } from "../ui/colors.ts";
+export { NodeVariables } from "../variables/node_variables.tsx";

@@ -21,6 +21,7 @@ import { OneOf } from "../ui/choice.tsx";
 import { PathDiagram } from "./path_diagram.tsx";
 import { layOutPath } from "./path_layout.ts";
 import { PathStep, type StepLinks } from "./path_step.tsx";
+import { stepByKey, type Stepping } from "./stepping.ts";
 
 /** The two ways to look at a run that has an explanation. */
 export type FailureView = "path" | "playback";
@@ -43,21 +44,40 @@ interface Props extends StepLinks {
   readonly explanation: Explanation;
   /** Whether the list of faults begins folded, to leave the room to the path. */
   readonly foldsFaults?: boolean;
+  /** The selection, if the reader can step through the path. */
+  readonly stepping?: Stepping;
 }
 
-export function ExplanationView({ explanation, foldsFaults, ...links }: Props) {
+export function ExplanationView(
+  { explanation, foldsFaults, stepping, ...links }: Props,
+) {
   const { faults, timeline, twin } = explanation;
   const [isVerbose, setVerbose] = useState(false);
   const entries = useMemo(
     () => shownEntries(explanation, isVerbose),
     [explanation, isVerbose],
   );
+  // Keep the same step selected when the level of detail changes.
+  useLayoutEffect(() => {
+    if (stepping?.position === undefined) return;
+    const { at, text } = stepping.position.entries[stepping.position.index];
+    const index = entries.findIndex((entry) =>
+      entry.at === at && entry.text === text
+    );
+    stepping.select(index < 0 ? undefined : { entries, index });
+  }, [entries]);
   const hasMore = twin !== undefined ||
     timeline.some(({ isMinor, allDetails }) => isMinor || allDetails);
   const diskNote = fileSystemNote(explanation);
   const note = randomChoicesNote(explanation);
   return (
-    <section class="explanation" aria-label="Explanation" tabIndex={0}>
+    <section
+      class="explanation"
+      aria-label="Explanation"
+      tabIndex={0}
+      data-selectable={stepping !== undefined}
+      onKeyDown={stepping && ((event) => stepByKey(event, entries, stepping))}
+    >
       {faults.length === 0
         ? <p class="path-heading">{faultsHeading(explanation)}</p>
         : (
@@ -74,7 +94,12 @@ export function ExplanationView({ explanation, foldsFaults, ...links }: Props) {
       {entries.length > 0 && (
         <>
           <p class="path-heading">{pathHeading(explanation, isVerbose)}</p>
-          <Path entries={entries} {...links} />
+          {stepping && (
+            <p class="path-hint grey">
+              Click a step to inspect it, then use ↑ and ↓.
+            </p>
+          )}
+          <Path entries={entries} stepping={stepping} {...links} />
         </>
       )}
       {diskNote && <p>{diskNote}</p>}
@@ -96,7 +121,8 @@ export function ExplanationView({ explanation, foldsFaults, ...links }: Props) {
 }
 
 function Path(
-  { entries, ...links }: StepLinks & {
+  { entries, stepping, ...links }: StepLinks & {
+    readonly stepping?: Stepping;
     readonly entries: readonly TimelineEntry[];
   },
 ) {
@@ -110,6 +136,11 @@ function Path(
     const rows = [...list.current.querySelectorAll("li")];
     setEdges([...rows.map((row) => row.offsetTop), list.current.offsetHeight]);
   }, [entries, width, height]);
+  const selected = stepping?.position?.index;
+  useLayoutEffect(() => {
+    if (selected === undefined) return;
+    list.current?.children.item(selected)?.scrollIntoView({ block: "nearest" });
+  }, [selected]);
   return (
     <div class="failure-path" style={{ "--lanes": `${layout.lanes.length}` }}>
       <div class="path-lanes" aria-hidden>
@@ -118,7 +149,14 @@ function Path(
       <div class="path-rows">
         <ol ref={list} class="path-steps" aria-label="Path">
           {entries.map((entry, i) => (
-            <PathStep key={i} entry={entry} {...links} />
+            <PathStep
+              key={i}
+              entry={entry}
+              isSelected={i === selected}
+              select={stepping &&
+                (() => stepping.select({ entries, index: i }))}
+              {...links}
+            />
           ))}
         </ol>
         {edges.length === entries.length + 1 && (

@@ -17,11 +17,19 @@ export interface StepLinks {
 }
 
 export function PathStep(
-  { entry, showMessage, editor }: StepLinks & { readonly entry: TimelineEntry },
+  { entry, isSelected, select, showMessage, editor }: StepLinks & {
+    readonly entry: TimelineEntry;
+    readonly isSelected: boolean;
+    readonly select?: () => void;
+  },
 ) {
   const { at, text, fault, message, details = [] } = entry;
   return (
-    <li data-begins-fault={fault}>
+    <li
+      data-begins-fault={fault}
+      aria-current={isSelected ? "step" : undefined}
+      onClick={select}
+    >
       {showMessage && message !== undefined
         ? (
           <button

@@ -1,5 +1,9 @@
 /** Lists what a step changed in a node's variables. @module */
-import { formatChanges, type StateStep } from "@glomers/cluster";
+import {
+  formatChanges,
+  type StateStep,
+  type VariableChange,
+} from "@glomers/cluster";
 import { ARRIVED, type RunDocument } from "@glomers/analysis";
 import { moment } from "../ui/scale.ts";
 import { kindOf, stepsOfMessage } from "./steps.ts";
@@ -13,10 +17,6 @@ const SIGNS = { added: "+", removed: "−", changed: "~" } as const;
 
 export function Changes({ step }: { readonly step: StateStep }) {
   const { changes, location, event } = step;
-  // Lost data is the likeliest damage, so it must not need scrolling.
-  const sorted = changes.toSorted((a, b) =>
-    Number(kindOf(b) === "removed") - Number(kindOf(a) === "removed")
-  );
   return (
     <>
       {location && (
@@ -27,18 +27,30 @@ export function Changes({ step }: { readonly step: StateStep }) {
           </code>
         </p>
       )}
-      <ul class="step-changes">
-        {sorted.slice(0, MAX_CHANGES).map((change, i) => (
-          <li key={i} data-change={kindOf(change)}>
-            <code aria-hidden="true">{SIGNS[kindOf(change)]}</code>
-            <code>{formatChanges([change], MAX_LENGTH)}</code>
-          </li>
-        ))}
-        {changes.length > MAX_CHANGES && (
-          <li>and {changes.length - MAX_CHANGES} more</li>
-        )}
-      </ul>
+      <ChangeList changes={changes} />
     </>
+  );
+}
+
+export function ChangeList({ changes }: {
+  readonly changes: readonly VariableChange[];
+}) {
+  // Lost data is the likeliest damage, so it must not need scrolling.
+  const sorted = changes.toSorted((a, b) =>
+    Number(kindOf(b) === "removed") - Number(kindOf(a) === "removed")
+  );
+  return (
+    <ul class="step-changes">
+      {sorted.slice(0, MAX_CHANGES).map((change, i) => (
+        <li key={i} data-change={kindOf(change)}>
+          <code aria-hidden="true">{SIGNS[kindOf(change)]}</code>
+          <code>{formatChanges([change], MAX_LENGTH)}</code>
+        </li>
+      ))}
+      {changes.length > MAX_CHANGES && (
+        <li>and {changes.length - MAX_CHANGES} more</li>
+      )}
+    </ul>
   );
 }
 

@@ -4,7 +4,7 @@ import { type RunDocument } from "@glomers/analysis";
 import { counted } from "@glomers/checkers/findings";
 import { stateAt, type StateStep } from "@glomers/cluster";
 import { States } from "../ring/state.ts";
-import { type Cursor, kindOf } from "./steps.ts";
+import { type Cursor, overallKind } from "./steps.ts";
 
 /** The length in characters above which a value is collapsed. */
 const MAX_INLINE = 60;
@@ -25,10 +25,7 @@ export function StateTable({ run, steps, names, cursor, step }: {
   const { nodes } = States.of(run).at(time);
   const highlightOf = (node: string, name: string) => {
     const changes = step?.node === node ? step.changes : [];
-    const kinds = new Set(
-      changes.filter(({ path }) => path[0] === name).map(kindOf),
-    );
-    return kinds.size > 1 ? "changed" : [...kinds][0];
+    return overallKind(changes.filter(({ path }) => path[0] === name));
   };
   return (
     <table>
@@ -64,7 +61,7 @@ export function StateTable({ run, steps, names, cursor, step }: {
 }
 
 /** Shows a value. A long value can be expanded to one line per element. */
-function Value({ value }: { readonly value: unknown }) {
+export function Value({ value }: { readonly value: unknown }) {
   const [isOpen, setOpen] = useState(false);
   const text = JSON.stringify(value);
   if (text.length <= MAX_INLINE || typeof value !== "object" || !value) {

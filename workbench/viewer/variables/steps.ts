@@ -13,6 +13,14 @@ export type ChangeKind = "added" | "removed" | "changed";
 export const kindOf = ({ before, after }: VariableChange): ChangeKind =>
   before === undefined ? "added" : after === undefined ? "removed" : "changed";
 
+/** Returns the kind that summarizes the changes of one variable, if it has any. */
+export function overallKind(
+  changes: readonly VariableChange[],
+): ChangeKind | undefined {
+  const kinds = new Set(changes.map(kindOf));
+  return kinds.size > 1 ? "changed" : [...kinds][0];
+}
+
 /** The changes to search for. An empty field matches any change. */
 export interface ChangeFilter {
   readonly node: string;

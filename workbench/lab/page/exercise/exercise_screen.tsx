@@ -26,6 +26,8 @@ import { type EditorProps } from "../editor/text_editor.ts";
 import { useSavedValues } from "../storage/use_saved_values.ts";
 import { Console } from "./console.tsx";
 import { Result } from "./result.tsx";
+import { StepPanel } from "./result/step_panel.tsx";
+import { useSelectedStep } from "./result/use_selected_step.ts";
 import { SavedWork } from "./saved_work.ts";
 import { Task } from "./task/task.tsx";
 import { TaskFooter } from "./task/task_footer.tsx";
@@ -48,6 +50,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const values = useSavedValues();
   const work = new SavedWork(values);
   const check = useCheck(stage);
+  const step = useSelectedStep(check.state);
   const [tab, setTab] = useState<Tab>("Task");
   const [cursor, setCursor] = useState<EditorProps["cursor"]>();
   const [isReferenceOpen, setReferenceOpen] = useState(false);
@@ -65,6 +68,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
 
   const { status, source, marker, error } = check.state;
   const mark = useMemo(() => markOf(error, file), [error, file]);
+  const shownMarker = step.position ? step.marker : marker;
   const checkedCode = source?.files[file];
   const isOutdated = checkedCode !== undefined && checkedCode !== code;
   const isSolved = status === "passed" && !isOutdated;
@@ -85,6 +89,11 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
     setTab("Result");
   };
   useCheckShortcut(startCheck);
+
+  const showLine = (line: number) => {
+    setCursor({ line });
+    setTab("Code");
+  };
 
   const showHint = () => {
     work.openNextHint(stage);
@@ -130,7 +139,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           text={code}
           original={failedCode.current}
           mark={isOutdated ? undefined : mark}
-          marker={isOutdated ? undefined : marker}
+          marker={isOutdated ? undefined : shownMarker}
           cursor={cursor}
           isUnwrapped
           change={setCode}
@@ -158,6 +167,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           <Console check={check} />
         </div>
       </section>
+      <StepPanel step={step} showLine={isOutdated ? undefined : showLine} />
       <div class="exercise-actions">
         <button
           type="button"
@@ -191,10 +201,8 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           check={check}
           hasPassed={work.hasPassed(stage)}
           isOutdated={isOutdated}
-          showLine={(line) => {
-            setCursor({ line });
-            setTab("Code");
-          }}
+          showLine={showLine}
+          stepping={step}
         />
       </div>
       {isSolved && <Next stage={stage} />}

@@ -6,7 +6,7 @@
 import { describeStrictness } from "@glomers/search/exercises";
 import { type Stage } from "@glomers/maelstrom/exercises";
 import { counted } from "@glomers/checkers/findings";
-import { SentenceText } from "@glomers/viewer";
+import { SentenceText, type Stepping } from "@glomers/viewer";
 import { headlineOf } from "../../run/check/headline.ts";
 import { type CheckState } from "../../run/check/stage_check.ts";
 import { Performance } from "./result/performance.tsx";
@@ -17,6 +17,7 @@ import { type Check } from "./use_check.ts";
 export interface ResultProps {
   readonly stage: Stage;
   readonly check: Check;
+  readonly stepping: Stepping;
   /** Whether the learner has ever passed the stage. */
   readonly hasPassed: boolean;
   /** Whether the editor's text differs from the program that was checked. */
@@ -26,7 +27,7 @@ export interface ResultProps {
 }
 
 export function Result(
-  { stage, check, hasPassed, isOutdated, showLine }: ResultProps,
+  { stage, check, hasPassed, isOutdated, showLine, stepping }: ResultProps,
 ) {
   const { state, player } = check;
   const { status, result, error, shown, source, marker } = state;
@@ -89,6 +90,7 @@ export function Result(
             source={source}
             result={result}
             player={player}
+            stepping={stepping}
             mood={mood}
             showLine={isOutdated ? undefined : showLine}
           >

@@ -215,6 +215,7 @@ export class StageCheck {
         source,
         want: "document",
         wantsOrigins: true,
+        wantsEvents: explanation && true,
         maxMessages: messageLimit(job.run),
       }, signal);
       if (signal.aborted) return;

@@ -5,36 +5,8 @@ import { writeReport } from "@glomers/store/report";
 import { assertMentions } from "@glomers/test-support";
 import { show, Site, testPage, write } from "@glomers/test-support/browser";
 import { Learner } from "@glomers/test-support/system";
+import { CLEARS_QUEUE } from "./wrong_answers.ts";
 
-/** An acknowledgment clears the whole queue, including newer values. */
-const PROGRAM = `import { array, integer, message } from "glomers";
-const gossip = message("gossip", { values: array(integer) }, {});
-export default function (node) {
-  const seen = new Set();
-  const owed = new Map();
-  node.onInit(() => node.peers.forEach((peer) => owed.set(peer, new Set())));
-  node.every(200, () => {
-    for (const [peer, queue] of owed) {
-      if (queue.size === 0) continue;
-      const request = gossip({ values: [...queue] });
-      node.rpc(peer, request).then(() => queue.clear(), () => {});
-    }
-  });
-  node.on(gossip, ({ values }) => {
-    for (const value of values) seen.add(value);
-    return { type: "gossip_ok" };
-  });
-  node.serve("broadcast", {
-    topology: () => ({ type: "topology_ok" }),
-    broadcast({ message }) {
-      seen.add(message);
-      for (const queue of owed.values()) queue.add(message);
-      return { type: "broadcast_ok" };
-    },
-    read: () => ({ type: "read_ok", messages: [...seen] }),
-  });
-}
-`;
 const CLEARING_LINE = "broadcast.ts:11";
 
 const viewport = { width: 1280, height: 720 };
@@ -74,7 +46,7 @@ async function assertSamePath(
 
 testPage("the report and the lab show the terminal's path", async (t) => {
   using learner = new Learner("typescript");
-  learner.write("broadcast.ts", PROGRAM);
+  learner.write("broadcast.ts", CLEARS_QUEUE);
   const { code, text } = await learner.glomers("3c");
   assert.equal(code, 1, text);
   const { text: verbose } = await learner.glomers("3c --verbose");
@@ -103,7 +75,7 @@ testPage("the report and the lab show the terminal's path", async (t) => {
   const { page } = shown;
 
   await t.step("the path fills most of an exercise's result", async () => {
-    await write(page, PROGRAM);
+    await write(page, CLEARS_QUEUE);
     await page.getByRole("button", { name: "Check", exact: true }).click();
     await assertSamePath(page, text, verbose);
     const box = await page.locator(".explanation").boundingBox();

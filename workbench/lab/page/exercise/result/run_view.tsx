@@ -17,9 +17,11 @@ import {
   type Player,
   seenSteps,
   SentenceText,
+  type Stepping,
   Steps,
 } from "@glomers/viewer";
 import { momentsOf, shapeOf, step } from "@glomers/viewer/playback";
+import { plain } from "@glomers/checkers/findings";
 import { type RunDocument } from "@glomers/analysis";
 import { type StageResult } from "@glomers/search/exercises";
 import { type LineMarker } from "../../../run/check/line_marker.ts";
@@ -38,6 +40,7 @@ interface Props {
   readonly source: ProgramSource;
   readonly result?: StageResult;
   readonly player: Player;
+  readonly stepping: Stepping;
   /** The class that tints the background. */
   readonly mood: string;
   /** Moves the editor's cursor, unless the code has changed since the check. */
@@ -70,8 +73,10 @@ export function RunView(props: Props) {
   const showsPath = explanation !== undefined && failureView === "path";
   const editor = props.showLine &&
     { file: source.main, showLine: props.showLine };
-  // The definition of the anomaly would only repeat the headline above a path.
-  const meaning = showsPath ? undefined : finding?.meaning;
+  const chooseView = (view: FailureView) => {
+    props.stepping.select(undefined);
+    setFailureView(view);
+  };
   return (
     <div class={isBrief ? "shown-run brief" : "shown-run"}>
       {finding && (
@@ -79,15 +84,17 @@ export function RunView(props: Props) {
           <p class="run-title small soft">
             {titleOf(shown)}
             {explanation && (
-              <FailureViewChoice view={failureView} choose={setFailureView} />
+              <FailureViewChoice view={failureView} choose={chooseView} />
             )}
           </p>
-          <h3 data-finding={finding.type}>
+          <h3
+            data-finding={finding.type}
+            title={finding.meaning && plain(finding.meaning)}
+          >
             <SentenceText text={finding.headline} />
           </h3>
           <p data-cause={finding.cause?.type}>
-            <SentenceText text={finding.cause?.text ?? meaning ?? []} />{" "}
-            {children}
+            <SentenceText text={finding.cause?.text ?? []} /> {children}
           </p>
         </div>
       )}
@@ -96,6 +103,7 @@ export function RunView(props: Props) {
           <ExplanationView
             explanation={explanation}
             editor={editor}
+            stepping={props.stepping}
             foldsFaults
           />
         )

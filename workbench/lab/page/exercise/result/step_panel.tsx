@@ -1,0 +1,79 @@
+/**
+ * Shows the message and the variables of the selected step below the code.
+ *
+ * @module
+ */
+import { formatTime } from "@glomers/analysis/explanation";
+import { NodeVariables, stepByKey } from "@glomers/viewer";
+import { type NodeState } from "../../../run/check/path_steps.ts";
+import { type SelectedStep } from "./use_selected_step.ts";
+
+export function StepPanel({ step, showLine }: {
+  readonly step: SelectedStep;
+  /** Moves the editor's cursor, unless the code has changed since the check. */
+  readonly showLine?: (line: number) => void;
+}) {
+  const { position, facts, select } = step;
+  if (position === undefined || facts === undefined) return null;
+  const { entries, index } = position;
+  const { text, from, node, message, isLost } = entries[index];
+  // A button with the `disabled` attribute would lose the keyboard's focus.
+  const button = (label: string, target: number) => (
+    <button
+      type="button"
+      class="link"
+      aria-disabled={!(target in entries)}
+      onClick={() => target in entries && select({ entries, index: target })}
+    >
+      {label}
+    </button>
+  );
+  return (
+    <section class="step-panel" aria-label="Selected step">
+      <header onKeyDown={(event) => stepByKey(event, entries, step)}>
+        <h2>Step {index + 1} of {entries.length}</h2>
+        {button("↑ Previous", index - 1)}
+        {button("↓ Next", index + 1)}
+        <button type="button" class="link" onClick={() => select(undefined)}>
+          Close
+        </button>
+      </header>
+      <div role="group" aria-label="Event" aria-live="polite" tabIndex={0}>
+        {facts.body === undefined ? <p>{text}</p> : (
+          <>
+            <h3>Message #{message}, {from} → {node}{isLost && " (lost)"}</h3>
+            <pre>{facts.body}</pre>
+            {facts.request && <p>Reply to {facts.request}</p>}
+          </>
+        )}
+        {showLine === undefined
+          ? <p class="soft">Check the edited code to see this step's line.</p>
+          : facts.lines.map(({ line, label }) => (
+            <p key={label} class="soft">
+              <button type="button" class="link" onClick={() => showLine(line)}>
+                Line {line}
+              </button>: {label}
+            </p>
+          ))}
+      </div>
+      <div role="group" aria-label="Variables" tabIndex={0}>
+        {facts.state
+          ? <Variables state={facts.state} />
+          : <p class="soft">Your code did not run in this step.</p>}
+      </div>
+    </section>
+  );
+}
+
+function Variables({ state }: { readonly state: NodeState }) {
+  const { node, time, values, changes } = state;
+  return (
+    <>
+      <h3>
+        Variables of {node} at {formatTime(time)}
+        {changes.length === 0 && " (unchanged)"}
+      </h3>
+      <NodeVariables values={values} changes={changes} />
+    </>
+  );
+}

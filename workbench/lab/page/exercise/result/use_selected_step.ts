@@ -1,0 +1,41 @@
+/**
+ * Keeps the step of the displayed failure that the learner has selected.
+ *
+ * @module
+ */
+import { useMemo, useState } from "preact/hooks";
+import { type PathPosition, type Stepping } from "@glomers/viewer";
+import { PathSteps, type StepFacts } from "../../../run/check/path_steps.ts";
+import {
+  type CheckState,
+  type ShownRun,
+} from "../../../run/check/stage_check.ts";
+import { type Marker } from "../../editor/line_marker.ts";
+
+export interface SelectedStep extends Stepping {
+  readonly facts?: StepFacts;
+  readonly marker?: Marker;
+}
+
+export function useSelectedStep({ shown, source }: CheckState): SelectedStep {
+  const [selection, setSelection] = useState<
+    { readonly shown?: ShownRun; readonly position?: PathPosition }
+  >({});
+  const position = selection.shown === shown ? selection.position : undefined;
+  const steps = useMemo(() => {
+    if (shown === undefined || source === undefined) return undefined;
+    const { verdict: { events }, sendLines = new Map() } = shown.outcome;
+    return events &&
+      new PathSteps(events, sendLines, shown.run, source.main);
+  }, [shown, source]);
+  return useMemo(() => {
+    const facts = position && steps?.factsOf(position.entries[position.index]);
+    const line = facts?.lines.at(0);
+    return {
+      position,
+      select: (position) => setSelection({ shown, position }),
+      facts,
+      marker: line && { ...line, isStep: true, related: facts?.lines.at(1) },
+    };
+  }, [shown, steps, position]);
+}
