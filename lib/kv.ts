@@ -137,7 +137,11 @@ export class KV {
    * @throws {RpcError} `keyDoesNotExist` or `timeout`
    */
   read(key: string, shape?: undefined, options?: KVOptions): Promise<unknown>;
-  /** Reads the value of a key. This legacy overload has no shape parameter. */
+  /**
+   * Reads the value of a key without validating it.
+   *
+   * @deprecated Pass a shape or `undefined` before the options.
+   */
   read(key: string, options: KVOptions): Promise<unknown>;
   async read(
     key: string,
@@ -193,7 +197,8 @@ export class KV {
   ): Promise<unknown>;
   /**
    * Reads the value of a key, or returns the default if the key does not exist.
-   * This legacy overload has no shape parameter.
+   *
+   * @deprecated Pass a shape or `undefined` before the options.
    */
   readOr(
     key: string,
@@ -314,7 +319,11 @@ export class KV {
     shape?: undefined,
     options?: RpcOptions,
   ): Promise<unknown>;
-  /** Updates a value. This legacy overload has no shape parameter. */
+  /**
+   * Updates a value without validating it.
+   *
+   * @deprecated Pass a shape or `undefined` before the options.
+   */
   update(
     key: string,
     change: (value: unknown) => unknown,

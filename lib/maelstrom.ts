@@ -42,6 +42,7 @@ export {
   type OutgoingRequest,
   type ReplyTo,
   type RequestType,
+  type Sendable,
 } from "./messages.ts";
 export { Node, type Program } from "./node.ts";
 export {

@@ -46,11 +46,20 @@ export interface OutgoingRequest<R extends Body> extends Outgoing {
 }
 
 /**
+ * A value of type `T` whose arrays may be `readonly`, because sending a value
+ * never changes it. `Depth` ends the expansion of recursive types.
+ */
+export type Sendable<T, Depth extends unknown[] = []> = unknown extends T ? T
+  : Depth["length"] extends 6 ? T
+  : { readonly [K in keyof T]: Sendable<T[K], [...Depth, unknown]> };
+
+/**
  * The arguments of a function that creates a message. The `fields` argument may
  * be omitted if every field is optional.
  */
-export type Arguments<B> = Record<never, never> extends B ? [fields?: B]
-  : [fields: B];
+export type Arguments<B> = Record<never, never> extends B
+  ? [fields?: Sendable<B>]
+  : [fields: Sendable<B>];
 
 /** The reply to a request of type `T`. The reply's `type` field is `T_ok`. */
 export type ReplyTo<T extends string, R> = { readonly type: `${T}_ok` } & R;

@@ -24,6 +24,7 @@ import {
   type OutgoingRequest,
   type ReplyTo,
   type RequestType,
+  type Sendable,
 } from "./messages.ts";
 import { outgoing, outgoingRequest, resolveMessageType } from "./legacy.ts";
 import { PendingCalls } from "./pending_calls.ts";
@@ -182,7 +183,7 @@ export class Node implements RpcClient {
     () => this.now(),
     () => this.#calls.isWaiting,
   );
-  readonly #initHooks: (() => Awaitable<void>)[] = [];
+  readonly #initHooks: (() => unknown)[] = [];
   /**
    * The message types for which an "ignored a message" warning has been logged.
    */
@@ -258,8 +259,9 @@ export class Node implements RpcClient {
    */
   option(name: string, range: OptionRange): number;
   /**
-   * Returns a numeric option. This legacy overload has no range and may be
-   * called at any time.
+   * Returns a numeric option without a range. It may be called at any time.
+   *
+   * @deprecated Pass a range, as in `node.option("wait", { default: 100 })`.
    */
   option(name: string, byDefault: number): number;
   option(name: string, range: OptionRange | number): number {
@@ -471,7 +473,8 @@ export class Node implements RpcClient {
    * Registers a handler for a message type. A handler for a request returns the
    * reply or a promise of it. If the handler throws an {@linkcode RpcError},
    * the node sends it as an error reply. Any other error is logged and answered
-   * with {@linkcode ErrorCode.crash}.
+   * with {@linkcode ErrorCode.crash}. If the message type declares no reply, the
+   * handler returns nothing.
    *
    * If the reply to a client is not ready within 4.5 s, the node does not send
    * it. Maelstrom's clients time out after 5 s, and Maelstrom stops reading a
@@ -494,21 +497,22 @@ export class Node implements RpcClient {
    * assert.equal(result, 42);
    * ```
    */
-  on<T extends string, B, R>(
-    type: RequestType<T, B, R>,
+  on<T, B = T, R = unknown extends T ? unknown : never>(
+    // One signature covers both kinds of message, because the compiler repeats
+    // an error for each overload. `B = T` supports the call `on<Fields>(...)`.
+    // The default of `R` forbids a reply, but only once `T` is inferred, which
+    // takes a second pass if the argument is a call of `message`.
+    type: MessageType<string, B> | RequestType<T & string, B, R>,
     handle: (
       body: B,
       message: Message,
-    ) => Awaitable<ReplyTo<NoInfer<T>, NoInfer<R>> | void>,
-  ): void;
-  /** Registers a handler for messages that expect no reply. */
-  on<B>(
-    type: MessageType<string, B>,
-    handle: (body: B, message: Message) => Awaitable<void>,
+    ) => Awaitable<Sendable<ReplyTo<NoInfer<T> & string, NoInfer<R>>> | void>,
   ): void;
   /**
-   * Registers a handler by type name and shape. This legacy overload replaces
-   * any earlier handler.
+   * Registers a handler by type name and shape, replacing any earlier handler.
+   *
+   * @deprecated Declare the type with {@linkcode message}, and call
+   * `node.on(type, handler)`.
    */
   on<B>(
     type: string,
@@ -558,7 +562,7 @@ export class Node implements RpcClient {
    * await cluster.ready();
    * ```
    */
-  onInit(hook: () => Awaitable<void>): void {
+  onInit(hook: () => unknown): void {
     this.#initHooks.push(hook);
   }
 
@@ -857,7 +861,8 @@ export class Node implements RpcClient {
   // ---- sending
 
   /**
-   * Sends a message that expects no reply.
+   * Sends a message that expects no reply. The message may also be a plain
+   * object with a `type`.
    *
    * @throws {TypeError} if `dest` is not a string, for example because it is
    * the `undefined` result of picking from an empty list
@@ -878,9 +883,6 @@ export class Node implements RpcClient {
    * assert.deepEqual(heard.sort(), ["n0", "n1"]);
    * ```
    */
-  send(dest: string, message: Outgoing): void;
-  /** Sends a plain object as a message that expects no reply. */
-  send(dest: string, body: Body): void;
   send(dest: string, message: Outgoing | Body): void {
     const { body } = outgoing(message);
     checkDestination(dest, body);
@@ -907,7 +909,9 @@ export class Node implements RpcClient {
   }
 
   /**
-   * Sends a request and waits for its reply.
+   * Sends a request and waits for its reply. The request's message type must
+   * declare a reply. If the request is a plain object with a `type`, the reply
+   * is not validated.
    *
    * @throws {RpcError} the error in the reply, {@linkcode ErrorCode.timeout} if
    * no reply arrives, or {@linkcode ErrorCode.crash} if the reply does not have
@@ -931,16 +935,11 @@ export class Node implements RpcClient {
    * await cluster.ready();
    * ```
    */
-  rpc<R extends Body>(
+  rpc<R extends Body = Body>(
     dest: string,
-    request: OutgoingRequest<R>,
+    request: OutgoingRequest<R> | Body,
     options?: RpcOptions,
-  ): Promise<R>;
-  /**
-   * Sends a plain object as a request and returns the reply without validating
-   * it.
-   */
-  rpc(dest: string, body: Body, options?: RpcOptions): Promise<Body>;
+  ): Promise<NoInfer<R>>;
   rpc(
     dest: string,
     message: OutgoingRequest<Body> | Body,
@@ -981,16 +980,11 @@ export class Node implements RpcClient {
    * assert.equal(answers, 2);
    * ```
    */
-  retry<R extends Body>(
+  retry<R extends Body = Body>(
     dest: string,
-    request: OutgoingRequest<R>,
+    request: OutgoingRequest<R> | Body,
     options?: RetryOptions,
-  ): Promise<R>;
-  /**
-   * Sends a plain object as a request, retries until a reply arrives, and
-   * returns the reply without validating it.
-   */
-  retry(dest: string, body: Body, options?: RetryOptions): Promise<Body>;
+  ): Promise<NoInfer<R>>;
   async retry(
     dest: string,
     message: OutgoingRequest<Body> | Body,
@@ -1150,7 +1144,7 @@ export class Node implements RpcClient {
    * assert.equal(isOver, true);
    * ```
    */
-  after(ms: number, task: () => Awaitable<void>): Timer {
+  after(ms: number, task: () => unknown): Timer {
     checkTask("after", task);
     return this.#runtime.setTimer(() => this.#run(task), ms);
   }
@@ -1174,7 +1168,7 @@ export class Node implements RpcClient {
    * assert.ok(ticks >= 8 && ticks <= 13);
    * ```
    */
-  every(ms: number, task: () => Awaitable<void>): Timer {
+  every(ms: number, task: () => unknown): Timer {
     checkTask("every", task);
     if (!(ms > 0)) {
       throw new RangeError(
@@ -1192,7 +1186,7 @@ export class Node implements RpcClient {
     return { cancel: () => timer.cancel() };
   }
 
-  #run(task: () => Awaitable<void>): void {
+  #run(task: () => unknown): void {
     try {
       const result = task();
       if (result instanceof Promise) {
@@ -1249,7 +1243,7 @@ export class Node implements RpcClient {
 }
 
 /** Runs a hook, and turns an exception into a rejected promise. */
-function runHook(hook: () => Awaitable<void>): Awaitable<void> {
+function runHook(hook: () => unknown): unknown {
   try {
     return hook();
   } catch (error) {

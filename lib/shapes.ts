@@ -287,8 +287,11 @@ export function record<T>(value: Shape<T>): Shape<Record<string, T>> {
 
 /** The shapes of an object's fields, by name. */
 export type Fields = Record<string, Shape<unknown>>;
-/** An intersection of object types, flattened into one object type. */
-export type Flat<T> = { [K in keyof T]: T[K] };
+/**
+ * An intersection of object types, flattened into one object type. `& unknown`
+ * makes the compiler print the fields instead of this type's name.
+ */
+export type Flat<T> = { [K in keyof T]: T[K] } & unknown;
 /**
  * Whether a field of type `T` may be absent. A field of type `unknown` is
  * required.

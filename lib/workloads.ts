@@ -9,6 +9,7 @@ import {
   type MessageType,
   type ReplyTo,
   type RequestType,
+  type Sendable,
 } from "./messages.ts";
 import {
   array,
@@ -269,5 +270,5 @@ export type Handlers<W extends Workload> = {
   readonly [T in keyof Workloads[W]]: (
     body: Request<W, T>,
     message: Message,
-  ) => Awaitable<Reply<W, T> | void>;
+  ) => Awaitable<Sendable<Reply<W, T>> | void>;
 };

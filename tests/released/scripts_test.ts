@@ -3,11 +3,16 @@
  */
 import assert from "node:assert/strict";
 import {
+  array,
   type Body,
   integer,
+  message,
+  type MessageType,
   Node,
   object,
   type Program,
+  type RequestType,
+  type Shape,
   string,
 } from "../../lib/maelstrom.ts";
 import { TestCluster } from "@glomers/cluster/testing";
@@ -136,6 +141,30 @@ Deno.test("released: the node API of the first release works as documented", asy
     none: "none",
   });
 });
+
+type Tree = number | Tree[];
+
+/** Lists calls that `deno check` must still accept. It is never called. */
+export async function typedCalls<T, Name extends string, B, R>(
+  node: Node,
+  generic: { shape: Shape<T>; value: T; reply: R },
+  request: RequestType<Name, B, R>,
+  tree: MessageType<"tree", { root: Tree }>,
+): Promise<Body> {
+  const values = array(generic.shape);
+  const swap = message("swap", { values }, { values });
+  node.on(swap, () => ({ type: "swap_ok", values: [generic.value] }));
+  const reply = await node.rpc("n1", swap({ values: [generic.value] }));
+  reply.values.push(generic.value);
+  node.on(request, () => ({
+    type: `${request.type}_ok` as const,
+    ...generic.reply,
+  }));
+  node.on<Name, B, R>(request, () => {});
+  node.on<{ root: Tree }>(tree, ({ root }) => node.send("n1", tree({ root })));
+  node.on(message("ping", {}, {}), () => ({ type: "ping_ok" }));
+  return node.retry("n1", { type: "plain", body: 1 });
+}
 
 Deno.test("passing a string instead of a message type gives a helpful error", async () => {
   // Call the method as an untyped JavaScript program would.

@@ -69,6 +69,20 @@ const now = new Set([
 
 /** The old forms of signatures that now accept more. */
 const wider: ReadonlySet<string> = new Set([
+  "maelstrom.ts: Node.after(ms: number, task: () => Awaitable<void>): Timer",
+  "maelstrom.ts: Node.every(ms: number, task: () => Awaitable<void>): Timer",
+  "maelstrom.ts: Node.on<B>(type: MessageType<string, B>, handle: (body: B, message: Message) => Awaitable<void>): void",
+  "maelstrom.ts: Node.on<T extends string, B, R>(type: RequestType<T, B, R>, handle: (body: B, message: Message) => Awaitable<ReplyTo<NoInfer<T>, NoInfer<R>> | void>): void",
+  "maelstrom.ts: Node.onInit(hook: () => Awaitable<void>): void",
+  "maelstrom.ts: Node.retry(dest: string, body: Body, options?: RetryOptions): Promise<Body>",
+  "maelstrom.ts: Node.retry<R extends Body>(dest: string, request: OutgoingRequest<R>, options?: RetryOptions): Promise<R>",
+  "maelstrom.ts: Node.rpc(dest: string, body: Body, options?: RpcOptions): Promise<Body>",
+  "maelstrom.ts: Node.rpc<R extends Body>(dest: string, request: OutgoingRequest<R>, options?: RpcOptions): Promise<R>",
+  "maelstrom.ts: Node.send(dest: string, body: Body): void",
+  "maelstrom.ts: Node.send(dest: string, message: Outgoing): void",
+  "maelstrom.ts: type Arguments<B> = Record<never, never> extends B ? [fields?: B] : [fields: B]",
+  "maelstrom.ts: type Flat<T> = { [K in keyof T]: T[K] }",
+  "maelstrom.ts: type Handlers<W extends Workload> = { readonly [T in keyof Workloads[W]]: (body: Request<W, T>, message: Message) => Awaitable<Reply<W, T> | void>; }",
   "maelstrom.ts: WriteAheadLog.constructor(node: Node, { kv, name, value, apply }: WriteAheadLogOptions<T>)",
   "mod.ts: async function readHistory(chunks: AsyncIterable<Uint8Array> | ReadableStream<Uint8Array>, { format?: name }: ReadOptions): Promise<ReadHistory>",
   'mod.ts: function check<State, Operation>(history: History | ReadHistory, model: HistoryModel<State, Operation>, options?: Pick<CheckOptions, "limits">): CheckResult',
