@@ -122,7 +122,7 @@ Deno.test("released: old lab URLs open the same screens, faults and code", async
   );
   assert.ok(withCode);
   const { run, steps, edits, view } = withCode;
-  assert.equal(view, "hunt");
+  assert.equal(view, "simulate");
   assert.equal(runOf(withCode).seed, "a&b");
   assert.deepEqual(
     [run.workload, run.nodeIds.length, run.latency, run.own.topology, run.args],

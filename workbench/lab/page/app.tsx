@@ -34,7 +34,7 @@ import { Drafts } from "./editor/drafts.ts";
 import { ExerciseList } from "./exercise/exercise_list.tsx";
 import { ExerciseScreen } from "./exercise/exercise_screen.tsx";
 import { Frame, type Screen } from "./frame.tsx";
-import { Hunt } from "./hunt/hunt.tsx";
+import { Simulate } from "./simulate/simulate.tsx";
 import { LessonList, LessonPage } from "./lesson/lesson.tsx";
 import { ProgramPanel } from "./editor/program.tsx";
 import { claimAddress, useProgress } from "./lesson/progress.ts";
@@ -95,8 +95,8 @@ function CurrentScreen({ lab, catalog, place }: {
         />
       );
     case "plan":
-      return place.plan.view === "hunt"
-        ? <Hunting lab={lab} plan={place.plan} />
+      return place.plan.view === "simulate"
+        ? <SimulateScreen lab={lab} plan={place.plan} />
         : <Planned lab={lab} catalog={catalog} plan={place.plan} />;
   }
 }
@@ -113,8 +113,8 @@ function screenOf(place: Place | undefined): Screen {
   if (place?.screen !== "plan") return place?.screen ?? "start";
   const { view, lesson, stage } = place.plan;
   if (view === "story" && stage !== undefined) return "exercises";
-  return view === "hunt"
-    ? "hunt"
+  return view === "simulate"
+    ? "simulate"
     : lesson === undefined
     ? "program"
     : "lessons";
@@ -268,7 +268,7 @@ function Planned({ lab, catalog, plan }: PlannedProps) {
   );
 }
 
-function Hunting({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
+function SimulateScreen({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
   const { failureSearch, sourceOf, programs, openFound } = lab;
   const [isSettingsOpen, setSettingsOpen] = useState(false);
   const source = useMemo(() => sourceOf(plan), [
@@ -287,7 +287,7 @@ function Hunting({ lab, plan }: Pick<PlannedProps, "lab" | "plan">) {
     );
   }
   return (
-    <Hunt
+    <Simulate
       failureSearch={failureSearch}
       plan={plan}
       source={source}
@@ -328,7 +328,7 @@ function Settings({ lab, plan, close, compare }: {
           </button>
         </p>
       )}
-      {shown && plan.view !== "hunt" && (
+      {shown && plan.view !== "simulate" && (
         <Command plan={shown.plan} source={lab.sourceOf(shown.plan)} />
       )}
     </section>

@@ -11,7 +11,7 @@ export type Screen =
   | "lessons"
   | "exercises"
   | "program"
-  | "hunt"
+  | "simulate"
   | "runs";
 
 /**
@@ -22,7 +22,7 @@ const places: readonly (readonly [Screen, string, string])[] = [
   ["lessons", "#lesson", "Lessons"],
   ["exercises", "#exercises", "Exercises"],
   ["program", "#program", "Program"],
-  ["hunt", "#hunt", "Hunt"],
+  ["simulate", "#simulate", "Simulate"],
 ];
 
 export function Frame({ now, lab = "", showKeys, children }: {

@@ -143,8 +143,8 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
             </a>
           </li>
           <li>
-            <a href="#hunt">
-              <b>Hunt for a bug</b>
+            <a href="#simulate">
+              <b>Simulate many seeds</b>
               <span>Find the one run in a hundred that fails</span>
             </a>
           </li>

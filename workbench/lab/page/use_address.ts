@@ -23,7 +23,7 @@ interface AddressOptions {
   readonly place: Place | undefined;
   /**
    * The most recent plan (settings, program edits and injected faults). Short
-   * URLs such as `#hunt` reuse this plan.
+   * URLs such as `#simulate` reuse this plan.
    */
   readonly last: { readonly current: Plan | undefined };
   setPlace(place: StateUpdater<Place | undefined>): void;

@@ -33,7 +33,7 @@ import { play } from "./cluster/play.ts";
 import { useCurrentPrograms } from "./current_programs.ts";
 import { useAddress } from "./use_address.ts";
 import { JobCancelled, Runner } from "./worker.ts";
-import { WorkerPool } from "./hunt/worker_pool.ts";
+import { WorkerPool } from "./simulate/worker_pool.ts";
 
 /**
  * How long the plan (the settings, program edits and injected faults) must stay
@@ -89,7 +89,7 @@ export interface Lab {
   visitAt(plan: Plan, time: number | undefined): void;
   /** Injects a fault at the playhead. */
   act(action: FaultAction): void;
-  /** Opens a run found by a hunt (a search over many seeds). */
+  /** Opens a run found by a search over many seeds. */
   openFound(run: SimulatedRun, explanation?: Explanation): void;
   sourceOf(plan: Plan): ProgramSource;
   /** Loads a WebAssembly file as the node program. */
@@ -114,7 +114,7 @@ export function useLab(catalog: Catalog): Lab {
       runner.close();
     };
   }, [runner]);
-  // The search is owned by this hook instead of the hunt screen, so that a hunt
+  // The search is owned by this hook instead of the Simulate screen, so that it
   // continues while the user views a run on another screen.
   const failureSearch = useMemo(
     () => new FailureSearch((source) => new WorkerPool(source)),
@@ -189,7 +189,7 @@ export function useLab(catalog: Catalog): Lab {
   }, [runner, player, sourceOf, show, catalog]);
   // Rerun when the plan changes, but not when only its view changes.
   const isFirst = useRef(true);
-  const isSeen = plan?.view !== "hunt";
+  const isSeen = plan?.view !== "simulate";
   useEffect(() => {
     if (plan === undefined || !isSeen) return;
     const timer = setTimeout(

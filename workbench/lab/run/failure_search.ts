@@ -86,7 +86,7 @@ export class FailureSearch {
   }
 
   /** Starts a new search, replacing any search in progress. */
-  async hunt(source: ProgramSource, options: SearchOptions): Promise<void> {
+  async start(source: ProgramSource, options: SearchOptions): Promise<void> {
     this.stop();
     this.stopShrinking();
     const runs = this.#searchPool = this.runsOf(source);

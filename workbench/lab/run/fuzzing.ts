@@ -1,5 +1,5 @@
 /**
- * Runs a hunt with the fuzzer. The faults in the settings become the claims.
+ * Runs a search with the fuzzer. The faults in the settings become the claims.
  *
  * @module
  */

@@ -47,7 +47,7 @@ export interface Plan {
 }
 
 /** The way that a run is displayed. `story` is the run's report. */
-export type View = "play" | "story" | "hunt" | "compare";
+export type View = "play" | "story" | "simulate" | "compare";
 
 /** Returns the path of a run's program, relative to the project root. */
 export const programOf = (run: SimulatedRun): string =>
@@ -139,10 +139,14 @@ export function withFlags(plan: Plan, flags: URLSearchParams): Plan {
   return { ...plan, run: parseRun([...current, ...overrides, ...rest]) };
 }
 
-const views: readonly View[] = ["play", "story", "hunt", "compare"];
+const views: readonly View[] = ["play", "story", "simulate", "compare"];
 const [STEPS, CODE, LESSON] = ["steps", "code", "lesson"];
 const EXPLANATION = "explanation";
 const STAGE = "stage";
+
+/** Translates the name that a view has in the URLs of earlier releases. */
+export const currentViewName = (name: string): string =>
+  name === "hunt" ? "simulate" : name;
 
 /** Encodes a plan as a URL hash. */
 export async function addressOf(plan: Plan): Promise<string> {
@@ -171,7 +175,8 @@ export async function addressOf(plan: Plan): Promise<string> {
  */
 export async function planIn(hash: string): Promise<Plan | undefined> {
   const slash = hash.indexOf("/");
-  const view = views.find((name) => hash.slice(1, slash) === name);
+  const viewName = currentViewName(hash.slice(1, slash));
+  const view = views.find((name) => name === viewName);
   if (view === undefined) return undefined;
   const [words, ...parts] = hash.slice(slash + 1).split("&");
   const given = new Map(parts.map((part): [string, string] => {

@@ -23,6 +23,7 @@ import { type Catalog } from "./catalog.ts";
 import { firstMentionedTime } from "./lesson_text.ts";
 import {
   addressOf,
+  currentViewName,
   isSamePlan,
   type Plan,
   planForClaim,
@@ -67,24 +68,24 @@ export const addressOfStep = ({ id }: Lesson, step: LessonStep): string =>
   `${id}/${step.id}`;
 
 /** The flags of the example run that each view starts with. */
-const defaultFlags: Readonly<Record<"play" | "hunt", string>> = {
+const defaultFlags: Readonly<Record<"play" | "simulate", string>> = {
   play: "-w broadcast --program lessons/broadcast/2_until_heard.ts " +
     "--node-count 5 --rate 10 --time-limit 10 --latency 20 " +
     "--nemesis partition --nemesis-interval 3 --seed lesson/1",
-  hunt: "-w broadcast --program lessons/broadcast/1_tell_all.ts " +
+  simulate: "-w broadcast --program lessons/broadcast/1_tell_all.ts " +
     "--node-count 5 --rate 10 --time-limit 10 --latency 20 " +
     "--p-loss 0.0003 --seed luck",
 };
 
 /** Returns the plan that a view shows when the URL has none. */
 export const firstPlan = (view: View): Plan => ({
-  ...planOf(defaultFlags[view === "hunt" ? view : "play"].split(" ")),
+  ...planOf(defaultFlags[view === "simulate" ? view : "play"].split(" ")),
   view,
 });
 
 const views: Readonly<Record<string, View>> = {
   program: "play",
-  hunt: "hunt",
+  simulate: "simulate",
   compare: "compare",
 };
 
@@ -92,11 +93,11 @@ const views: Readonly<Record<string, View>> = {
  * Returns the screen and plan that a URL hash refers to.
  *
  * @param before the previous plan, which is reused if the hash names only a
- * view, as `#hunt` does
+ * view, as `#simulate` does
  * @throws {Error} if the hash is malformed or names an unknown lesson or stage
  */
 export async function placeIn(hash: string, before?: Plan): Promise<Place> {
-  const name = hash.slice(1);
+  const name = currentViewName(hash.slice(1));
   if (name === "lesson" || name === "lessons") return { screen: "lessons" };
   if (/^exercises?\/?$/.test(name)) return { screen: "exercises" };
   const [, stageId] = /^exercises?\/(.+)$/.exec(name) ?? [];

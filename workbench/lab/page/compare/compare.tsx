@@ -34,7 +34,7 @@ import {
 } from "../../run/sweep.ts";
 import { Frontier } from "./frontier.tsx";
 import { JobCancelled, Runner } from "../worker.ts";
-import { WorkerPool } from "../hunt/worker_pool.ts";
+import { WorkerPool } from "../simulate/worker_pool.ts";
 
 interface Side {
   readonly plan: Plan;

@@ -8,8 +8,8 @@ import { type Stage } from "@glomers/maelstrom/exercises";
 import { Player } from "@glomers/viewer";
 import { type CheckState, StageCheck } from "../../run/check/stage_check.ts";
 import { type ProgramSource } from "../../run/protocol.ts";
-import { RunnerQueue } from "../hunt/runner_queue.ts";
-import { useWatched } from "../hunt/use_failure_search.ts";
+import { RunnerQueue } from "../simulate/runner_queue.ts";
+import { useWatched } from "../simulate/use_failure_search.ts";
 
 export { type LineMarker } from "../../run/check/line_marker.ts";
 

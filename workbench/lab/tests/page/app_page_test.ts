@@ -125,12 +125,12 @@ testRun(
     });
 
     await t.step(
-      "the hunt screen shows the edits and the faults and can undo both",
+      "the Simulate screen shows the edits and the faults and can undo both",
       async () => {
-        await page.getByRole("link", { name: "Hunt" }).click();
-        const hunt = page.locator(".hunt");
+        await page.getByRole("link", { name: "Simulate" }).click();
+        const screen = page.locator(".simulate");
         for (const name of ["Undo these faults", "Undo my changes"]) {
-          const button = hunt.getByRole("button", { name });
+          const button = screen.getByRole("button", { name });
           await button.click();
           await button.waitFor({ state: "detached" });
         }
@@ -250,19 +250,22 @@ testRun(
   broadcast,
   async (page) => {
     await seeVerdict(page, "valid");
-    const afterHunt = (hash: string) =>
+    const afterSimulate = (hash: string) =>
       page.evaluate(`(async () => {
         const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
         await pause(400); // Wait until the page has updated its URL.
         const wanted = ${hash};
-        location.hash = "#hunt";
+        location.hash = "#simulate";
         await pause(50);
         location.hash = wanted;
         await pause(400);
         return location.hash === wanted;
       })()`);
-    assert.ok(await afterHunt("location.hash"), "going back was ignored");
-    assert.ok(await afterHunt("'#play/%'"), "a typing error was overwritten");
+    assert.ok(await afterSimulate("location.hash"), "going back was ignored");
+    assert.ok(
+      await afterSimulate("'#play/%'"),
+      "a typing error was overwritten",
+    );
   },
   { isForCi: true },
 );

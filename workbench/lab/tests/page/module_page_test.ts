@@ -95,12 +95,12 @@ testRun(
       },
     );
 
-    await t.step("a module supports manual kills and hunts", async () => {
+    await t.step("a module supports manual kills and searches", async () => {
       await page.getByRole("button", { name: "kill n1" }).press("Enter");
       await injected(page, "kill").waitFor();
-      await page.getByRole("link", { name: "Hunt" }).click();
+      await page.getByRole("link", { name: "Simulate" }).click();
       await page.getByRole("spinbutton", { name: "Runs" }).fill("10");
-      await page.getByRole("button", { name: /^Hunt/ }).click();
+      await page.getByRole("button", { name: /^Simulate/ }).click();
       await page.locator('.tally[data-over=true][data-valid="10"]').waitFor();
     });
 

@@ -90,7 +90,7 @@ class FakePool implements SeedRunnerPool {
 const turn = () => new Promise((resolve) => setTimeout(resolve));
 const options = { run: plan.run, count: 200, stopsAtFirst: false };
 
-Deno.test("hunt: runs each seed once, numbers seeds like the command line and groups failures by finding", async () => {
+Deno.test("failure search: runs each seed once, numbers seeds like the command line and groups failures by finding", async () => {
   const fake = new FakePool(({ run }) => {
     const n = numberOf(run);
     return n % 50 === 0
@@ -102,7 +102,7 @@ Deno.test("hunt: runs each seed once, numbers seeds like the command line and gr
       : valid;
   });
   const failureSearch = new FailureSearch(() => fake, () => 0);
-  await failureSearch.hunt(source, options);
+  await failureSearch.start(source, options);
   const { search } = failureSearch;
   assert.ok(search?.isOver && fake.isClosed);
   assert.deepEqual(
@@ -124,10 +124,10 @@ Deno.test("hunt: runs each seed once, numbers seeds like the command line and gr
   assert.equal(search.failures.length, 46);
 });
 
-Deno.test("hunt: keeps the pool full and records each verdict as soon as its run ends", async () => {
+Deno.test("failure search: keeps the pool full and records each verdict as soon as its run ends", async () => {
   const fake = new FakePool();
   const failureSearch = new FailureSearch(() => fake, () => 0);
-  const hunt = failureSearch.hunt(source, { ...options, count: 5 });
+  const finished = failureSearch.start(source, { ...options, count: 5 });
   const { search } = failureSearch;
   assert.ok(search);
   assert.deepEqual([...search.running], [0, 1, 2]);
@@ -140,57 +140,60 @@ Deno.test("hunt: keeps the pool full and records each verdict as soon as its run
   await turn();
   assert.deepEqual(search.failures, [0, 2], "in the order of the seeds");
   for (const n of [2, 4, 5]) fake.waiting.get(n)?.(valid);
-  await hunt;
+  await finished;
   assert.equal(search.done, 5);
 });
 
-Deno.test("hunt: stopping at the first failure finds the lowest failing seed, even if a later seed finishes sooner", async () => {
+Deno.test("failure search: stopping at the first failure finds the lowest failing seed, even if a later seed finishes sooner", async () => {
   const fake = new FakePool();
   const failureSearch = new FailureSearch(() => fake, () => 0);
-  const hunt = failureSearch.hunt(source, { ...options, stopsAtFirst: true });
+  const finished = failureSearch.start(source, {
+    ...options,
+    stopsAtFirst: true,
+  });
   fake.waiting.get(3)?.(invalid("lost"));
   await turn();
   assert.deepEqual([...fake.waiting.keys()], [1, 2], "no new seed is started");
   fake.waiting.get(1)?.(valid);
   fake.waiting.get(2)?.(invalid("lost"));
-  await hunt;
+  await finished;
   assert.deepEqual(failureSearch.search?.failures, [1, 2]);
   assert.equal(fake.jobs.length, 3);
 });
 
-Deno.test("hunt: an unknown verdict does not stop the search", async () => {
+Deno.test("failure search: an unknown verdict does not stop the search", async () => {
   const failureSearch = new FailureSearch(
     () => new FakePool(() => unknown),
     () => 0,
   );
-  await failureSearch.hunt(source, { ...options, stopsAtFirst: true });
+  await failureSearch.start(source, { ...options, stopsAtFirst: true });
   assert.equal(failureSearch.search?.unknown, 200);
 });
 
-Deno.test("hunt: a stopped search keeps its results and reports no error", async () => {
+Deno.test("failure search: a stopped search keeps its results and reports no error", async () => {
   const fake = new FakePool();
   const failureSearch = new FailureSearch(() => fake, () => 0);
-  const hunt = failureSearch.hunt(source, options);
+  const finished = failureSearch.start(source, options);
   fake.waiting.get(1)?.(invalid("lost"));
   await turn();
   failureSearch.stop();
-  await hunt;
+  await finished;
   const { search } = failureSearch;
   assert.ok(search?.isOver && fake.isClosed);
   assert.deepEqual([search.done, search.error], [1, ""]);
   assert.deepEqual([...search.running], []);
 });
 
-Deno.test("hunt: a new search stops the previous search", async () => {
+Deno.test("failure search: a new search stops the previous search", async () => {
   const fakes: FakePool[] = [];
   const failureSearch = new FailureSearch(() => {
     const fake = new FakePool();
     fakes.push(fake);
     return fake;
   }, () => 0);
-  const first = failureSearch.hunt(source, options);
+  const first = failureSearch.start(source, options);
   const { search } = failureSearch;
-  const second = failureSearch.hunt(source, { ...options, count: 1 });
+  const second = failureSearch.start(source, { ...options, count: 1 });
   await first;
   assert.ok(search?.isOver && fakes[0].isClosed && !fakes[1].isClosed);
   fakes[1].waiting.get(1)?.(valid);
@@ -198,7 +201,7 @@ Deno.test("hunt: a new search stops the previous search", async () => {
   assert.equal(failureSearch.search?.valid, 1);
 });
 
-Deno.test("hunt: a program that cannot run ends the search with an error", async () => {
+Deno.test("failure search: a program that cannot run ends the search with an error", async () => {
   const failureSearch = new FailureSearch(
     () =>
       new FakePool(() => {
@@ -206,19 +209,19 @@ Deno.test("hunt: a program that cannot run ends the search with an error", async
       }),
     () => 0,
   );
-  await failureSearch.hunt(source, options);
+  await failureSearch.start(source, options);
   const { search } = failureSearch;
   assert.equal(search?.error, "broadcast.ts, line 3: no");
   assert.ok(search?.isOver);
 });
 
-Deno.test("hunt: recognizes its own runs and no others", async () => {
+Deno.test("failure search: recognizes its own runs and no others", async () => {
   const failureSearch = new FailureSearch(
     () => new FakePool(() => valid),
     () => 0,
   );
   const withKill = withStep(plan, { at: 100, do: "kill", node: "n1" });
-  await failureSearch.hunt(source, {
+  await failureSearch.start(source, {
     ...options,
     run: runOf(withKill),
     count: 20,
@@ -255,7 +258,7 @@ const withOperations = ({ run, want }: SeedJob): Verdict => {
   };
 };
 
-Deno.test("hunt: shrinking reports each step and the hash of the smallest run", async () => {
+Deno.test("failure search: shrinking reports each step and the hash of the smallest run", async () => {
   const fake = new FakePool(withOperations);
   const failureSearch = new FailureSearch(() => fake, () => 0);
   const reported: number[] = [];
@@ -279,7 +282,7 @@ Deno.test("hunt: shrinking reports each step and the hash of the smallest run", 
   assert.deepEqual([smallest.run.pLoss, smallest.run.nemesis], [0, []]);
 });
 
-Deno.test("hunt: shrinking a run that now passes reports that there is nothing to shrink", async (t) => {
+Deno.test("failure search: shrinking a run that now passes reports that there is nothing to shrink", async (t) => {
   const failureSearch = new FailureSearch(
     () => new FakePool(() => valid),
     () => 0,
@@ -288,7 +291,7 @@ Deno.test("hunt: shrinking a run that now passes reports that there is nothing t
   wording.assert(t, failureSearch.shrinking?.error);
 });
 
-Deno.test("hunt: shrinking a run with an unknown verdict reports why it is left unchanged", async () => {
+Deno.test("failure search: shrinking a run with an unknown verdict reports why it is left unchanged", async () => {
   const unknown: Verdict = { ...valid, valid: "unknown", kinds: ["unknown"] };
   const failureSearch = new FailureSearch(
     () => new FakePool(() => unknown),
@@ -298,7 +301,7 @@ Deno.test("hunt: shrinking a run with an unknown verdict reports why it is left 
   assert.equal(failureSearch.shrinking?.error, UNKNOWN_IS_NOT_SHRUNK);
 });
 
-Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", async () => {
+Deno.test("failure search: stopping the shrinker keeps its progress and returns no run", async () => {
   const fake = new FakePool(withOperations);
   const failureSearch = new FailureSearch(() => fake, () => 0);
   const unwatch = failureSearch.watch(() => {
@@ -314,14 +317,14 @@ Deno.test("hunt: stopping the shrinker keeps its progress and returns no run", a
   assert.equal(shrinking.error, undefined);
 });
 
-Deno.test("hunt: fuzzing stops at a failure that the lab can open and repeat", async () => {
+Deno.test("failure search: fuzzing stops at a failure that the lab can open and repeat", async () => {
   const runner = sequentialRunner(tellAll);
   const failureSearch = new FailureSearch(
     () => ({ ...runner, close() {} }),
     () => 0,
   );
   const run = { ...plan.run, nemesis: ["partition"] };
-  await failureSearch.hunt(source, { ...options, run, isFuzzing: true });
+  await failureSearch.start(source, { ...options, run, isFuzzing: true });
   const search = failureSearch.search ?? assert.fail();
   assert.deepEqual(search.failures, [search.done - 1]);
   const opened = runOf(planFor(plan, search.seedOf(search.done - 1)));

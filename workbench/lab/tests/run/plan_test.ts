@@ -58,7 +58,7 @@ Deno.test("plan: survives a round trip through a URL", () =>
       settings,
       edits,
       fc.array(step),
-      fc.constantFrom("play", "hunt", "compare"),
+      fc.constantFrom("play", "simulate", "compare"),
       fc.option(fc.constant("broadcast/1_tell_all"), { nil: undefined }),
       async (settings, edits, steps, view, lesson) => {
         const made: Plan = {

@@ -25,7 +25,7 @@ const planIn = async (hash: string) => {
 Deno.test("routes: URLs from earlier releases open the same places", async (t) => {
   assert.deepEqual(await placeIn("#lesson"), { screen: "lessons" });
   const words = "-w+echo+--program+echo.ts+--node-count+1+--seed+x";
-  for (const view of ["play", "hunt", "compare"]) {
+  for (const view of ["play", "simulate", "compare"]) {
     const plan = await planIn(`#${view}/${words}`);
     assert.deepEqual([plan.view, programOf(plan.run)], [view, "echo.ts"]);
   }
@@ -41,6 +41,14 @@ Deno.test("routes: URLs from earlier releases open the same places", async (t) =
   await wording.rejects(t, placeIn("#lesson/none/x"));
 });
 
+Deno.test("routes: the former #hunt URLs open the Simulate screen", async () => {
+  for (const rest of ["", "/-w+echo+--program+echo.ts+--seed+hunt"]) {
+    const place = await placeIn(`#hunt${rest}`);
+    assert.deepEqual(place, await placeIn(`#simulate${rest}`));
+    assert.match(await addressOfPlace(place), /^#simulate\//);
+  }
+});
+
 Deno.test("routes: a lesson's URL is short and names the claim", async () => {
   for (
     const hash of ["#lesson/echo/1_no_answer", "#lesson/txn/5_deltas&claim=2"]
@@ -52,7 +60,7 @@ Deno.test("routes: a lesson's URL is short and names the claim", async () => {
 
 Deno.test("routes: a view keeps the previous plan or starts with a default plan", async () => {
   assert.deepEqual(await placeIn(""), { screen: "start" });
-  assert.deepEqual(await planIn("#hunt"), firstPlan("hunt"));
+  assert.deepEqual(await planIn("#simulate"), firstPlan("simulate"));
   const before = await planIn("#lesson/txn");
   const after = await placeIn("#program", before);
   assert.deepEqual(after, {

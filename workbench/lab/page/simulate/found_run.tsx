@@ -1,5 +1,5 @@
 /**
- * A compact view of one run from a hunt (a search over many seeds), with its
+ * A compact view of one run from a search over many seeds, with its
  * verdict and its cluster.
  *
  * @module
@@ -32,7 +32,7 @@ export function useRun(
     runner.run({ run, source, want: "document" }).then(
       ({ document }) => setDone({ key, document }),
       (error) => {
-        // The hunt has already reported the error.
+        // The search has already reported the error.
         if (error instanceof JobCancelled || error instanceof JobFailed) return;
         throw error;
       },

@@ -28,18 +28,18 @@ const opened = (page: Page) =>
   page.getByRole("region", { name: "Selected run" });
 
 /**
- * Runs a hunt to completion and returns the numbers of passed and failed runs.
+ * Runs a search to completion and returns the numbers of passed and failed runs.
  */
-async function hunt(page: Page, count: number): Promise<[number, number]> {
-  await page.getByRole("link", { name: "Hunt" }).click();
+async function simulate(page: Page, count: number): Promise<[number, number]> {
+  await page.getByRole("link", { name: "Simulate" }).click();
   await page.getByRole("spinbutton", { name: "Runs" }).fill(`${count}`);
   // The page renders at a limited rate, so the previous result may linger.
   const previous = await page.evaluate(
-    "document.querySelector('.tally')?.dataset.hunt",
+    "document.querySelector('.tally')?.dataset.search",
   );
-  await page.getByRole("button", { name: /^Hunt/ }).click();
+  await page.getByRole("button", { name: /^Simulate/ }).click();
   const tally = page.locator(
-    `.tally[data-over=true]:not([data-hunt="${previous}"])`,
+    `.tally[data-over=true]:not([data-search="${previous}"])`,
   );
   await tally.waitFor({ timeout: 120_000 });
   return [
@@ -49,17 +49,17 @@ async function hunt(page: Page, count: number): Promise<[number, number]> {
 }
 
 testRun(
-  "hunt: runs can be searched, inspected and shrunk",
+  "simulate: runs can be searched, inspected and shrunk",
   naive,
   async (page, t) => {
     await t.step(
-      "an invalid number of runs is rejected before the hunt starts",
+      "an invalid number of runs is rejected before the search starts",
       async () => {
-        await page.getByRole("link", { name: "Hunt" }).click();
+        await page.getByRole("link", { name: "Simulate" }).click();
         const field = page.getByRole("spinbutton", { name: "Runs" });
         for (const count of ["10001", "0", "1.5", ""]) {
           await field.fill(count);
-          await page.getByRole("button", { name: /^Hunt/ }).click();
+          await page.getByRole("button", { name: /^Simulate/ }).click();
           assert.equal(await page.locator("input:invalid").count(), 1, count);
           assert.equal(await page.locator(".tally").count(), 0, count);
         }
@@ -67,7 +67,7 @@ testRun(
     );
 
     await t.step("every run either passes or fails", async () => {
-      const [passed, failed] = await hunt(page, 60);
+      const [passed, failed] = await simulate(page, 60);
       assert.equal(passed + failed, 60);
       assert.ok(passed > 0 && failed > 0, `${passed} ${failed}`);
     });
@@ -160,15 +160,15 @@ testRun(
     );
 
     await t.step(
-      "outdated results are flagged, and a hunt can stop at the first failure",
+      "outdated results are flagged, and a search can stop at the first failure",
       async () => {
-        await page.getByRole("link", { name: "Hunt" }).click();
+        await page.getByRole("link", { name: "Simulate" }).click();
         await page.locator("[data-outdated]").waitFor();
         await page.getByRole("checkbox", { name: "Stop at the first" }).check();
-        const [passed, failed] = await hunt(page, 10_000);
+        const [passed, failed] = await simulate(page, 10_000);
         assert.ok(failed > 0 && passed + failed < 500, `${passed} ${failed}`);
         await page.getByRole("checkbox", { name: "Fuzz" }).check();
-        assert.equal((await hunt(page, 10_000))[1], 1);
+        assert.equal((await simulate(page, 10_000))[1], 1);
         await page.getByRole("button", { name: "See how it happened" }).click();
         await seeVerdict(page, "invalid");
       },
@@ -185,7 +185,7 @@ testRun(
     await page.waitForFunction("location.hash.includes('--seed+hunt')");
     await page.evaluate(`{
       const { hash } = location;
-      location.hash = "#hunt";
+      location.hash = "#simulate";
       history.replaceState(null, "", hash);
     }`);
     await page.getByRole("spinbutton", { name: "Runs" }).waitFor();
@@ -209,7 +209,7 @@ testRun(
         "}\n",
     );
     await page.getByRole("button", { name: "Undo my changes" }).waitFor();
-    const [passed, failed] = await hunt(page, 6);
+    const [passed, failed] = await simulate(page, 6);
     assert.ok(passed > 0 && failed > 0, `${passed} ${failed}`);
     await squareOf(page).focus();
     await page.keyboard.press("Home");

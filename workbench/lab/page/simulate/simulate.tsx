@@ -1,5 +1,5 @@
 /**
- * The hunt screen, which runs a program with many seeds, shows each verdict and
+ * The Simulate screen, which runs a program with many seeds, shows each verdict and
  * shrinks failing runs.
  *
  * @module
@@ -39,7 +39,7 @@ import { SeedGrid } from "./seed_grid.tsx";
 import { useWatched } from "./use_failure_search.ts";
 
 /**
- * The maximum number of runs in a hunt. Each run is drawn as a square in a
+ * The maximum number of runs in a search. Each run is drawn as a square in a
  * grid.
  */
 const MAX_RUNS = 10_000;
@@ -48,7 +48,7 @@ const DEFAULT_RUNS = 200;
 /** How many runs are listed for each kind of failure. */
 const RUNS_PER_KIND = 8;
 
-export interface HuntProps {
+export interface SimulateProps {
   readonly failureSearch: FailureSearch;
   /** The current plan: the settings, program edits and injected faults. */
   readonly plan: Plan;
@@ -59,22 +59,22 @@ export interface HuntProps {
   readonly openSettings: () => void;
 }
 
-export function Hunt(props: HuntProps) {
+export function Simulate(props: SimulateProps) {
   const { failureSearch, plan, source, open } = props;
   useWatched(failureSearch);
   const { search, shrinking } = failureSearch;
   const run = baseOf(plan, failureSearch);
-  // Start the default hunt immediately, so that a new user sees an example.
+  // Start the default search immediately, so that a new user sees an example.
   useEffect(() => {
     if (failureSearch.search !== undefined) return;
-    if (!isSamePlan(plan, firstPlan("hunt"))) return;
-    failureSearch.hunt(source, {
+    if (!isSamePlan(plan, firstPlan("simulate"))) return;
+    failureSearch.start(source, {
       run,
       count: DEFAULT_RUNS,
       stopsAtFirst: false,
     });
   }, []);
-  // Until the first hunt starts, the grid displays an empty search as a
+  // Until the first search starts, the grid displays an empty search as a
   // placeholder.
   const waiting = useMemo(
     () => new Search({ run, count: DEFAULT_RUNS, stopsAtFirst: false }),
@@ -84,8 +84,8 @@ export function Hunt(props: HuntProps) {
   const showsShrinking = shrinking !== undefined &&
     (!shrinking.isOver || at === search?.indexOf(shrinking.from));
   return (
-    <main class="screen hunt">
-      <HuntForm {...props} run={run} />
+    <main class="screen simulate">
+      <SimulateForm {...props} run={run} />
       <section class="cluster" aria-label="Results by seed">
         <SeedGrid
           failureSearch={failureSearch}
@@ -122,8 +122,8 @@ export function Hunt(props: HuntProps) {
   );
 }
 
-function HuntForm(
-  { failureSearch, plan, source, run, change, openSettings }: HuntProps & {
+function SimulateForm(
+  { failureSearch, plan, source, run, change, openSettings }: SimulateProps & {
     readonly run: SimulatedRun;
   },
 ) {
@@ -147,9 +147,9 @@ function HuntForm(
           ? nextBaseSeed(run.seed)
           : run.seed;
         const seeded = { ...run, seed };
-        // The plan may be a shrunk run, which the new hunt would not recognize.
-        change((plan) => ({ ...planFor(plan, seeded), view: "hunt" }));
-        failureSearch.hunt(source, {
+        // The plan may be a shrunk run, which the new search would not recognize.
+        change((plan) => ({ ...planFor(plan, seeded), view: "simulate" }));
+        failureSearch.start(source, {
           run: seeded,
           count: Number(count),
           stopsAtFirst,
@@ -163,9 +163,10 @@ function HuntForm(
       </div>
       <div class="rest">
         <p>
-          A hunt runs the same program {count}{"  "}
+          The lab simulates the same program {count}{"  "}
           times, each time with a different seed. The seed determines when
-          requests arrive and which messages are lost.
+          requests arrive and which messages are lost. On the command line, this
+          is <code>{isFuzzing ? "fuzz" : "simulate --seeds"}</code>.
         </p>
         <dl class="asked">
           <dt>Program</dt>
@@ -209,7 +210,7 @@ function HuntForm(
                     change((plan) => ({
                       ...planFor(plan, run),
                       steps: [],
-                      view: "hunt",
+                      view: "simulate",
                     }))}
                 >
                   Undo these faults
@@ -218,11 +219,11 @@ function HuntForm(
             </>
           )}
           <dt>
-            <label for="hunt-count">Runs</label>
+            <label for="seed-count">Runs</label>
           </dt>
           <dd>
             <input
-              id="hunt-count"
+              id="seed-count"
               type="number"
               required
               min={1}
@@ -263,7 +264,8 @@ function HuntForm(
         />
         <p class="acts">
           <button type="submit" class="do">
-            {search === undefined ? "Hunt" : "Hunt again with new seeds"}
+            {isFuzzing ? "Fuzz" : "Simulate"}
+            {search !== undefined && " again with new seeds"}
           </button>
           {!isOver && (
             <button
@@ -282,7 +284,7 @@ function HuntForm(
 
 /**
  * Returns the next base seed: `a 2` follows `a`, and `a 3` follows `a 2`. A
- * hunt appends `/1`, `/2` and so on to its base seed.
+ * search appends `/1`, `/2` and so on to its base seed.
  */
 function nextBaseSeed(seed: string): string {
   const [, base = seed, n = "1"] = /^(.*) (\d+)$/.exec(seed) ?? [];
@@ -302,7 +304,7 @@ function Tally(
   const spoken = useMemo(
     () =>
       isOver
-        ? `The hunt has finished: ${valid} passed, ${invalid} failed.`
+        ? `The search has finished: ${valid} passed, ${invalid} failed.`
         : `${quarter * 25}% done`,
     [search, isOver, quarter],
   );
@@ -310,7 +312,7 @@ function Tally(
     <>
       <div
         class="tally"
-        data-hunt={number}
+        data-search={number}
         data-over={isOver}
         data-valid={valid}
         data-invalid={invalid}
@@ -342,7 +344,7 @@ function Tally(
 
 /** Renders the details of the selected run. */
 function SelectedRun(
-  props: HuntProps & {
+  props: SimulateProps & {
     readonly search: Search;
     readonly at: number;
     readonly shrinking?: Shrinking;
@@ -407,9 +409,9 @@ function SelectedRun(
 }
 
 /**
- * Returns the base run, which a hunt repeats with different seeds. If the plan
- * describes a run that the previous hunt tried or produced by shrinking,
- * returns the base run of that hunt.
+ * Returns the base run, which a search repeats with different seeds. If the plan
+ * describes a run that the previous search tried or produced by shrinking,
+ * returns the base run of that search.
  */
 function baseOf(
   plan: Plan,
@@ -425,7 +427,7 @@ function baseOf(
 }
 
 /**
- * Renders a notice if the program or the settings have changed since the hunt
+ * Renders a notice if the program or the settings have changed since the search
  * began.
  */
 function OutdatedNotice({ failureSearch, run, source }: {
@@ -444,7 +446,7 @@ function OutdatedNotice({ failureSearch, run, source }: {
   return (
     <p class="grey" data-outdated>
       These results are out of date because {changed.join(" and ")}{" "}
-      changed. Hunt again to update them.
+      changed. Simulate again to update them.
     </p>
   );
 }
