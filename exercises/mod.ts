@@ -10,4 +10,5 @@ export {
   type Stage,
 } from "./exercise.ts";
 export { allStages, exercises, findStage, nextStage } from "./exercises.ts";
+export { projectFileMode } from "./file_mode.ts";
 export { linKv } from "./lin_kv.ts";

@@ -28,6 +28,7 @@ const pages = [
   "report",
   "runs",
   "app",
+  "archive",
   "editor",
   "language",
   "worker",

@@ -28,6 +28,7 @@ const entries = {
   app: "workbench/lab/page/app.tsx",
   editor: "workbench/lab/page/editor/text_editor.ts",
   language: "workbench/lab/language/worker.ts",
+  archive: "workbench/lab/run/project/archive.ts",
   worker: "workbench/lab/worker/worker.ts",
 } as const;
 

@@ -372,6 +372,17 @@ if (HAS_NPM && TRIES_ALL) {
       .fill('import { run, missing } from "glomers";');
     await shown.page.locator(".cm-lintRange-error", { hasText: /^missing$/ })
       .waitFor();
+    await shown.page.getByRole("link", { name: "Exercises" }).click();
+    const [project] = await Promise.all([
+      shown.page.waitForEvent("download"),
+      shown.page.getByRole("button", { name: /^Download all/ }).click(),
+    ]);
+    await project.saveAs(`${there.folder}/project.zip`);
+    const { code, err } = await there.run(
+      "unzip project.zip && cd my-glomers && test -x echo.ts && " +
+        "test -f lib/maelstrom.ts && npx glomers status",
+    );
+    assert.equal(code, 0, err);
     assert.deepEqual(shown.problems, []);
   });
 }

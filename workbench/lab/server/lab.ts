@@ -83,7 +83,7 @@ function parseLabOptions(args: readonly string[], syntax: ServerCommand) {
   return { folder, port, noOpen };
 }
 
-/** The bundles that the lab needs at once. `language` is built on demand. */
+/** The bundles that the lab needs at once. The others are built on demand. */
 const pages = ["runs", "app", "editor", "worker"] as const;
 
 /**

@@ -26,6 +26,7 @@ import {
   playgroundStyle,
 } from "../site/lab_page.ts";
 import { languageScript } from "../site/language_script.ts";
+import { projectScript } from "../site/project_script.ts";
 import { Runs } from "./runs.ts";
 import { signatureOf } from "./signature.ts";
 
@@ -290,6 +291,9 @@ function playground(request: Request, name: string): Response {
     return pageResponse("text/javascript", bundle("editor"));
   }
   if (name === "app.css") return pageResponse("text/css", playgroundStyle());
+  if (name === "project.js") {
+    return pageResponse("text/javascript", projectScript());
+  }
   if (name === "programs") return tagged(request, currentPrograms());
   throw new HttpError(404, `/playground/${name} was not found.`);
 }

@@ -15,6 +15,7 @@ import { INSTALLATION as root } from "@glomers/bundles/installation";
 import { glossaryIn, withGlossary } from "./glossary.ts";
 import { lessonHtml } from "./lesson_html.ts";
 import { programsIn, ReadFiles } from "./program_files.ts";
+import { projectScript } from "./project_script.ts";
 
 /**
  * Returns the Content Security Policy of the page and its workers. The only URL
@@ -47,6 +48,7 @@ export const playgroundFiles = (
   "app.js": bundle("app"),
   "editor.js": bundle("editor"),
   "app.css": playgroundStyle(),
+  "project.js": projectScript(),
 });
 
 /**

@@ -6,6 +6,7 @@
 import { allStages, exercises } from "@glomers/maelstrom/exercises";
 import { addressOfStage } from "../../run/routes.ts";
 import { useSavedValues } from "../storage/use_saved_values.ts";
+import { DownloadProject } from "./download_project.tsx";
 import { SavedWork } from "./saved_work.ts";
 import { Tick } from "./tick.tsx";
 
@@ -34,6 +35,7 @@ export function ExerciseList() {
           {passed} of {stages.length}{" "}
           stages passed. Your work is saved only in this browser.
         </span>
+        <DownloadProject work={work} />
       </p>
       {exercises.map(({ id, challenge, title, stages }) => (
         <section key={id} aria-label={title}>

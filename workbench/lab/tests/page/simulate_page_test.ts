@@ -37,7 +37,7 @@ async function simulate(page: Page, count: number): Promise<[number, number]> {
   const previous = await page.evaluate(
     "document.querySelector('.tally')?.dataset.search",
   );
-  await page.getByRole("button", { name: /^Simulate/ }).click();
+  await page.getByRole("button", { name: /^(Simulate|Fuzz)/ }).click();
   const tally = page.locator(
     `.tally[data-over=true]:not([data-search="${previous}"])`,
   );

@@ -1,0 +1,54 @@
+/**
+ * Reads the files with which an exercise project starts. `new` writes them to a
+ * folder, and the lab packs them into an archive.
+ *
+ * @module
+ */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { exercises } from "@glomers/maelstrom/exercises";
+import { type LanguageId } from "@glomers/maelstrom/service-calls";
+import { INSTALLATION } from "./installation.ts";
+
+/** The text of each file, keyed by the file's relative path. */
+type Files = Map<string, string>;
+
+/** Keeps Git from converting line endings, which would break shebang lines. */
+const GIT_ATTRIBUTES = "* text=auto eol=lf\n";
+
+/** Returns a language's starters, node library, README and configuration. */
+export function projectTemplate(language: LanguageId): Files {
+  const files: Files = new Map();
+  for (const [name, text] of readFolder(`exercises/templates/${language}`)) {
+    files.set(nameInProject(name), text);
+  }
+  files.set(".gitattributes", GIT_ATTRIBUTES);
+  if (language !== "typescript") return files;
+  for (const [name, text] of readFolder("lib")) files.set(`lib/${name}`, text);
+  for (const { id, starter } of exercises) {
+    const text = readFileSync(join(INSTALLATION, starter), "utf8");
+    files.set(`${id}.ts`, text.replaceAll('"../../lib/', '"./lib/'));
+  }
+  return files;
+}
+
+/**
+ * Returns the name that a template's file has in a project. Some files are
+ * stored under another name, because npm drops `.gitignore` from a package, and
+ * Deno would treat a `deno.json` as part of this repository's configuration.
+ */
+function nameInProject(name: string): string {
+  return name === "gitignore" ? ".gitignore" : name.replace(/\.template$/, "");
+}
+
+/** Reads all files below a folder of the installation. */
+function readFolder(folder: string): Files {
+  const root = join(INSTALLATION, folder);
+  const names = readdirSync(root, { recursive: true, encoding: "utf8" })
+    // Skip the build output that a maintainer may have left in a template.
+    .filter((name) => !/^(bin|target|store|__pycache__)\//.test(name))
+    .filter((name) => statSync(join(root, name)).isFile());
+  return new Map(
+    names.map((name) => [name, readFileSync(join(root, name), "utf8")]),
+  );
+}

@@ -1,0 +1,94 @@
+/** Browser tests of downloading all answers from the static site. */
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import {
+  rightAnswer,
+  show,
+  Site,
+  testPage,
+  write,
+} from "@glomers/test-support/browser";
+import { folderWith, Learner, shell } from "@glomers/test-support/system";
+
+/** An answer without a shebang line, a name or a call of `run`. */
+const ECHO = `export default function (node) {
+  node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
+}`;
+
+const UNFINISHED = "// n0 → n1\nconst log = ;";
+
+const REQUESTS = [
+  { type: "init", msg_id: 1, node_id: "n0", node_ids: ["n0"] },
+  { type: "echo", msg_id: 2, echo: "hello" },
+].map((body) => JSON.stringify({ src: "c0", dest: "n0", body })).join("\n");
+
+/** Runs a shell command that must succeed, and returns its output. */
+async function succeed(line: string, folder: string): Promise<string> {
+  const { code, text } = await shell(line, folder);
+  assert.equal(code, 0, text);
+  return text;
+}
+
+testPage("project: the answers work outside the browser", async (t) => {
+  await using site = new Site();
+  await using shown = await show(site.address("#exercises"));
+  using folder = folderWith({});
+  const { page } = shown;
+  const root = join(folder.path, "my-glomers");
+  const button = page.getByRole("button", { name: /^Download all/ });
+  const showList = () =>
+    page.getByRole("link", { name: "Exercises", exact: true }).first().click();
+  const answer = async (stage: RegExp, code: string) => {
+    await showList();
+    await page.getByRole("link", { name: stage }).click();
+    await write(page, code);
+  };
+
+  await answer(/^3a:/, rightAnswer);
+  await answer(/^5a:/, UNFINISHED);
+  await answer(/^1:/, ECHO);
+  await page.getByRole("button", { name: "Check", exact: true }).click();
+  await page.waitForSelector("[data-solved=true]");
+  await showList();
+
+  await t.step(
+    "the script loads on demand, and again after a failure",
+    async () => {
+      await page.route(/project\.js/, (route) => route.abort(), { times: 1 });
+      await button.click();
+      await page.getByRole("alert").waitFor();
+      const [file] = await Promise.all([
+        page.waitForEvent("download"),
+        button.click(),
+      ]);
+      await file.saveAs(join(folder.path, file.suggestedFilename()));
+      await succeed("unzip my-glomers.zip", folder.path);
+    },
+  );
+
+  await t.step("the other files and all modes are those of new", async () => {
+    using learner = new Learner("typescript");
+    const own = "-x echo.ts -x broadcast.ts -x kafka.ts -x glomers.json";
+    await succeed(`diff -r -x .github ${own} . "${learner.root}"`, root);
+    const executables = "find . -type f -perm -100 | sort";
+    assert.equal(
+      await succeed(executables, root),
+      await succeed(executables, learner.root),
+    );
+  });
+
+  await t.step("unfinished code and the progress are kept", async () => {
+    assert.ok((await succeed("cat kafka.ts", root)).includes(UNFINISHED));
+    assert.match(await succeed('"$GLOMERS" status', root), /echo\.ts +passed/);
+  });
+
+  await t.step("an answer runs as a process from another folder", async () => {
+    const line = `echo '${REQUESTS}' | my-glomers/echo.ts`;
+    assert.match(await succeed(line, folder.path), /"echo_ok".*"hello"/);
+  });
+
+  await t.step("the answers pass their stages", async () => {
+    await succeed('"$GLOMERS" 1 --jobs 1', root);
+    await succeed('"$GLOMERS" 3a --jobs 1', root);
+  });
+});
