@@ -71,6 +71,8 @@ function droppedIn({ cause }: Finding): number[] {
 function repliesIn(document: RunDocument, finding: Finding): number[] {
   const journal = JournalView.of(document);
   return operationsOf(document, finding)
+    // A wrong read only reveals an update that went wrong elsewhere.
+    .filter(({ f }) => f !== "read")
     .flatMap((operation) => journal.clientRequest(operation) ?? [])
     .flatMap((request) => journal.repliesTo(request))
     .map(({ id }) => id);

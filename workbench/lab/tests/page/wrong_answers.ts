@@ -54,3 +54,16 @@ export const SKIPS_OFFSET = `export default function (node) {
   });
 }
 `;
+
+/** An addition replaces the count. */
+export const OVERWRITES_COUNT = `export default function (node) {
+  let value = 0;
+  node.serve("g-counter", {
+    add({ delta }) {
+      value = delta;
+      return { type: "add_ok" };
+    },
+    read: () => ({ type: "read_ok", value }),
+  });
+}
+`;

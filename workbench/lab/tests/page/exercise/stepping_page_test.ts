@@ -10,7 +10,11 @@ import {
   testPage,
   write,
 } from "@glomers/test-support/browser";
-import { CLEARS_QUEUE, SKIPS_OFFSET } from "../wrong_answers.ts";
+import {
+  CLEARS_QUEUE,
+  OVERWRITES_COUNT,
+  SKIPS_OFFSET,
+} from "../wrong_answers.ts";
 
 const viewport = { width: 1280, height: 720 };
 
@@ -167,4 +171,13 @@ testPage("a failure of stage 5b can be inspected", async (t) => {
     assert.equal(await panelOf(page).count(), 0);
   });
   assert.deepEqual(shown.problems, []);
+}, { isForCi: true });
+
+testPage("a wrong count does not blame the line that reads it", async () => {
+  await using site = new Site();
+  await using shown = await show(site.address("#exercise/4"), { viewport });
+  const { page } = shown;
+  await check(page, OVERWRITES_COUNT);
+  await page.locator("[data-finding=wrong]").waitFor();
+  assert.equal(await page.locator(".finding .link").count(), 0);
 }, { isForCi: true });
