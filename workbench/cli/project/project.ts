@@ -10,13 +10,16 @@ import { UsageError } from "@glomers/flags";
 import { isObject, messageOf } from "@glomers/maelstrom/basics";
 import { RunError } from "@glomers/cluster/errors";
 import { calledAs } from "@glomers/flags/command";
+import type { Level } from "@glomers/search/exercises";
 import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";
 import { formatLanguages, type Language, languages } from "./languages.ts";
 
 /** The learner's progress in one stage. */
 export interface StageProgress {
-  /** Whether the stage has ever passed. */
+  /** Whether the stage has ever passed at the strict level. */
   readonly passed?: boolean;
+  /** Whether the stage has ever passed at fly.io's level. */
+  readonly passedFlyIo?: boolean;
   /** Whether the latest check failed. */
   readonly failing?: boolean;
   /** Whether the latest pass was a run in real time, not a simulation. */
@@ -91,6 +94,13 @@ export class Project {
     return this.#read().stages?.[stage] ?? {};
   }
 
+  /** Returns the highest level at which a stage has ever passed. */
+  levelOf(stage: string): Level | undefined {
+    const { passed, passedFlyIo } = this.progressOf(stage);
+    if (passed) return "strict";
+    return passedFlyIo ? "fly.io" : undefined;
+  }
+
   /** Saves some fields of a stage's progress and keeps the others. */
   record(stage: string, change: StageProgress): void {
     const file = this.#read();
@@ -143,9 +153,9 @@ function isProjectFile(value: unknown): value is ProjectFile {
 
 function isStageProgress(value: unknown): value is StageProgress {
   if (!isObject(value)) return false;
-  const { passed, failing, realTime, hints = 0 } = value;
+  const { passed, passedFlyIo, failing, realTime, hints = 0 } = value;
   return Number.isInteger(hints) && Number(hints) >= 0 &&
-    [passed, failing, realTime].every((flag = false) =>
+    [passed, passedFlyIo, failing, realTime].every((flag = false) =>
       typeof flag === "boolean"
     );
 }

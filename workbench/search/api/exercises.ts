@@ -4,10 +4,17 @@
  * @module
  */
 export { checkStage, scripted, seedCount } from "../exercises/check_stage.ts";
-export { describeSearch, describeStrictness } from "../exercises/criterion.ts";
+export {
+  describeSearch,
+  describeStrictness,
+  FLY_IO_CREDIT,
+} from "../exercises/criterion.ts";
+export { flyIoFlags, withFlyIoLimits } from "../exercises/fly_io.ts";
 export { extremeFlags, stageJob } from "../exercises/stage_jobs.ts";
 export { exceededLimits } from "../exercises/stage_figures.ts";
 export {
+  type Level,
+  levelOf,
   type SeedResult,
   type StageResult,
 } from "../exercises/stage_result.ts";

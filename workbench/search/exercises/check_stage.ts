@@ -8,7 +8,12 @@ import { type Stage } from "@glomers/maelstrom/exercises";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { withScript } from "../fuzz/minimize.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
-import { passesOnFlyIo, shorterTestNotes } from "./fly_io.ts";
+import {
+  flyIoFlags,
+  flyIoRuns,
+  isStricterThanFlyIo,
+  withFlyIoLimits,
+} from "./fly_io.ts";
 import { runWith, stageJob } from "./stage_jobs.ts";
 import { type RunFigures } from "../run_figures.ts";
 import { type Seeds } from "../seeds.ts";
@@ -21,7 +26,7 @@ import {
 } from "../reduce_failure.ts";
 import { messageLimit } from "../storm_detector.ts";
 import { exceededLimits, worstFigures } from "./stage_figures.ts";
-import { type StageResult } from "./stage_result.ts";
+import { type Level, type StageResult } from "./stage_result.ts";
 
 /**
  * The number of processes that the search may start for an executable. Starting
@@ -37,6 +42,8 @@ export const STAGE_SHRINK_RUNS = 800;
 export const TRACED_STAGE_SHRINK_RUNS = 70;
 /** The number of those runs that each Python interpreter counts as. */
 const INTERPRETER_COST = 2;
+/** The number of requests in a run that those budgets assume. */
+const USUAL_REQUESTS = 200;
 
 /** The program to check, and how to run it. */
 export interface CheckOptions {
@@ -45,6 +52,11 @@ export interface CheckOptions {
   /** Whether the program runs under the tracer. */
   readonly isExecutable?: boolean;
   readonly runner: Seeds;
+  /**
+   * The only level to check. By default, the status is that of the strict level,
+   * and a program that fails it can still get credit for fly.io's test.
+   */
+  readonly level?: Level;
   /** Called whenever the result changes, including the final change. */
   readonly onProgress?: (result: StageResult) => void;
   readonly signal?: AbortSignal;
@@ -110,41 +122,74 @@ function numberedSeeds(count: number): string[] {
 
 /** One check of a program, from the first seed to the result. */
 class StageCheck {
+  readonly #isFlyIo: boolean;
+  readonly #jobs: readonly SeedJob[];
   #result: StageResult;
 
   constructor(
     private readonly stage: Stage,
     private readonly options: CheckOptions,
   ) {
-    const seeds = numberedSeeds(seedCount(stage, options.isExecutable));
+    const { program, isExecutable, level } = options;
+    this.#isFlyIo = level === "fly.io";
+    this.#jobs = this.#isFlyIo
+      ? flyIoRuns(stage, program, isExecutable).map((run) => ({ run }))
+      : numberedSeeds(seedCount(stage, isExecutable))
+        .map((seed) => stageJob(stage, program, Number(seed)));
     this.#result = {
       status: "running",
-      seeds: seeds.map((seed) => ({ seed, status: "pending" })),
+      seeds: this.#jobs.map(({ run }) => ({
+        seed: run.seed,
+        status: "pending",
+      })),
       exceeded: [],
     };
   }
 
   async run(): Promise<StageResult> {
     this.#update({});
-    await this.#runSeeds();
-    if (this.#result.first === undefined) await this.#measure();
+    const hasPassed = await this.#passes();
     const { first } = this.#result;
-    if (first !== undefined) await this.#shrink(first);
-    const hasPassed = first === undefined && this.#result.exceeded.length === 0;
-    this.#update({ status: hasPassed ? "passed" : "failed" });
+    if (first?.verdict.valid === true) {
+      const note =
+        `Maelstrom would not accept the run with seed ${first.run.seed}, ` +
+        "although our checkers found no violation in it.";
+      this.#update({ notes: [note] });
+    } else if (first !== undefined) await this.#shrink(first);
+    if (!hasPassed && this.options.level === undefined) await this.#tryFlyIo();
+    this.#update({
+      status: hasPassed ? "passed" : "failed",
+      ...this.#isFlyIo && { passesOnFlyIo: hasPassed },
+    });
     return this.#result;
+  }
+
+  /** Runs the seeds and the benchmark, and returns whether all of them pass. */
+  async #passes(): Promise<boolean> {
+    await this.#runSeeds();
+    const isMeasured = !this.#isFlyIo || this.#hasFlyIoLimits();
+    if (this.#result.first === undefined && isMeasured) await this.#measure();
+    const { first, exceeded } = this.#result;
+    return first === undefined && exceeded.length === 0;
+  }
+
+  #hasFlyIoLimits(): boolean {
+    return withFlyIoLimits(this.stage).benchmark.limits !== undefined;
   }
 
   async #runSeeds(): Promise<void> {
     const { runner, stopAtFirstFailure } = this.options;
-    const jobs = this.#result.seeds.map((_, index) => {
-      const job = stageJob(this.stage, this.options.program, index + 1);
-      return { ...job, index, ...this.#jobFor(job.run) };
-    });
+    const jobs = this.#jobs.map((job, index) => ({
+      ...job,
+      index,
+      ...this.#jobFor(job.run),
+    }));
     for await (const [job, verdict] of runner.all(jobs)) {
       const { index } = job;
       const run = scripted(job, verdict);
-      const isValid = !failsStage(verdict, index + 1);
+      const isValid = this.#isFlyIo
+        ? verdict.asMaelstrom?.valid === true
+        : !failsStage(verdict, index + 1);
       const isFirstFailure = !isValid && this.#result.first === undefined;
       this.#update({
         seeds: this.#result.seeds.with(index, {
@@ -172,7 +217,7 @@ class StageCheck {
     }));
     const measured: RunFigures[] = [];
     for await (const [{ run }, verdict] of this.options.runner.all(jobs)) {
-      if (verdict.valid !== true) {
+      if ((verdict.asMaelstrom ?? verdict).valid !== true) {
         return this.#update({ first: { run, verdict } });
       }
       if (verdict.figures === undefined) {
@@ -187,10 +232,15 @@ class StageCheck {
   async #shrink(first: FailingRun): Promise<void> {
     this.#update({ status: "shrinking", smallest: first });
     const { runner, signal, reduce } = this.options;
+    const budget = first.run.isExecutable
+      ? TRACED_STAGE_SHRINK_RUNS
+      : STAGE_SHRINK_RUNS;
+    // A run of fly.io's test can be a hundred times as large as a stage's run.
+    const cost = this.#isFlyIo
+      ? Math.max(1, first.verdict.mainOperations / USUAL_REQUESTS)
+      : 1;
     const options: ReduceOptions = {
-      runs: first.run.isExecutable
-        ? TRACED_STAGE_SHRINK_RUNS
-        : STAGE_SHRINK_RUNS,
+      runs: Math.ceil(budget / cost),
       nodeCost: first.run.program.endsWith(".py") ? INTERPRETER_COST : 0,
       signal,
       onSmaller: (smallest) => this.#update({ smallest }),
@@ -201,22 +251,35 @@ class StageCheck {
       smallest: run === first.run ? first : { run, verdict },
       explanation,
     });
-    // A run without messages exceeded a limit, and would exceed it again.
-    if (first.verdict.messages === 0) return;
-    this.#update({
-      passesOnFlyIo: await passesOnFlyIo(
-        this.stage,
-        first.run,
-        this.options.runner,
-      ),
-    });
-    if (this.#result.passesOnFlyIo) return;
-    this.#update({
-      notes: await shorterTestNotes(this.stage, first.run, runner),
-    });
   }
 
-  #jobFor(run: SimulatedRun): SeedJob {
+  /** Runs fly.io's test if the failure may be due to the stage's strictness. */
+  async #tryFlyIo(): Promise<void> {
+    const { stage, options } = this;
+    const { first, notes = [] } = this.#result;
+    if (flyIoFlags(stage) === undefined) return;
+    // A run without messages exceeded a limit, and would exceed it again.
+    if (first?.verdict.messages === 0) return;
+    const isStricter = first === undefined
+      ? !this.#hasFlyIoLimits()
+      : await isStricterThanFlyIo(stage, first.run, options.runner);
+    if (!isStricter) return this.#update({ passesOnFlyIo: false });
+    this.#update({ status: "comparing" });
+    const test = new StageCheck(stage, {
+      ...options,
+      level: "fly.io",
+      stopAtFirstFailure: true,
+      onProgress: undefined,
+    });
+    this.#update({ passesOnFlyIo: await test.#passes() });
+    const failure = test.#result.first?.verdict;
+    if (failure?.messages !== 0) return;
+    const note = `fly.io's test could not finish. ${failure.explanation[0]}`;
+    this.#update({ notes: [...notes, note] });
+  }
+
+  #jobFor(given: SimulatedRun): SeedJob {
+    const run = this.#isFlyIo ? { ...given, asMaelstrom: true } : given;
     // The detector abandons a run, which would leave its processes running.
     return this.options.isExecutable
       ? { run: { ...run, isExecutable: true } }

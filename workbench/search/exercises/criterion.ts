@@ -20,8 +20,18 @@ export function describeSearch(stage: Stage): string {
     `per node, but only briefly.${delays}`;
 }
 
-/** Explains a failure that the checks of fly.io's test would accept. */
-export function describeStrictness({ stricter }: Stage): string {
-  return "fly.io's test would pass this run, but this stage is stricter. " +
-    (stricter ?? "Every request must succeed in a run without faults.");
+/** The message for a learner whose program passes only at fly.io's level. */
+export const FLY_IO_CREDIT =
+  "Your program passes fly.io's test. You may go on, or try our stricter level.";
+
+/** Describes how a stage demands more than fly.io's test. */
+export function describeStrictness(stage: Stage): string {
+  const { nemesis, timeLimit } = runWith(stage.claims, "-", "-");
+  return [
+    "This stage checks more than fly.io's test.",
+    ...nemesis.includes("partition")
+      ? [`A partition can last for ${timeLimit} s.`]
+      : [],
+    stage.stricter ?? "Every request must succeed in a run without faults.",
+  ].join(" ");
 }

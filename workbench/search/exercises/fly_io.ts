@@ -1,5 +1,6 @@
 /**
- * Compares the check of a stage with fly.io's test of the same challenge.
+ * Defines fly.io's test of a challenge, which is the lower of the two levels at
+ * which a stage can be passed.
  *
  * @module
  */
@@ -9,65 +10,78 @@ import {
   challenges,
   knownWorkload,
   runArguments,
+  targetsOf,
 } from "@glomers/cluster/workloads";
 import { type Seeds } from "../seeds.ts";
 import { runOne } from "../shrink/isolator.ts";
 import { runWith } from "./stage_jobs.ts";
 
-/** The seeds with which fly.io's own flags are tried. */
-const SEEDS: readonly string[] = ["fly-1", "fly-2", "fly-3"];
-/** The most requests in such a run, because a learner is waiting. */
+/** The number of runs of a small test. A large test runs once. */
+const RUNS = 3;
+/** The most requests in a small test. */
 const MAX_REQUESTS = 2000;
 /** The same limit for executables, which run much more slowly. */
 const MAX_TRACED_REQUESTS = 200;
+/**
+ * The shortest latency, in ms. Messages between real processes take time even
+ * without `--latency`, so fly.io's test finds races that instant delivery hides.
+ */
+const MIN_LATENCY = 0.5;
 
-function flyIoFlags(stage: Stage): string | undefined {
+/** Returns the flags of fly.io's test, unless the stage is not on fly.io. */
+export function flyIoFlags(stage: Stage): string | undefined {
   const challenge = challenges.find(({ id, also = [] }) =>
     [id, ...also].includes(stage.id)
   );
   return challenge && runArguments(challenge, "full").join(" ");
 }
 
-/**
- * Returns a note if a failing run is longer than fly.io's test, and the program
- * passes with the flags of that test.
- */
-export async function shorterTestNotes(
-  stage: Stage,
-  { program, isExecutable, timeLimit }: SimulatedRun,
-  seeds: Seeds,
-): Promise<string[]> {
-  const flags = flyIoFlags(stage);
-  if (flags === undefined) return [];
-  const runs = SEEDS.map((seed) => runWith(flags, program, seed));
-  const [{ rate, timeLimit: duration }] = runs;
-  const limit = isExecutable ? MAX_TRACED_REQUESTS : MAX_REQUESTS;
-  if (timeLimit <= duration || rate * duration > limit) return [];
-  for (const run of runs) {
-    const verdict = await runOne(seeds, {
-      run: { ...run, isExecutable, asMaelstrom: true },
-    });
-    if (verdict?.asMaelstrom?.valid !== true) return [];
-  }
-  return [
-    `Your program passed ${runs.length} runs with fly.io's own flags, which ` +
-    `last ${duration} s each. This stage is stricter: it found the failure ` +
-    `in a run of ${timeLimit} s, in which faults can last longer.`,
-  ];
+/** Returns a stage whose only limits are fly.io's performance targets. */
+export function withFlyIoLimits(stage: Stage): Stage {
+  const limits = targetsOf(stage.id) && stage.benchmark.limits;
+  return { ...stage, benchmark: { ...stage.benchmark, limits } };
 }
 
 /**
- * Replays a failing run with the checks of fly.io's test, and returns whether
- * Maelstrom would call it valid.
+ * Returns the simulated runs of fly.io's test.
+ *
+ * @throws {RangeError} if the stage is not on fly.io
  */
-export async function passesOnFlyIo(
+export function flyIoRuns(
+  stage: Stage,
+  program: string,
+  isExecutable = false,
+): SimulatedRun[] {
+  const flags = flyIoFlags(stage);
+  if (flags === undefined) {
+    throw new RangeError(`fly.io has no test for stage ${stage.id}`);
+  }
+  const { rate, timeLimit, latency } = runWith(flags, program, "-");
+  const limit = isExecutable ? MAX_TRACED_REQUESTS : MAX_REQUESTS;
+  const length = rate * timeLimit > limit ? 1 : RUNS;
+  return Array.from({ length }, (_, index) => ({
+    ...runWith(flags, program, `fly-${index + 1}`),
+    latency: Math.max(latency, MIN_LATENCY),
+  }));
+}
+
+/**
+ * Checks whether a failing run demands more than fly.io's test, because it is
+ * longer or because the checks of that test accept it.
+ */
+export async function isStricterThanFlyIo(
   stage: Stage,
   run: SimulatedRun,
   seeds: Seeds,
 ): Promise<boolean> {
   const flags = flyIoFlags(stage);
   if (flags === undefined) return false;
-  const { own, availability } = runWith(flags, run.program, run.seed);
+  const { own, availability, timeLimit } = runWith(
+    flags,
+    run.program,
+    run.seed,
+  );
+  if (run.timeLimit > timeLimit) return true;
   // The varied flags shape the requests, and the others select the checks.
   const varied = Object.keys(knownWorkload(run.workload)?.variations ?? {})
     .map((name) => [name, run.own[name]]);

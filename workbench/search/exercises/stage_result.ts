@@ -8,9 +8,18 @@ import { type Explanation } from "@glomers/analysis/explanation";
 import { type Figures } from "@glomers/maelstrom/exercises";
 import { type FailingRun } from "../shrink/failing_run.ts";
 
+/** A level of passing: the stage's own check, or fly.io's easier test. */
+export type Level = "strict" | "fly.io";
+
 /** The result of a check, or its progress so far. */
 export interface StageResult {
-  readonly status: "running" | "shrinking" | "measuring" | "passed" | "failed";
+  readonly status:
+    | "running"
+    | "shrinking"
+    | "measuring"
+    | "comparing"
+    | "passed"
+    | "failed";
   /** One entry for each seed of the check, in order. */
   readonly seeds: readonly SeedResult[];
   /** The first failing run, as it was found. */
@@ -19,7 +28,10 @@ export interface StageResult {
   readonly smallest?: FailingRun;
   /** The explanation of the smallest run, once shrinking has ended. */
   readonly explanation?: Explanation;
-  /** Whether the checks of fly.io's test accept the first failing run. */
+  /**
+   * Whether the program has passed fly.io's test. After a failure that is due
+   * to the stage's strictness, that test runs while the status is `comparing`.
+   */
   readonly passesOnFlyIo?: boolean;
   /** Observations that do not affect the status. */
   readonly notes?: readonly string[];
@@ -27,6 +39,14 @@ export interface StageResult {
   readonly figures?: Figures;
   /** The figures that did not stay below the stage's limits. */
   readonly exceeded: readonly (keyof Figures)[];
+}
+
+/** Returns the highest level that a check has established, if any. */
+export function levelOf(
+  { status, passesOnFlyIo }: StageResult,
+): Level | undefined {
+  if (passesOnFlyIo) return "fly.io";
+  return status === "passed" ? "strict" : undefined;
 }
 
 /** The state of one seed. A seed stays `pending` if the check ends early. */

@@ -4,10 +4,18 @@
  *
  * @module
  */
-import { toggle } from "@glomers/flags";
+import { toggle, UsageError } from "@glomers/flags";
 import { jobsFlags } from "@glomers/search/pool";
 import { RunError, UnsupportedError } from "@glomers/cluster/errors";
-import { seedCount } from "@glomers/search/exercises";
+import { calledAs } from "@glomers/flags/command";
+import { type Stage } from "@glomers/maelstrom/exercises";
+import {
+  describeStrictness,
+  FLY_IO_CREDIT,
+  flyIoFlags,
+  type Level,
+  seedCount,
+} from "@glomers/search/exercises";
 import { say } from "@glomers/terminal";
 import { buildModule } from "../../project/build_module.ts";
 import { buildCommand, buildNode } from "../../project/build_node.ts";
@@ -17,15 +25,11 @@ import { suggestHelp } from "./hint.ts";
 import { checkInRealTime } from "./real_time_check.ts";
 import { nextUnsolved, type Selection } from "./select_stage.ts";
 import { checkBySimulation } from "./simulated_check.ts";
-import {
-  formatSuggestions,
-  formatTask,
-  formatTitle,
-  wrap,
-} from "./stage_text.ts";
+import { formatSuggestions, formatTitle, wrap } from "./stage_text.ts";
 
 /** The flags of every command that checks a stage. */
 export const attemptFlags = {
+  "as-maelstrom": toggle("run only fly.io's test, not the stricter check"),
   "real-time": toggle("run real processes instead of simulating seeds"),
   "verbose": toggle("print every finding of a failed run, with its details"),
   ...jobsFlags,
@@ -38,11 +42,20 @@ export interface AttemptOptions extends CheckSettings {
 
 /** The result of a check. */
 export interface Outcome {
-  readonly passed: boolean;
+  /** The highest level that passed, if any. */
+  readonly level?: Level;
   /** Whether the check ran in real time. */
   readonly realTime?: boolean;
   /** Whether the program could not be built or loaded. */
   readonly isBroken?: boolean;
+}
+
+/** Returns whether a check reached the level that the learner asked for. */
+export function hasPassed(
+  { level }: Outcome,
+  { asMaelstrom }: CheckSettings,
+): boolean {
+  return level === (asMaelstrom ? "fly.io" : "strict");
 }
 
 /**
@@ -57,31 +70,53 @@ export async function attemptStage(
   options: AttemptOptions,
 ): Promise<number> {
   const { stage } = selection;
+  if (options.asMaelstrom && flyIoFlags(stage) === undefined) {
+    throw new UsageError(
+      `fly.io has no test for stage ${stage.id}; check it without --as-maelstrom`,
+    );
+  }
   project.current = stage.id;
-  const { passed, realTime, isBroken } = await buildAndCheck(
-    project,
-    selection,
-    options,
-  );
-  if (!passed) {
-    project.record(stage.id, { failing: true });
-    if (isBroken) return 2;
-    const suggestions = formatSuggestions([
-      [`task ${stage.id}`, "Read the task"],
-      suggestHelp(project, stage),
-    ]);
-    say(`\n${suggestions}`);
-    return 1;
+  const outcome = await buildAndCheck(project, selection, options);
+  const passed = hasPassed(outcome, options);
+  saveOutcome(project, stage, outcome, passed);
+  if (outcome.isBroken) return 2;
+  const next = nextUnsolved(project, stage)?.stage;
+  if (passed) {
+    project.current = (next ?? stage).id;
+    say(formatNext(next));
+    return 0;
   }
-  project.record(stage.id, { passed, failing: undefined, realTime });
-  const next = nextUnsolved(project, stage);
+  const suggestions = formatSuggestions([
+    outcome.level === "fly.io"
+      ? [`${stage.id} --as-maelstrom`, "Pass at fly.io's level and go on"]
+      : [`task ${stage.id}`, "Read the task"],
+    suggestHelp(project, stage),
+  ]);
+  say(`\n${suggestions}`);
+  return 1;
+}
+
+/** Saves an outcome. A pass at fly.io's level never replaces a strict pass. */
+function saveOutcome(
+  project: Project,
+  { id }: Stage,
+  { level, realTime }: Outcome,
+  passed: boolean,
+): void {
+  if (level === "strict") {
+    project.record(id, { passed: true, failing: undefined, realTime });
+  } else if (level === "fly.io" && project.levelOf(id) !== "strict") {
+    project.record(id, { passedFlyIo: true, failing: undefined, realTime });
+  } else if (!passed) project.record(id, { failing: true });
+}
+
+function formatNext(next: Stage | undefined): string {
   if (next === undefined) {
-    say("\nYou have passed every stage. Congratulations!");
-  } else {
-    project.current = next.stage.id;
-    say(`\nNext: ${formatTask(next, project)}`);
+    return "You have passed every stage. Congratulations!";
   }
-  return 0;
+  return `Next is stage ${next.id} (${next.title}): ${
+    calledAs(`task ${next.id}`)
+  }`;
 }
 
 /**
@@ -99,12 +134,12 @@ export async function buildAndCheck(
   say(`${formatTitle(stage)} (${source})`);
   const program = await buildNode(project, exercise.id, options.signal);
   const outcome = program === undefined
-    ? { passed: false, isBroken: true }
+    ? { isBroken: true }
     : await check(project, selection, program, {
       ...options,
       rebuild: buildCommand(project, exercise.id),
     });
-  say(`\n${formatOutcome(stage.id, outcome)}`);
+  say(`\n${formatOutcome(stage, outcome, options)}`);
   return outcome;
 }
 
@@ -115,23 +150,23 @@ async function check(
   options: AttemptOptions,
 ): Promise<Outcome> {
   try {
-    const passed = options.realTime
+    const outcome = options.realTime
       ? undefined
       : await simulate(project, selection, program, options);
-    if (passed !== undefined) return { passed };
+    if (outcome !== undefined) return outcome;
   } catch (error) {
     if (!(error instanceof RunError)) throw error;
     say(`\n${error.message}`);
-    return { passed: false, isBroken: true };
+    return { isBroken: true };
   }
-  const passed = await checkInRealTime(selection.stage, program, options);
-  return { passed, realTime: true };
+  const level = await checkInRealTime(selection.stage, program, options);
+  return { level, realTime: true };
 }
 
 /**
  * Simulates the program, or else its build for WebAssembly.
  *
- * @returns whether the stage passed, or undefined if neither can be simulated
+ * @returns the outcome, or undefined if neither can be simulated
  * @throws {RunError} if the program cannot run at all
  */
 async function simulate(
@@ -139,10 +174,11 @@ async function simulate(
   { exercise, stage }: Selection,
   program: string,
   settings: CheckSettings,
-): Promise<boolean | undefined> {
+): Promise<Outcome | undefined> {
   const { isTraced } = project.language;
   try {
-    return await checkBySimulation(stage, program, isTraced, settings);
+    const level = await checkBySimulation(stage, program, isTraced, settings);
+    return { level };
   } catch (error) {
     printLimit(error);
   }
@@ -152,13 +188,14 @@ async function simulate(
       say("The node will be simulated as WebAssembly instead.");
       // The task states one number of runs, whichever host performs them.
       const seeds = seedCount(stage, isTraced);
-      return await checkBySimulation(
+      const level = await checkBySimulation(
         { ...stage, seeds },
         module,
         false,
         // Only a check builds the module.
         { ...settings, rebuild: `check stage ${stage.id} again` },
       );
+      return { level };
     }
   } catch (error) {
     printLimit(error);
@@ -176,11 +213,21 @@ function printLimit(error: unknown): void {
   say(wrap(error.message.split(/(?<=\.)\s/)[0]));
 }
 
-function formatOutcome(stage: string, outcome: Outcome): string {
+function formatOutcome(
+  stage: Stage,
+  outcome: Outcome,
+  settings: CheckSettings,
+): string {
   if (outcome.isBroken) {
-    return `Stage ${stage} failed, because the program cannot run. Fix the ` +
+    return `Stage ${stage.id} failed, because the program cannot run. Fix the ` +
       "error above.";
   }
-  const verdict = outcome.passed ? "passed" : "failed";
-  return `Stage ${stage} ${verdict}${outcome.realTime ? " in real time" : ""}.`;
+  const passed = hasPassed(outcome, settings);
+  const manner = outcome.realTime ? " in real time" : "";
+  if (!passed && outcome.level === "fly.io") {
+    return `${wrap(describeStrictness(stage))}\n\n` +
+      `Stage ${stage.id} failed at our stricter level${manner}.\n${FLY_IO_CREDIT}`;
+  }
+  const test = settings.asMaelstrom ? " fly.io's test" : "";
+  return `Stage ${stage.id} ${passed ? "passed" : "failed"}${test}${manner}.`;
 }

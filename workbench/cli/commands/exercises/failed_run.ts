@@ -26,6 +26,8 @@ export interface CheckSettings {
   readonly jobs?: number;
   /** Whether to print every finding of a failed run. */
   readonly verbose: boolean;
+  /** Whether to run only fly.io's test. */
+  readonly asMaelstrom: boolean;
   readonly signal: AbortSignal;
   /** How to rebuild the node, because a replay does not. */
   readonly rebuild?: string;

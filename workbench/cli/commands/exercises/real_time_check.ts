@@ -12,6 +12,9 @@ import { say } from "@glomers/terminal";
 import {
   exceededLimits,
   extremeFlags,
+  flyIoFlags,
+  type Level,
+  withFlyIoLimits,
   withWorstCase,
 } from "@glomers/search/exercises";
 import { testCommandFor } from "@glomers/cluster/options";
@@ -26,25 +29,57 @@ import { type CheckSettings, printFailedRun } from "./failed_run.ts";
 import { formatFigures } from "./stage_text.ts";
 
 /**
- * Runs the extremes of a stage's claims, and its benchmark if the stage has limits. Returns
- * whether the stage passed.
+ * Runs the extremes of a stage's claims, and its benchmark if the stage has
+ * limits. Returns the level that passed, if any.
  */
 export async function checkInRealTime(
   stage: Stage,
   program: string,
   settings: CheckSettings,
-): Promise<boolean> {
+): Promise<Level | undefined> {
   checkExecutable(program);
+  const tryFlyIo = () => runFlyIoTest(stage, program, settings);
+  if (settings.asMaelstrom) return await tryFlyIo();
   const { flags, limits } = stage.benchmark;
   for (const [index, extreme] of extremeFlags(stage).entries()) {
     // The seed gives every check the same kinds of request.
     const seeded = `${extreme} --seed ${index + 1}`;
     const { valid } = await runOnce(seeded, program, settings);
-    if (valid !== true) return false;
+    if (valid !== true) return await tryFlyIo();
   }
-  if (limits === undefined) return true;
+  if (limits === undefined) return "strict";
   const measured = await runOnce(flags, program, settings);
-  if (measured.valid !== true) return false;
+  if (measured.valid !== true) return await tryFlyIo();
+  if (meetsLimits(stage, measured)) return "strict";
+  return withFlyIoLimits(stage).benchmark.limits ? undefined : await tryFlyIo();
+}
+
+/** Runs fly.io's test, if there is one, and returns its level if it passes. */
+async function runFlyIoTest(
+  stage: Stage,
+  program: string,
+  settings: CheckSettings,
+): Promise<Level | undefined> {
+  const flags = flyIoFlags(stage);
+  if (flags === undefined) return undefined;
+  const args = `${flags} --as-maelstrom --seed fly-1`.split(" ");
+  const options = parseTestOptions([...args, "--bin", program]);
+  say(`\nRunning fly.io's test in real time for ${options.timeLimit} s`);
+  const result = await runWithProgress(options, settings.signal);
+  settings.signal.throwIfAborted();
+  if (result.asMaelstrom?.valid === true) {
+    return meetsLimits(withFlyIoLimits(stage), result) ? "fly.io" : undefined;
+  }
+  if (settings.asMaelstrom) {
+    await printFailedRun(result, testCommandFor(options), settings);
+  } else say("That test failed too.");
+  return undefined;
+}
+
+/** Compares a run with a stage's limits, and prints the comparison. */
+function meetsLimits(stage: Stage, measured: TestResult): boolean {
+  const { limits } = stage.benchmark;
+  if (limits === undefined) return true;
   const figures = figuresOf(measured);
   const exceeded = exceededLimits(figures, limits);
   say(`\n${formatFigures(stage, figures, exceeded)}`);

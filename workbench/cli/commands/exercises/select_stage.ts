@@ -47,7 +47,7 @@ export function nextUnsolved(
 ): Selection | undefined {
   const start = allStages.findIndex(({ stage }) => stage.id === after?.id) + 1;
   return [...allStages.slice(start), ...allStages.slice(0, start)]
-    .find(({ stage }) => !project.progressOf(stage.id).passed);
+    .find(({ stage }) => project.levelOf(stage.id) === undefined);
 }
 
 /**

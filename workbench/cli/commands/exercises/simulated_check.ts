@@ -8,7 +8,8 @@ import { type Stage } from "@glomers/maelstrom/exercises";
 import { say } from "@glomers/terminal";
 import {
   checkStage,
-  describeStrictness,
+  type Level,
+  levelOf,
   type StageResult,
 } from "@glomers/search/exercises";
 import { commandFor } from "@glomers/cluster/options";
@@ -35,7 +36,7 @@ import {
   SOURCE_CHANGED,
 } from "./failed_run.ts";
 import { StageProgress } from "./stage_progress.ts";
-import { formatFigures, wrap } from "./stage_text.ts";
+import { formatFigures } from "./stage_text.ts";
 
 /**
  * The CPU time limit of a run, in seconds, in a stage without a large
@@ -44,7 +45,7 @@ import { formatFigures, wrap } from "./stage_text.ts";
 const SMALL_RUN_TIMEOUT = 20;
 
 /**
- * Simulates the seeds of a stage, and returns whether the stage passed.
+ * Simulates the seeds of a stage, and returns the level that passed, if any.
  *
  * @throws {UnsupportedError} if the program cannot be simulated here
  * @throws {RunError} if the program cannot run at all
@@ -54,14 +55,16 @@ export async function checkBySimulation(
   program: string,
   isExecutable: boolean,
   settings: CheckSettings,
-): Promise<boolean> {
+): Promise<Level | undefined> {
   if (isExecutable) requireTracer(program);
   const openPool: PoolOpener = (overrides) =>
     new SeedPool({
       size: settings.jobs,
       programs: isExecutable ? [] : [program],
       tracesExecutables: isExecutable,
-      timeout: stage.benchmark.limits ? SEED_TIMEOUT : SMALL_RUN_TIMEOUT,
+      timeout: stage.benchmark.limits || settings.asMaelstrom
+        ? SEED_TIMEOUT
+        : SMALL_RUN_TIMEOUT,
       signal: settings.signal,
       ...overrides,
     });
@@ -74,15 +77,14 @@ export async function checkBySimulation(
     openPool,
     settings,
   );
-  const { first, figures, exceeded } = result;
-  if (first !== undefined) {
-    if (result.passesOnFlyIo) say(`\n${wrap(describeStrictness(stage))}`);
-  } else if (figures !== undefined) {
-    say(`All ${counted(result.seeds.length, "run")} were valid.`);
+  const { figures, exceeded } = result;
+  if (figures !== undefined) {
+    const { length } = result.seeds;
+    say(length === 1 ? "The run was valid." : `All ${length} runs were valid.`);
     say(`\n${formatFigures(stage, figures, exceeded)}`);
   }
   for (const note of result.notes ?? []) say(`\nNote: ${note}`);
-  return result.status === "passed";
+  return levelOf(result);
 }
 
 async function runSeeds(
@@ -103,6 +105,7 @@ async function runSeeds(
     // Once a seed has failed, a limit of the simulator must not hide the
     // failure.
     runner: { all: (runs) => (hasFailed ? shrinkingRunner : pool).all(runs) },
+    level: settings.asMaelstrom ? "fly.io" : undefined,
     stopAtFirstFailure: true,
     async reduce(found, { runs, nodeCost }) {
       const occasion = `\nSeed ${found.run.seed} failed`;
@@ -121,7 +124,7 @@ async function runSeeds(
       return smallest;
     },
     onProgress(state) {
-      hasFailed = state.first !== undefined;
+      hasFailed = state.first !== undefined || state.exceeded.length > 0;
       progress.show(state);
     },
     signal,

@@ -10,7 +10,11 @@ import {
   type Stage,
 } from "@glomers/maelstrom/exercises";
 import { libraryCall } from "@glomers/maelstrom/service-calls";
-import { describeSearch, seedCount } from "@glomers/search/exercises";
+import {
+  describeSearch,
+  describeStrictness,
+  seedCount,
+} from "@glomers/search/exercises";
 import { calledAs } from "@glomers/flags/command";
 import { aligned, indent } from "@glomers/terminal";
 import { type Project } from "../../project/project.ts";
@@ -112,9 +116,7 @@ function formatCriterion(stage: Stage, seeds: number): string {
       }. ` +
         describeSearch(stage),
     ),
-    ...stricter
-      ? [wrap(`This stage checks more than fly.io's test. ${stricter}`)]
-      : [],
+    ...stricter ? [wrap(describeStrictness(stage))] : [],
   ];
   const limits = figureKeys.flatMap((key) => {
     const limit = benchmark.limits?.[key];

@@ -7,6 +7,7 @@
 import { counted } from "@glomers/checkers/findings";
 import { toggle, UsageError } from "@glomers/flags";
 import { type Stage } from "@glomers/maelstrom/exercises";
+import { flyIoFlags } from "@glomers/search/exercises";
 import { aligned, say } from "@glomers/terminal";
 import {
   Arguments,
@@ -15,7 +16,12 @@ import {
 } from "@glomers/flags/command";
 import { Project, type StageProgress } from "../../project/project.ts";
 import { printResult } from "../../terminal/output.ts";
-import { attemptFlags, type AttemptOptions, buildAndCheck } from "./attempt.ts";
+import {
+  attemptFlags,
+  type AttemptOptions,
+  buildAndCheck,
+  hasPassed,
+} from "./attempt.ts";
 import {
   allStages,
   currentStage,
@@ -46,6 +52,9 @@ export const command: CommandModule = {
     if (!check && (options.realTime || options.verbose || options.jobs)) {
       throw new UsageError("--real-time, --verbose and --jobs require --check");
     }
+    if (!check && options.asMaelstrom) {
+      throw new UsageError("--as-maelstrom requires --check");
+    }
     const project = Project.open();
     if (check) return await recheck(project, { ...options, signal });
     say(formatStatus(project));
@@ -67,9 +76,15 @@ function formatStatus(project: Project): string {
     ];
   });
   const { length: passed } = passedStages(project);
+  const { length: lower } = allStages.filter(({ stage }) =>
+    project.levelOf(stage.id) === "fly.io"
+  );
+  const share = lower > 0 ? `, ${lower} of them at fly.io's level` : "";
   const sections = [
     aligned(rows, () => true).join("\n"),
-    `You have passed ${passed} of ${counted(allStages.length, "stage")}.`,
+    `You have passed ${passed} of ${
+      counted(allStages.length, "stage")
+    }${share}.`,
     nextUnsolved(project) && formatSuggestions([
       [`task ${current.id}`, "Read the current task"],
       [current.id, "Check your node"],
@@ -79,15 +94,18 @@ function formatStatus(project: Project): string {
 }
 
 function describeProgress(
-  { passed, failing, realTime }: StageProgress,
+  { passed, passedFlyIo, failing, realTime }: StageProgress,
 ): string {
-  if (failing) return passed ? "passed earlier, now failing" : "failing";
-  if (!passed) return "";
-  return realTime ? "passed in real time" : "passed";
+  if (!passed && !passedFlyIo) return failing ? "failing" : "";
+  if (failing) {
+    return `${passed ? "passed" : "passed fly.io's test"} earlier, now failing`;
+  }
+  const verdict = passed ? "passed" : "passes fly.io's test";
+  return realTime ? `${verdict} in real time` : verdict;
 }
 
 const passedStages = (project: Project): Selection[] =>
-  allStages.filter(({ stage }) => project.progressOf(stage.id).passed);
+  allStages.filter(({ stage }) => project.levelOf(stage.id) !== undefined);
 
 /**
  * Returns the passed stages as they are rechecked. A later stage's limits
@@ -108,7 +126,10 @@ function withoutLimits(stage: Stage): Stage {
   return { ...stage, benchmark: { ...stage.benchmark, limits: undefined } };
 }
 
-/** Checks the passed stages without saving progress. Returns the exit code. */
+/**
+ * Checks each passed stage at the level that it passed, without saving progress.
+ * Returns the exit code.
+ */
 async function recheck(
   project: Project,
   options: AttemptOptions,
@@ -121,13 +142,14 @@ async function recheck(
   const failed: string[] = [];
   let isInvalid = false;
   for (const selection of selections) {
-    const { passed, isBroken } = await buildAndCheck(
-      project,
-      selection,
-      options,
-    );
-    if (!passed) failed.push(selection.stage.id);
-    isInvalid ||= !passed && !isBroken;
+    const { stage } = selection;
+    const asMaelstrom = flyIoFlags(stage) !== undefined &&
+      (options.asMaelstrom || project.levelOf(stage.id) === "fly.io");
+    const settings = { ...options, asMaelstrom };
+    const outcome = await buildAndCheck(project, selection, settings);
+    const passed = hasPassed(outcome, settings);
+    if (!passed) failed.push(stage.id);
+    isInvalid ||= !passed && !outcome.isBroken;
     say("");
   }
   const findings = failed.map((id) => `Stage ${id} no longer passes.`);

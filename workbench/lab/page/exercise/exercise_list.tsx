@@ -46,7 +46,9 @@ export function ExerciseList() {
                 <a href={addressOfStage(stage)}>{stage.id}: {stage.title}</a>
                 {work.hasPassed(stage) && (
                   <small>
-                    <Tick /> Passed
+                    <Tick /> {work.levelOf(stage) === "strict"
+                      ? "Passed"
+                      : "Passes fly.io's test"}
                   </small>
                 )}
               </li>

@@ -16,6 +16,7 @@ import {
   nextStage,
   type Stage,
 } from "@glomers/maelstrom/exercises";
+import { levelOf } from "@glomers/search/exercises";
 import { type Catalog } from "../../run/catalog.ts";
 import { withPortableImports } from "../../run/portable_imports.ts";
 import { addressOfStage } from "../../run/routes.ts";
@@ -71,12 +72,13 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const shownMarker = step.position ? step.marker : marker;
   const checkedCode = source?.files[file];
   const isOutdated = checkedCode !== undefined && checkedCode !== code;
-  const isSolved = status === "passed" && !isOutdated;
+  const level = check.state.result && levelOf(check.state.result);
+  const isSolved = level !== undefined && !isOutdated;
   // An ordinary effect runs after the result is painted, so a prompt reload
   // would lose the pass.
   useLayoutEffect(() => {
-    if (status === "passed") work.markPassed(stage);
-  }, [status]);
+    if (level !== undefined) work.markPassed(stage, level);
+  }, [level]);
 
   // The editor marks the lines that have changed since the last failed check.
   const failedCode = useRef<string>();
@@ -199,7 +201,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
         <Result
           stage={stage}
           check={check}
-          hasPassed={work.hasPassed(stage)}
+          passedLevel={work.levelOf(stage)}
           isOutdated={isOutdated}
           showLine={showLine}
           stepping={step}

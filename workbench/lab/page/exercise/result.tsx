@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { describeStrictness } from "@glomers/search/exercises";
+import { FLY_IO_CREDIT, type Level } from "@glomers/search/exercises";
 import { type Stage } from "@glomers/maelstrom/exercises";
 import { counted } from "@glomers/checkers/findings";
 import { SentenceText, type Stepping } from "@glomers/viewer";
@@ -18,8 +18,8 @@ export interface ResultProps {
   readonly stage: Stage;
   readonly check: Check;
   readonly stepping: Stepping;
-  /** Whether the learner has ever passed the stage. */
-  readonly hasPassed: boolean;
+  /** The highest level at which the learner has ever passed the stage. */
+  readonly passedLevel?: Level;
   /** Whether the editor's text differs from the program that was checked. */
   readonly isOutdated: boolean;
   /** Moves the editor's cursor to a line. */
@@ -27,12 +27,12 @@ export interface ResultProps {
 }
 
 export function Result(
-  { stage, check, hasPassed, isOutdated, showLine, stepping }: ResultProps,
+  { stage, check, passedLevel, isOutdated, showLine, stepping }: ResultProps,
 ) {
   const { state, player } = check;
   const { status, result, error, shown, source, marker } = state;
   const mood = moodOf(state);
-  const headline = headlineOf(state, hasPassed);
+  const headline = headlineOf(state, passedLevel);
   // After an edit, the line number may refer to different code.
   const lineLink = marker && !isOutdated && (
     <LineLink marker={marker} showLine={showLine} />
@@ -45,7 +45,11 @@ export function Result(
     >
       <div class="scrolled">
         <header>
-          <p class="small soft">
+          <p
+            class={result?.passesOnFlyIo && !isOutdated
+              ? "small credit"
+              : "small soft"}
+          >
             {isOutdated && status !== "idle"
               ? "You have edited the code since this check."
               : captionOf(stage, state)}
@@ -68,9 +72,6 @@ export function Result(
             delays and faults of one simulated run. If a run fails, you will see
             the smallest run that fails in the same way.
           </p>
-        )}
-        {result?.passesOnFlyIo && (
-          <p class="note">{describeStrictness(stage)}</p>
         )}
         {result?.notes?.map((note) => (
           <p class="note" key={note}>
@@ -121,6 +122,12 @@ function captionOf(stage: Stage, { status, result }: CheckState): string {
   }
   if (status === "checking" && result?.status === "measuring") {
     return "Measuring performance …";
+  }
+  if (result?.passesOnFlyIo) return FLY_IO_CREDIT;
+  if (result?.status === "comparing") {
+    return status === "checking"
+      ? "Running fly.io's test …"
+      : "fly.io's test could not finish.";
   }
   return `Stage ${stage.id}, one run per seed`;
 }

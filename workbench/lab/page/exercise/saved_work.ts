@@ -4,7 +4,14 @@
  * @module
  */
 import { type Exercise, type Stage } from "@glomers/maelstrom/exercises";
+import type { Level } from "@glomers/search/exercises";
 import { type SavedValues } from "../storage/saved_values.ts";
+
+/** The last part of the key that records a pass at each level. */
+const LEVEL_KEYS: Readonly<Record<Level, string>> = {
+  "strict": "passed",
+  "fly.io": "passedFlyIo",
+};
 
 /** A typed view of the saved values that belong to the exercises. */
 export class SavedWork {
@@ -32,11 +39,19 @@ export class SavedWork {
     this.values.set(`stage.${stage.id}.hints`, `${count}`);
   }
 
-  hasPassed({ id }: Stage): boolean {
-    return this.values.get(`stage.${id}.passed`) === "true";
+  /** Returns the highest level at which a stage has ever passed. */
+  levelOf({ id }: Stage): Level | undefined {
+    return (["strict", "fly.io"] as const).find((level) =>
+      this.values.get(`stage.${id}.${LEVEL_KEYS[level]}`) === "true"
+    );
   }
 
-  markPassed({ id }: Stage): void {
-    this.values.set(`stage.${id}.passed`, "true");
+  /** Returns whether a stage has ever passed at either level. */
+  hasPassed(stage: Stage): boolean {
+    return this.levelOf(stage) !== undefined;
+  }
+
+  markPassed({ id }: Stage, level: Level = "strict"): void {
+    this.values.set(`stage.${id}.${LEVEL_KEYS[level]}`, "true");
   }
 }

@@ -4,25 +4,28 @@
  * @module
  */
 import { counted } from "@glomers/checkers/findings";
+import { type Level } from "@glomers/search/exercises";
 import { type CheckState } from "./stage_check.ts";
 
 /**
  * Returns the headline of a check's result.
  *
- * @param hasPassed whether the learner has ever passed the stage
+ * @param passedLevel the highest level at which the stage has ever passed
  */
 export function headlineOf(
   { status, result, error }: CheckState,
-  hasPassed: boolean,
+  passedLevel?: Level,
 ): string {
   if (status === "idle") {
-    return hasPassed ? "You passed this stage earlier" : "Not checked yet";
+    if (passedLevel === "fly.io") return "You passed fly.io's test earlier";
+    return passedLevel ? "You passed this stage earlier" : "Not checked yet";
   }
   const seeds = result?.seeds ?? [];
   const failed = seeds.filter(({ status }) => status === "failed").length;
   const passed = seeds.filter(({ status }) => status === "passed").length;
   if (failed > 0) {
-    return `${failed} of ${counted(failed + passed, "run")} failed`;
+    const noun = result?.passesOnFlyIo ? "stricter run" : "run";
+    return `${failed} of ${counted(failed + passed, noun)} failed`;
   }
   if (error !== undefined) return "A run could not finish";
   if (result?.first !== undefined) return "A benchmark run failed";

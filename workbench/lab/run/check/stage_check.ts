@@ -149,7 +149,11 @@ export class StageCheck {
   #progress(result: StageResult): void {
     const { first } = result;
     const isNew = first !== undefined && !this.state.result?.first;
+    const beginsComparing = result.status === "comparing" &&
+      this.state.result?.status !== "comparing";
     this.#update({ result });
+    // The learner can study the failure while fly.io's test runs.
+    if (beginsComparing && !this.#hasChosen) this.#replayFailure(result);
     if (!isNew) return;
     if (first.verdict.messages > LARGE_FAILURE) {
       this.#cancel();
@@ -162,7 +166,8 @@ export class StageCheck {
   async #finish(result: StageResult): Promise<void> {
     const status = result.status === "passed" ? "passed" : "failed";
     this.#update({ status, result });
-    if (this.#hasChosen) return;
+    const isExplained = this.state.shown?.explanation !== undefined;
+    if (this.#hasChosen || isExplained) return;
     if (result.first !== undefined) await this.#replayFailure(result);
     else if (this.#failedBefore) {
       await this.#replay("fixed", this.#failedBefore);

@@ -10,20 +10,20 @@ Deno.test("headline: pending runs do not read as failures", () => {
     exceeded: [],
   };
   assert.equal(
-    headlineOf({ status: "checking", result }, false),
+    headlineOf({ status: "checking", result }),
     "Checking … 1 passed",
   );
   assert.equal(
-    headlineOf({ status: "stopped", result }, false),
+    headlineOf({ status: "stopped", result }),
     "Stopped after 1 run passed",
   );
 });
 
 Deno.test("headline: an earlier pass is shown until the next check", () => {
-  assert.equal(headlineOf({ status: "idle" }, false), "Not checked yet");
+  assert.equal(headlineOf({ status: "idle" }), "Not checked yet");
   assert.equal(
-    headlineOf({ status: "idle" }, true),
+    headlineOf({ status: "idle" }, "strict"),
     "You passed this stage earlier",
   );
-  assert.equal(headlineOf({ status: "checking" }, true), "Checking …");
+  assert.equal(headlineOf({ status: "checking" }, "strict"), "Checking …");
 });

@@ -161,3 +161,15 @@ Deno.test("checkStage: a passing check keeps the notes about ignored replies", a
   });
   assert.deepEqual([result.status, result.notes], ["passed", replyNotes]);
 });
+
+Deno.test("checkStage: fly.io's test of 3c rejects a node that never retries", async () => {
+  const result = await check(fewSeeds("3c"), floodGrid(1));
+  assert.equal(result.passesOnFlyIo, false);
+});
+
+Deno.test("checkStage: a limit that fly.io lacks does not apply at its level", async () => {
+  const stage = fewSeeds("3b");
+  const benchmark = { ...stage.benchmark, limits: { msgsPerOp: 1 } };
+  const result = await check({ ...stage, benchmark }, floodGrid(1));
+  assert.deepEqual([result.status, result.passesOnFlyIo], ["failed", true]);
+});

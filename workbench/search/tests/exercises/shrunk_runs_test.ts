@@ -24,6 +24,7 @@ async function assertSameFailure(id: string, program: Program): Promise<void> {
   const { first, smallest } = await checkStage(stage, {
     program: "node.ts",
     runner: runnerOf(program),
+    level: "strict",
     stopAtFirstFailure: true,
     reduce: (found) => reduceFailure(found, runnerOf(program), { runs: RUNS }),
   });

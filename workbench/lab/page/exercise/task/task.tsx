@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { describeSearch } from "@glomers/search/exercises";
+import { describeSearch, describeStrictness } from "@glomers/search/exercises";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import {
   type Exercise,
@@ -55,12 +55,17 @@ function Stepper({ exercise, stage: current, work }: Props) {
       <ol class="stepper">
         {exercise.stages.map((stage) => {
           const hasPassed = work.hasPassed(stage);
-          const suffix = hasPassed ? ", passed" : "";
+          const level = work.levelOf(stage);
+          const verdict = level === "strict"
+            ? "passed"
+            : "passes fly.io's test";
+          const suffix = hasPassed ? `, ${verdict}` : "";
           return (
             <li key={stage.id} class={hasPassed ? "done" : undefined}>
               <a
                 href={addressOfStage(stage)}
-                title={stage.title}
+                title={stage.title + suffix}
+                data-level={level}
                 aria-label={`${stage.id}: ${stage.title}${suffix}`}
                 aria-current={stage === current ? "step" : undefined}
               >
@@ -130,9 +135,7 @@ function Criterion({ stage }: { readonly stage: Stage }) {
           runs, each with a different seed, are valid: the checker finds no
           reply or behavior that violates the task. {describeSearch(stage)}
         </li>
-        {stage.stricter && (
-          <li>This stage checks more than fly.io's test. {stage.stricter}</li>
-        )}
+        {stage.stricter && <li>{describeStrictness(stage)}</li>}
         {msgsPerOp !== undefined && (
           <li>Nodes send fewer than {msgsPerOp} messages per operation.</li>
         )}

@@ -1,0 +1,50 @@
+/** A browser test of the two levels at which a stage can be passed. */
+import assert from "node:assert/strict";
+import { FLY_IO_CREDIT } from "@glomers/search/exercises";
+import { show, Site, testPage, write } from "@glomers/test-support/browser";
+
+const NEVER_REPLICATES = `export default function (node) {
+  const store = new Map();
+  node.serve("txn-rw-register", {
+    txn: ({ txn }) => ({
+      type: "txn_ok",
+      txn: txn.map(([f, key, value]) => {
+        if (f === "w") store.set(key, value);
+        return [f, key, store.get(key) ?? null];
+      }),
+    }),
+  });
+}`;
+
+testPage(
+  "levels: an answer gets credit for fly.io's test, next to a release's progress",
+  async () => {
+    await using site = new Site();
+    await using shown = await show(site.address("#exercise/6b"));
+    const { page, problems } = shown;
+    // Release ba08fa6a stores a pass in this form.
+    await page.evaluate(
+      "localStorage.setItem('gossip-glomers.stage.6a.passed', 'true')",
+    );
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await write(page, NEVER_REPLICATES);
+    await page.getByRole("button", { name: "Check", exact: true }).click();
+    const result = page.getByRole("region", { name: "Result" });
+    await result.getByText(FLY_IO_CREDIT).waitFor({ timeout: 120_000 });
+    assert.equal(await result.getAttribute("data-status"), "failed");
+    await page.getByRole("link", { name: /^Next.*6c/ }).click();
+    await page.reload();
+    await page.getByRole("link", { name: /^6b.*passes fly\.io's test/ })
+      .click();
+    await result.getByRole("heading", { name: "fly.io's test" }).waitFor();
+    await page.getByRole("link", { name: "All", exact: true }).click();
+    await page.getByRole("link", { name: /^Continue.*6c/ }).waitFor();
+    const marks = await page.locator(".exercise-list li small").allInnerTexts();
+    assert.deepEqual(marks.map((mark) => mark.trim()), [
+      "Passed",
+      "Passes fly.io's test",
+    ]);
+    assert.deepEqual(problems, []);
+  },
+  { isForCi: true },
+);
