@@ -8,4 +8,3 @@ export { type Recipe, runDeno } from "../build.ts";
 export { bundle, escapeInlineScript, isBundled } from "../bundle.ts";
 export { writeBundle } from "../bundler.ts";
 export { cachedBundle } from "../cache.ts";
-export { bundleInBackground } from "../background.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { readFileSync } from "node:fs";
-import { bundleInBackground } from "@glomers/bundles";
+import { bundleInBackground } from "@glomers/bundles/background";
 import { INSTALLATION as root } from "@glomers/bundles/installation";
 import { type Files } from "../language/protocol.ts";
 import { programsIn } from "./program_files.ts";
