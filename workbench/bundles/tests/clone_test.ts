@@ -69,5 +69,7 @@ Deno.test("simulate works from source with an empty package cache", {
   );
   assert.equal(code, 0, text);
   assert.match(text, /^acorn$/m);
-  assert.doesNotMatch(text, /^(typescript|echarts|playwright-core)$/m);
+  // The sandbox cannot download the compiler when a program needs it.
+  assert.match(text, /^typescript$/m);
+  assert.doesNotMatch(text, /^(echarts|playwright-core)$/m);
 });

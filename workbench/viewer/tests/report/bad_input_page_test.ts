@@ -100,7 +100,8 @@ testPage(
     await using shown = await show(path);
     const { page, problems } = shown;
     assert.equal(await seeReport(page, "echo"), false);
-    await page.getByText(/\(\D*5000000\b/).first().waitFor();
+    await page.getByText(/\(\D*5000000\b/).filter({ visible: true }).first()
+      .waitFor();
     assert.deepEqual(problems, []);
   },
   { isForCi: true },
