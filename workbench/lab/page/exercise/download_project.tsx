@@ -78,8 +78,14 @@ function answerFiles(work: SavedWork): Files {
 /** Returns the project file, from which the commands read the progress. */
 function formatProgress(work: SavedWork): string {
   const stages = Object.fromEntries(allStages.map(({ stage }) => [stage.id, {
-    passed: work.hasPassed(stage),
+    passed: work.levelOf(stage) === "strict",
+    passedFlyIo: work.levelOf(stage) === "fly.io",
     hints: work.openedHints(stage),
   }]));
-  return `${JSON.stringify({ language: "typescript", stages }, null, 2)}\n`;
+  const file = {
+    language: "typescript",
+    current: work.nextStage()?.id,
+    stages,
+  };
+  return `${JSON.stringify(file, null, 2)}\n`;
 }

@@ -14,10 +14,7 @@ export function ExerciseList() {
   const work = new SavedWork(useSavedValues());
   const stages = allStages.map(({ stage }) => stage);
   const passed = stages.filter((stage) => work.hasPassed(stage)).length;
-  // Continue after the furthest passed stage, or else with a skipped stage.
-  const furthest = stages.findLastIndex((stage) => work.hasPassed(stage));
-  const next = stages.at(furthest + 1) ??
-    stages.find((stage) => !work.hasPassed(stage));
+  const next = work.nextStage();
   return (
     <main class="contents exercise-list">
       <h1>Exercises</h1>

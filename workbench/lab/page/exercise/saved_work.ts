@@ -3,7 +3,11 @@
  *
  * @module
  */
-import { type Exercise, type Stage } from "@glomers/maelstrom/exercises";
+import {
+  allStages,
+  type Exercise,
+  type Stage,
+} from "@glomers/maelstrom/exercises";
 import type { Level } from "@glomers/search/exercises";
 import { type SavedValues } from "../storage/saved_values.ts";
 
@@ -49,6 +53,14 @@ export class SavedWork {
   /** Returns whether a stage has ever passed at either level. */
   hasPassed(stage: Stage): boolean {
     return this.levelOf(stage) !== undefined;
+  }
+
+  /** Returns the stage after the furthest passed one, or else a skipped stage. */
+  nextStage(): Stage | undefined {
+    const stages = allStages.map(({ stage }) => stage);
+    const furthest = stages.findLastIndex((stage) => this.hasPassed(stage));
+    return stages.at(furthest + 1) ??
+      stages.find((stage) => !this.hasPassed(stage));
   }
 
   markPassed({ id }: Stage, level: Level = "strict"): void {

@@ -44,6 +44,10 @@ testPage("project: the answers work outside the browser", async (t) => {
     await write(page, code);
   };
 
+  await page.evaluate(
+    "localStorage.setItem('gossip-glomers.stage.6b.passedFlyIo', 'true')",
+  );
+  await page.reload();
   await answer(/^3a:/, rightAnswer);
   await answer(/^5a:/, UNFINISHED);
   await answer(/^1:/, ECHO);
@@ -79,7 +83,10 @@ testPage("project: the answers work outside the browser", async (t) => {
 
   await t.step("unfinished code and the progress are kept", async () => {
     assert.ok((await succeed("cat kafka.ts", root)).includes(UNFINISHED));
-    assert.match(await succeed('"$GLOMERS" status', root), /echo\.ts +passed/);
+    const status = await succeed('"$GLOMERS" status', root);
+    assert.match(status, /echo\.ts +passed/);
+    assert.match(status, /6b .*passes fly\.io's test/);
+    assert.match(await succeed('"$GLOMERS" task', root), /^Stage 6c/);
   });
 
   await t.step("an answer runs as a process from another folder", async () => {
