@@ -21,6 +21,8 @@ const VERBOSE_LINES = 80;
 export const FEW_FAULTS = 6;
 /** The number of removals of affected values that are essential. */
 const MAX_LOSSES = 3;
+/** The longest sequence of calls behind the wrong answer that is essential. */
+const MAX_CALLS = 5;
 /** The score below which a moment is minor even if there is room for it. */
 const MIN_SCORE = 0.35;
 
@@ -58,6 +60,7 @@ export function selectMoments(
     ),
     ...stall ? [...stall.lastChanges, ...stall.repeating, ...stall.ceased] : [],
     ...dropsOf(facts),
+    ...callsBehindAnswer(facts),
     ...decisive,
   ];
   const effects = deviations.length <= FEW_FAULTS
@@ -138,6 +141,21 @@ function dropsOf({ index, symptom: { values, end } }: FailureFacts): Moment[] {
       values.some((value) => value.test(index.payloadOf(moment)))
     ),
   );
+}
+
+/** Returns the consecutive calls of a node between a request and its wrong answer. */
+function callsBehindAnswer({ index, symptom }: FailureFacts): Moment[] {
+  const answer = symptom.exchanges.find(({ time }) => time === symptom.end);
+  const request = answer?.message && index.requestOf(answer.message);
+  const calls: Moment[] = [];
+  let arrival = request && answer;
+  while (arrival?.message && calls.length <= MAX_CALLS) {
+    const origin = index.originOf(arrival.message);
+    if (origin === request) return calls;
+    arrival = origin?.message && index.requestOf(origin.message);
+    if (arrival !== undefined) calls.push(arrival);
+  }
+  return [];
 }
 
 const firstAndLast = (moments: readonly Moment[]): Moment[] =>

@@ -4,6 +4,7 @@ import { tellingLines } from "@glomers/cluster";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
 import { assertMentions } from "@glomers/test-support";
+import { folderWith } from "@glomers/test-support/system";
 import { explainFailure } from "../explanation/explain_failure.ts";
 import { SeedPool } from "../seed_pool.ts";
 import { ShrinkBudget } from "../shrink/budget.ts";
@@ -104,6 +105,31 @@ Deno.test("explanation: the path has the damaging step", async (t) => {
       assertMentions(linesOf(explanation).join("\n"), "isLocked", "probe");
     },
   );
+});
+
+Deno.test("explanation: the path has every call behind a wrong answer", async () => {
+  using folder = folderWith({
+    "counter.js": `export default (node) => node.serve("g-counter", {
+      add: () => ({ type: "add_ok" }),
+      async read() {
+        for (const key of ["a", "b", "c", "d"]) await node.seqKv.readOr(key, 0);
+        return { type: "read_ok", value: 0 };
+      },
+    });`,
+  });
+  const file = `${folder.path}/counter.js`;
+  await using pool = new SeedPool({ programs: [file], size: 1, timeout: 60 });
+  const flags =
+    "-w g-counter --node-count 1 --rate 20 --time-limit 1 --latency 5 --seed 1";
+  const run = parseRun(["--program", file, ...flags.split(" ")]);
+  const { explanation } = await explainFailure(
+    { run, verdict: await pool.run({ run }) },
+    new ShrinkBudget(pool, Infinity),
+  );
+  assert.ok(explanation);
+  const keys = shownEntries(explanation).filter(({ at }) => at > 2000)
+    .flatMap(({ text }) => /key: "(\w)"/.exec(text)?.[1] ?? []);
+  assert.deepEqual(keys, ["a", "b", "c", "d"]);
 });
 
 Deno.test("explanation: a log line is omitted only if it just repeats a message", () => {
