@@ -94,7 +94,7 @@ export const broadcast: Exercise = {
         "type that you define.",
         "The network delays messages but does not lose them. A read may " +
         "miss recent values. Ten seconds after the last broadcast, every " +
-        "node is read once more, and these final reads must contain every " +
+        "node is read again, and these final reads must contain every " +
         "acknowledged value.",
       ],
       requests,

@@ -39,7 +39,7 @@ export const counter: Exercise = {
         "Three nodes share one counter, which starts at 0. Clients add to " +
         "it and read it through any node. A read may be out of date while " +
         "clients are adding, but it must never be too high. Ten seconds after the last addition, every " +
-        "node is read once more and must return a total that counts each " +
+        "node is read again and must return a total that counts each " +
         "acknowledged addition exactly once.",
         "The nodes can keep the counter in `seq-kv`, a key-value service " +
         "that receives requests like a node. It is sequentially consistent: " +

@@ -143,6 +143,19 @@ export class MessageIndex {
       time - this.sentAt(message) > 1.01 * this.delays.latency + 0.01;
   }
 
+  /**
+   * Returns whether a client changed the sender's variables while a message was in
+   * flight, so that the message seems to omit the change.
+   */
+  missesRequest({ message, index }: Moment): boolean {
+    const origin = message && this.originOf(message);
+    return origin !== undefined &&
+      this.moments.slice(origin.index + 1, index).some((moment) =>
+        moment.node === origin.node && isClient(moment.message?.src ?? "") &&
+        this.changesIn(moment).length > 0
+      );
+  }
+
   /** Returns whether a reply was prompt, arrived once and changed no variable. */
   isPlainReply(moment: Moment): boolean {
     const { message, loss, logs } = moment;

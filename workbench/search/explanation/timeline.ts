@@ -136,7 +136,9 @@ function momentEntry(
     ...loss ? [LOSSES[loss]] : [],
     ...message.forwarder ? ["forwarded"] : [],
     ...isCopy ? ["duplicate"] : [],
-    ...index.isLate(moment) ? [`sent at ${formatTime(sentAt)}`] : [],
+    ...index.isLate(moment) || index.missesRequest(moment)
+      ? [`sent at ${formatTime(sentAt)}`]
+      : [],
     ...message.staleness ? ["answered from an outdated state"] : [],
     ...copies.some((copy) => stall?.ceased.includes(copy))
       ? [`the last ${message.type} that ${message.src} sent`]

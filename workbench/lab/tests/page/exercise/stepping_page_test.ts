@@ -59,6 +59,14 @@ testPage("a learner steps through a failure", async (t) => {
   await check(page, CLEARS_QUEUE);
 
   await t.step(
+    "a message that a request overtook has its sending time",
+    async () => {
+      const steps = await rowsOf(page).allInnerTexts();
+      assert.match(steps.join("\n"), /gossip #\d+ \(sent at/);
+    },
+  );
+
+  await t.step(
     "a click shows the line, the message and the changes",
     async () => {
       await select(page, "gossip_ok");
