@@ -98,6 +98,7 @@ export const broadcast: Exercise = {
         "acknowledged value.",
       ],
       requests,
+      needsMessaging: true,
       hints: [
         "When one node receives a value from a client, how do the other " +
         "four find out?",
@@ -130,6 +131,7 @@ export const broadcast: Exercise = {
         "the network heals, and the final reads follow ten seconds later.",
       ],
       requests,
+      needsMessaging: true,
       hints: [
         "How can a sender detect that its message was dropped?",
         "A partition can outlast any fixed number of retries. A node can " +
@@ -166,6 +168,7 @@ export const broadcast: Exercise = {
         "still tolerates them, check stage 3c again.",
       ],
       requests,
+      needsMessaging: true,
       hints: [
         "How many hops does a value need to cross the suggested topology, " +
         "and how many times does each node receive it?",
@@ -199,6 +202,7 @@ export const broadcast: Exercise = {
         "seconds. This stage has no partitions.",
       ],
       requests,
+      needsMessaging: true,
       hints: [
         "Does every value need a message of its own?",
         "A message counts once, however many values it carries. A node that " +

@@ -36,6 +36,8 @@ export interface Stage {
   readonly requests: readonly Request[];
   /** The requests that the node can send to Maelstrom's services, if needed. */
   readonly services?: readonly Request[];
+  /** Whether the task requires messages between nodes. */
+  readonly needsMessaging?: boolean;
   /** A question, then the key idea, then an approach. */
   readonly hints: readonly [string, string, string];
   /**

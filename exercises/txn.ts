@@ -101,6 +101,7 @@ export const txn: Exercise = {
         "partition can last for 40 seconds.",
       ],
       requests,
+      needsMessaging: true,
       hints: [
         "Can a node wait for its peer before it replies, if the peer may be " +
         "unreachable?",
@@ -138,6 +139,7 @@ export const txn: Exercise = {
         "As in stage 6b, a transaction reads its own writes, and the nodes must converge.",
       ],
       requests,
+      needsMessaging: true,
       hints: [
         "If a transaction writes the same key twice, can a reader on the " +
         "other node ever see the first value?",

@@ -1,6 +1,7 @@
 /**
  * Describes the requests to a key-value service with the names that each
  * language's node library uses, which differ from the fields of the messages.
+ * Also describes the calls that send messages between nodes.
  *
  * @module
  */
@@ -110,3 +111,28 @@ function describe(library: Library): Readonly<Record<string, string>> {
       `\`${create}\` is true, in which case the key is set to \`${to}\`.`,
   };
 }
+
+/** The calls with which TypeScript nodes exchange messages. */
+export const messagingCalls: readonly LibraryCall[] = [
+  {
+    code: 'const share = message("share", { values: array(integer) }, {})',
+    description:
+      "Declares a message type with its fields and those of its reply. " +
+      "Import `message` and shapes such as `array`, `integer` and `json` " +
+      "from the library.",
+  },
+  {
+    code: 'node.on(share, ({ values }) => ({ type: "share_ok" }))',
+    description: "Handles the message and returns the reply.",
+  },
+  {
+    code: "node.send(peer, share({ values }))",
+    description: "Sends the message without waiting for a reply. " +
+      "`node.peers` lists the other nodes.",
+  },
+  {
+    code: "await node.rpc(peer, share({ values }))",
+    description: "Sends the message and returns the reply, or fails with " +
+      "`ErrorCode.timeout` if none arrives.",
+  },
+];

@@ -20,6 +20,11 @@ const NEEDS_CAST = /(?:Type|o[nf] type|types|and) '(?:unknown|Json)(?:\[\])?'/;
 const NEEDS_DECLARATION =
   /source may have fewer|have a tuple type|must be a type predicate/;
 
+const IS_UNKNOWN = /type 'unknown(?:\[\])?' is not|o[fn] type 'unknown'/i;
+
+const UNKNOWN_ADVICE = "TypeScript cannot know the type of this value. " +
+  "If you know it, state it with `as`, for example `value as number`.";
+
 /** Returns a file's syntax errors or, if it has none, its type errors. */
 export function errorsIn(open: OpenFile, isPlain: boolean): Problem[] {
   const { service, file: { fileName } } = open;
@@ -33,9 +38,20 @@ export function errorsIn(open: OpenFile, isPlain: boolean): Problem[] {
     from: error.start ?? 0,
     to: (error.start ?? 0) + (error.length ?? 0),
     severity: "error",
-    message: textOf(error),
+    message: explain(error),
   }));
 }
+
+/** Puts the most specific line of a message first, and adds advice. */
+function explain(error: ts.Diagnostic): string {
+  const text = causesFirst(error.messageText).join("\n");
+  return IS_UNKNOWN.test(text) ? `${text}\n${UNKNOWN_ADVICE}` : text;
+}
+
+const causesFirst = (chain: string | ts.DiagnosticMessageChain): string[] =>
+  typeof chain === "string"
+    ? [chain]
+    : [...(chain.next ?? []).flatMap(causesFirst), chain.messageText];
 
 const textOf = ({ messageText }: ts.Diagnostic): string =>
   ts.flattenDiagnosticMessageText(messageText, "\n");

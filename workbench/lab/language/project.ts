@@ -12,6 +12,7 @@ import ts from "typescript";
 import { LIBRARY_NAMES } from "@glomers/cluster/loader";
 import { type Files, type Source } from "./protocol.ts";
 
+export const LIBRARY_PATH = "/lib/maelstrom.ts";
 const GLOBALS_PATH = "/globals.d.ts";
 
 /** An empty `new Set()` holds any value, as an empty `new Map()` does. */
@@ -31,7 +32,7 @@ const OPTIONS: ts.CompilerOptions = {
   noEmit: true,
   useUnknownInCatchVariables: false,
   paths: Object.fromEntries(
-    LIBRARY_NAMES.map((name) => [name, ["/lib/maelstrom.ts"]]),
+    LIBRARY_NAMES.map((name) => [name, [LIBRARY_PATH]]),
   ),
 };
 
@@ -52,7 +53,7 @@ export class Project {
     }
     this.#environment = createVirtualTypeScriptEnvironment(
       createSystem(this.#texts),
-      [GLOBALS_PATH],
+      [GLOBALS_PATH, LIBRARY_PATH],
       ts,
       { ...OPTIONS, ...options },
     );

@@ -14,6 +14,14 @@ const { SyntaxKind } = ts;
 const MESSAGE = "This is a promise, but it is used as a value. " +
   "Put `await` before it, in an `async` function.";
 
+const FLOATING_MESSAGE =
+  "The program continues before this call has finished. " +
+  "Put `await` before it, in an `async` function. To let it run in the " +
+  "background, handle its failure with `.catch(...)`.";
+
+/** The library's methods that a program almost always has to wait for. */
+const AWAITED = /^"\/lib\/\w+"\.(?:KV\.\w+|\w+\.(?:rpc|sleep))$/;
+
 /** The operators that store a promise or test its identity. */
 const HARMLESS = ["=", "??=", "||=", "&&=", ",", "instanceof"];
 const EQUALITIES = ["==", "!=", "===", "!=="];
@@ -23,17 +31,28 @@ const LOGICAL = ["&&", "||", "??"];
 const CONVERSION =
   /^(?:String|Number|Boolean|parseInt|parseFloat|JSON\.stringify|Math\.\w+|Object\.(?:keys|values|entries))$/;
 
-/** Returns a warning for each promise that is used in place of its result. */
+/** Returns a warning for each promise that lacks an `await`. */
 export function misusedPromises({ file, checker }: OpenFile): Problem[] {
   return nodesIn(file)
     .filter(ts.isExpression)
-    .filter((node) => isUsedAsValue(node, checker) && isPromise(node, checker))
+    .filter((node) => isUsedAsValue(node, checker) || isFloating(node, checker))
+    .filter((node) => isPromise(node, checker))
     .map((node) => ({
       from: node.getStart(),
       to: node.end,
       severity: "warning",
-      message: MESSAGE,
+      message: isFloating(node, checker) ? FLOATING_MESSAGE : MESSAGE,
     }));
+}
+
+/** Checks whether a call of an {@linkcode AWAITED} method is a whole statement. */
+function isFloating(node: ts.Node, checker: ts.TypeChecker): boolean {
+  if (!ts.isCallExpression(node) || !ts.isExpressionStatement(node.parent)) {
+    return false;
+  }
+  const method = checker.getSymbolAtLocation(node.expression);
+  return method !== undefined &&
+    AWAITED.test(checker.getFullyQualifiedName(method));
 }
 
 /** An optional promise does not count, because testing it is meaningful. */

@@ -35,18 +35,30 @@ export interface Description {
   readonly documentation: string;
 }
 
+export interface Insertion {
+  readonly from: number;
+  readonly insert: string;
+}
+
+export interface Option {
+  readonly label: string;
+  /** The option's rank. Higher values are listed first. */
+  readonly boost: number;
+  /** The import that the file needs if this option is chosen. */
+  readonly addedImport?: Insertion;
+}
+
 export interface Completions {
   /** The start of the text that an option replaces. */
   readonly from: number;
-  /** The options. A higher `boost` ranks an option higher. */
-  readonly options: readonly { label: string; boost: number }[];
+  readonly options: readonly Option[];
 }
 
 export interface Language {
   problems(source: Source): Problem[];
   completions(source: Source, at: number): Completions | undefined;
   /** Describes one of the completions. */
-  details(source: Source, at: number, label: string): Description | undefined;
+  details(source: Source, at: number, option: Option): Description | undefined;
   hover(source: Source, at: number): (Description & Span) | undefined;
   /** Describes the function whose arguments surround a position. */
   signature(source: Source, at: number): Description | undefined;

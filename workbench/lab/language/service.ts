@@ -4,6 +4,7 @@
  * @module
  */
 import ts from "typescript";
+import { completionsAt } from "./completions.ts";
 import { errorsIn } from "./errors.ts";
 import { Project } from "./project.ts";
 import { misusedPromises } from "./promises.ts";
@@ -12,14 +13,12 @@ import {
   type Description,
   type Files,
   type Language,
+  type Option,
   type Problem,
   type Source,
   type Span,
 } from "./protocol.ts";
 import { isPlainJavaScript, nodeAt } from "./syntax.ts";
-
-/** The lowest rank that CodeMirror supports. */
-const DEPRECATED_BOOST = -99;
 
 export class LanguageService implements Language {
   readonly #strict: Project;
@@ -46,22 +45,23 @@ export class LanguageService implements Language {
   }
 
   completions(source: Source, at: number): Completions | undefined {
-    const { service, file } = this.#strict.open(source);
-    const found = service.getCompletionsAtPosition(file.fileName, at, {});
-    return found && {
-      from: found.optionalReplacementSpan?.start ?? at,
-      options: found.entries
-        .filter(({ kind }) => kind !== ts.ScriptElementKind.warning)
-        .map(({ name, sortText, kindModifiers }) => ({
-          label: name,
-          boost: kindModifiers?.includes("deprecated")
-            ? DEPRECATED_BOOST
-            : -parseInt(sortText.replace(/^\D+/, "")),
-        })),
-    };
+    return completionsAt(this.#strict.open(source), at);
   }
 
-  details(source: Source, at: number, label: string): Description | undefined {
+  details(
+    source: Source,
+    at: number,
+    { label, addedImport }: Option,
+  ): Description | undefined {
+    if (addedImport) {
+      const { from, insert } = addedImport;
+      const text = source.text.slice(0, from) + insert +
+        source.text.slice(from);
+      return this.hover(
+        { ...source, text },
+        from + insert.lastIndexOf(` ${label}`) + 1,
+      );
+    }
     const { service, file } = this.#strict.open(source);
     const found = service.getCompletionEntryDetails(
       file.fileName,
@@ -117,6 +117,9 @@ export class LanguageService implements Language {
 const textOf = (parts: readonly ts.SymbolDisplayPart[] = []): string =>
   parts.map(({ kind, text }) => kind === "link" ? "`" : text).join("");
 
+const headingOf = (tag: string): string =>
+  tag === "param" ? "Parameter" : tag.charAt(0).toUpperCase() + tag.slice(1);
+
 function describe(
   { displayParts, documentation, tags = [] }:
     | ts.QuickInfo
@@ -126,7 +129,9 @@ function describe(
     declaration: textOf(displayParts),
     documentation: [
       textOf(documentation),
-      ...tags.map(({ name, text }) => `@${name}\n${textOf(text)}`),
+      ...tags.map(({ name, text }) =>
+        `# ${headingOf(name)}\n\n${textOf(text).replace(/^\{(\w+)\}/, "`$1`")}`
+      ),
     ].join("\n\n"),
   };
 }

@@ -9,7 +9,7 @@ import {
   type Request,
   type Stage,
 } from "@glomers/maelstrom/exercises";
-import { libraryCall } from "@glomers/maelstrom/service-calls";
+import { libraryCall, messagingCalls } from "@glomers/maelstrom/service-calls";
 import {
   describeSearch,
   describeStrictness,
@@ -78,6 +78,8 @@ export function formatTask(
       stage.services ?? [],
       project,
     ),
+    stage.needsMessaging && project?.language.id === "typescript" &&
+    formatMessaging(),
     formatCriterion(stage, seedCount(stage, project?.language.isTraced)),
     project && formatSuggestions([
       [stage.id, `Edit ${project.sourceOf(exercise.id)}, then check it`],
@@ -105,6 +107,13 @@ function formatRequests(
     ];
   });
   return [heading, ...entries].join("\n");
+}
+
+function formatMessaging(): string {
+  const entries = messagingCalls.flatMap((
+    { code, description },
+  ) => [`  ${code}`, wrap(description, "    ")]);
+  return ["Messages between nodes:", ...entries].join("\n");
 }
 
 function formatCriterion(stage: Stage, seeds: number): string {

@@ -80,7 +80,8 @@ export function Result(
         ))}
         {error && (
           <p class="note error" role="alert">
-            <SentenceText text={[error.message]} /> {lineLink}
+            <SentenceText text={[error.message]} />
+            {lineLink && !/[.!?]$/.test(error.message) && "."} {lineLink}
           </p>
         )}
         {shown?.outcome.document && source && (

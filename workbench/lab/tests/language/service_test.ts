@@ -1,7 +1,8 @@
 /** Tests of the problems that the editor underlines. */
 import assert from "node:assert/strict";
+import { messagingCalls } from "@glomers/maelstrom/service-calls";
 import { TRIES_ALL } from "@glomers/test-support";
-import { type Language } from "../../language/protocol.ts";
+import { type Language, type Option } from "../../language/protocol.ts";
 import { catalog } from "../../site/lab_page.ts";
 import { languageScript } from "../../site/language_script.ts";
 
@@ -104,4 +105,70 @@ test("only a promise that is used as a value gets a warning", (language) => {
       if (pending.get(1) && pending.get(1) === p) return p;`),
     [],
   );
+});
+
+test("a library call that nothing waits for gets a warning", (language) => {
+  const calls = [
+    'node.seqKv.cas("k", 1, 2)',
+    'node.linKv.write("k", 1)',
+    'node.rpc("n1", { type: "a" })',
+    "node.sleep(1)",
+  ];
+  for (const call of calls) {
+    const body = `${call}; await ${call}; void ${call}; main(node);
+      ${call}.then(() => 0); ${call}.catch(() => 0);`;
+    assert.deepEqual(underlined(language, body), [call]);
+  }
+});
+
+const IMPORT = 'import { type Node } from "glomers";';
+
+/** Returns the completions at the end of a text. */
+const optionsAfter = (language: Language, text: string): readonly Option[] =>
+  language.completions({ path: "main.ts", text }, text.length)?.options ?? [];
+
+test("a library name is imported only where it is missing", (language) => {
+  const added = (text: string) =>
+    optionsAfter(language, text).find(({ label }) => label === "string")
+      ?.addedImport;
+  assert.deepEqual(added(`${IMPORT} f({ a: str`), {
+    from: IMPORT.indexOf(" }"),
+    insert: ", string",
+  });
+  assert.deepEqual(added('#!deno\nimport type { Node } from "glomers"; str'), {
+    from: 7,
+    insert: 'import { string } from "glomers";\n',
+  });
+  for (
+    const text of [
+      "let a: str",
+      "Math.str",
+      "globalThis.str",
+      "let string; str",
+      "// str",
+    ]
+  ) {
+    assert.equal(added(text), undefined, text);
+  }
+});
+
+test("a node's essential members are listed first", (language) => {
+  const labels = optionsAfter(language, `${IMPORT} (node: Node) => node.`)
+    .toSorted((a, b) => b.boost - a.boost).map(({ label }) => label);
+  assert.deepEqual(labels.slice(0, 4), ["on", "rpc", "send", "every"]);
+});
+
+test("an error begins with its cause and explains `unknown`", (language) => {
+  const text = `(value: unknown) => new Set<number>().add(value);
+    (a: { n: string }): { n: number } => a;`;
+  const [unknown, chained] = language.problems({ path: "main.ts", text });
+  assert.match(unknown.message, /`value as number`/);
+  assert.match(chained.message, /^Type 'string' is not [^`]+$/);
+});
+
+test("the tasks' examples of messaging have no problems", (language) => {
+  const body = `const { array, integer, message } = await import("glomers");
+    const peer = "n1", values: number[] = [];
+    ${messagingCalls.map(({ code }) => code).join(";")}`;
+  assert.deepEqual(underlined(language, body), []);
 });

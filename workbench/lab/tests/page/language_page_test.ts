@@ -1,6 +1,6 @@
 /** Browser tests of the editor's language service on the static site. */
 import assert from "node:assert/strict";
-import { type Page } from "playwright-core";
+import { type Page, type Route } from "playwright-core";
 import {
   editor,
   show,
@@ -67,6 +67,41 @@ testPage(
     await write(shown.page, ILL_TYPED_ECHO);
     await shown.page.getByRole("status").getByText("damaged file").waitFor();
     await passCheck(shown.page);
+  },
+  { isForCi: true },
+);
+
+testPage(
+  "language: a learner discovers messaging while the service loads",
+  async () => {
+    await using site = new Site();
+    await site.serveLanguage();
+    await using shown = await show(site.address("#exercise/3b"));
+    const { page } = shown;
+    await page.getByRole("region", { name: "Task" }).getByText("node.rpc(")
+      .waitFor();
+    const request = Promise.withResolvers<Route>();
+    await page.route("**/language.js", request.resolve);
+    await write(page, ILL_TYPED_ECHO);
+    await editor(page).press("ArrowUp");
+    await page.keyboard.type("node.", { delay: 50 });
+    await (await request.promise).continue();
+    const info = page.locator(".cm-completionInfo");
+    await info.getByRole("heading", { name: "Throws" }).waitFor();
+    assert.match(await info.innerText(), /^[^@]*Node\.on\b[^@]*$/);
+
+    await page.keyboard.type("on; int");
+    await info.getByText("const integer").waitFor();
+    await page.getByRole("option", { name: /^integer/ }).click();
+    await page.keyboard.insertText('; node.on("replicate", () => {});');
+    assert.match(
+      await editor(page).innerText(),
+      /type Node, integer \}.*on; integer; node/s,
+    );
+
+    await page.keyboard.press("ControlOrMeta+Enter");
+    const note = page.locator(".check-result p", { hasText: "See line" });
+    assert.match(await note.innerText(), /"replicate"\. See line 6\.$/);
   },
   { isForCi: true },
 );

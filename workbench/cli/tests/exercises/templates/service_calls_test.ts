@@ -74,6 +74,10 @@ for (const language of languages) {
       assert.ok(task.includes(libraryCall(request, id).code), task);
     }
     assert.equal(task.includes("create_if_not_exists"), id === "python");
+    for (const stage of ["3b", "3c", "6b"]) {
+      const text = formatTask(findStage(stage)!, learner.project);
+      assert.equal(text.includes("node.on(share"), id === "typescript");
+    }
   });
 
   const reason = toolchain && onPath(toolchain.command) === undefined

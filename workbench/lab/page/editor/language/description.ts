@@ -20,6 +20,9 @@ export const renderParagraph = (text: string): HTMLElement =>
     ...text.split("`").map((part, i) => i % 2 ? element("code", part) : part),
   );
 
+const renderBlock = (text: string): HTMLElement =>
+  text.startsWith("# ") ? element("h4", text.slice(2)) : renderParagraph(text);
+
 export function renderDescription(
   { declaration, emphasis, documentation }: Description,
 ): HTMLElement {
@@ -33,7 +36,7 @@ export function renderDescription(
   const blocks = documentation.split(/^```.*$/m).flatMap((part, i) =>
     i % 2
       ? [element("pre", part.trim())]
-      : part.trim().split(/\n\n+|\n(?=- )/).filter(Boolean).map(renderParagraph)
+      : part.trim().split(/\n\n+|\n(?=- )/).filter(Boolean).map(renderBlock)
   );
   const description = element("div", heading, ...blocks);
   description.className = "description";

@@ -8,8 +8,12 @@ import {
   acceptCompletion,
   autocompletion,
   completeAnyWord,
+  type Completion,
   type CompletionContext,
   type CompletionResult,
+  insertCompletionText,
+  pickedCompletion,
+  startCompletion,
 } from "@codemirror/autocomplete";
 import { type Diagnostic, linter, nextDiagnostic } from "@codemirror/lint";
 import {
@@ -20,7 +24,11 @@ import {
 } from "@codemirror/state";
 import { EditorView, hoverTooltip, keymap, showPanel } from "@codemirror/view";
 import { type Remote } from "comlink";
-import { type Language, type Source } from "../../../language/protocol.ts";
+import {
+  type Insertion,
+  type Language,
+  type Source,
+} from "../../../language/protocol.ts";
 import { connect } from "./connection.ts";
 import {
   descriptionTheme,
@@ -38,24 +46,39 @@ const service = Facet.define<Remote<Language>>();
 /** The pause in typing after which the text is checked, in ms. */
 const CHECK_DELAY = 400;
 
+/** The text before the cursor that opens the completions. */
+const TRIGGER = /[A-Za-z_$#][\w$]*|\.|[\s([]["']/;
+
 export function languageSupport(sourceOf: SourceOf): Extension {
   const features = new Compartment();
   let isRequested = false;
+  /** The latest request for completions, which loading may have delayed. */
+  let asked: CompletionContext | undefined;
   const load = (_event: Event, view: EditorView): void => {
     if (isRequested) return;
     isRequested = true;
     connect().then(
       (language) => featuresOf(language, sourceOf),
       failureNotice,
-    ).then((extension) =>
-      view.dispatch({ effects: features.reconfigure(extension) })
-    );
+    ).then((extension) => {
+      view.dispatch({ effects: features.reconfigure(extension) });
+      const { doc, selection } = view.state;
+      const isWaiting = asked?.state.doc === doc &&
+        asked.pos === selection.main.head && view.hasFocus;
+      if (isWaiting && view.state.facet(service).length > 0) {
+        startCompletion(view);
+      }
+    });
   };
   return [
     features.of([]),
     EditorView.domEventObservers({ focus: load, mousemove: load }),
     autocompletion({
-      override: [(context) => complete(context, sourceOf(context.state))],
+      override: [(context) => {
+        if (!context.explicit && !context.matchBefore(TRIGGER)) return null;
+        asked = context;
+        return complete(context, sourceOf(context.state));
+      }],
       activateOnTypingDelay: 30,
       icons: false,
     }),
@@ -103,6 +126,21 @@ function featuresOf(language: Remote<Language>, sourceOf: SourceOf): Extension {
   ];
 }
 
+/** Returns the fields of a completion that also adds an import. */
+const importing = (changes: Insertion): Partial<Completion> => ({
+  detail: "adds an import",
+  apply(view, completion, from, to) {
+    view.dispatch(
+      insertCompletionText(view.state, completion.label, from, to),
+      {
+        changes,
+        sequential: true,
+        annotations: pickedCompletion.of(completion),
+      },
+    );
+  },
+});
+
 /** Until the service has loaded, Ctrl-Space offers the words in the file. */
 async function complete(
   context: CompletionContext,
@@ -111,8 +149,6 @@ async function complete(
   const { state, pos, explicit } = context;
   const [language] = state.facet(service);
   if (language === undefined) return explicit ? completeAnyWord(context) : null;
-  const isTriggered = context.matchBefore(/[A-Za-z_$#][\w$]*|\.|[\s([]["']/);
-  if (!explicit && !isTriggered) return null;
   const found = await language.completions(source, pos);
   if (found === undefined) return null;
   return {
@@ -120,8 +156,9 @@ async function complete(
     validFor: /^[\w$]*$/,
     options: found.options.map((option) => ({
       ...option,
+      ...option.addedImport && importing(option.addedImport),
       async info() {
-        const details = await language.details(source, pos, option.label);
+        const details = await language.details(source, pos, option);
         return details ? renderDescription(details) : null;
       },
     })),

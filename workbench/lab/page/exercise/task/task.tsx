@@ -10,7 +10,11 @@ import {
   type Request,
   type Stage,
 } from "@glomers/maelstrom/exercises";
-import { libraryCall } from "@glomers/maelstrom/service-calls";
+import {
+  type LibraryCall,
+  libraryCall,
+  messagingCalls,
+} from "@glomers/maelstrom/service-calls";
 import { addressOfStage } from "../../../run/routes.ts";
 import { renderInlineCode } from "../../inline_code.tsx";
 import { latencyDefinition } from "../benchmark.ts";
@@ -41,7 +45,17 @@ export function Task(props: Props) {
       <h1>{stage.title}</h1>
       {stage.task.map((text) => <p key={text}>{renderInlineCode(text)}</p>)}
       <Requests title="Requests to handle" requests={stage.requests} />
-      {stage.services && <ServiceCalls requests={stage.services} />}
+      {stage.services && (
+        <Calls
+          title="Requests you can send"
+          calls={stage.services.map((request) =>
+            libraryCall(request, "typescript")
+          )}
+        />
+      )}
+      {stage.needsMessaging && (
+        <Calls title="Messages between nodes" calls={messagingCalls} />
+      )}
       <Criterion stage={stage} />
       <Hints {...props} />
     </section>
@@ -104,12 +118,14 @@ function Requests({ title, requests }: {
   );
 }
 
-/** Renders the requests to a service as calls of the node library. */
-function ServiceCalls({ requests }: { readonly requests: readonly Request[] }) {
-  const calls = requests.map((request) => libraryCall(request, "typescript"));
+/** Renders calls of the node library. */
+function Calls({ title, calls }: {
+  readonly title: string;
+  readonly calls: readonly LibraryCall[];
+}) {
   return (
     <>
-      <h2>Requests you can send</h2>
+      <h2>{title}</h2>
       <dl>
         {calls.map(({ code, description }) => (
           <div key={code}>
