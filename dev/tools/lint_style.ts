@@ -3,14 +3,6 @@
  *
  * @module
  */
-import { relative, resolve } from "node:path";
-
-const ROOT = resolve(import.meta.dirname ?? "", "../..");
-
-/**
- * A pattern that matches the paths of files copied unchanged from a release.
- */
-const RELEASED_FILE = /^tests[/\\]released[/\\][^/\\]+[/\\]/;
 
 type Spread = Deno.lint.SpreadElement | Deno.lint.JSXSpreadAttribute;
 
@@ -44,7 +36,6 @@ function isNoOp({ argument, parent }: Spread): boolean {
  */
 const noLiteralSpread: Deno.lint.Rule = {
   create(context) {
-    if (RELEASED_FILE.test(relative(ROOT, context.filename))) return {};
     const check = (node: Spread): void => {
       if (!isNoOp(node)) return;
       context.report({

@@ -1,7 +1,11 @@
 /**
  * Checks that programs written for earlier releases run on the current library.
+ * The solutions come from Git's history, which an archive or a shallow clone
+ * lacks, so their tests run only with `TRIES=all`.
  */
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { pathToFileURL } from "node:url";
 import {
   array,
   type Body,
@@ -18,6 +22,8 @@ import {
 import { TestCluster } from "@glomers/cluster/testing";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
+import { TRIES_ALL } from "@glomers/test-support";
+import { folderWith } from "@glomers/test-support/system";
 import { history, op } from "@glomers/test-support/histories";
 import {
   checkAvailability,
@@ -36,9 +42,9 @@ const ofBoth = {
 };
 const withBeyond = {
   ...ofBoth,
-  "g_set": "-w g-set",
-  "lin_kv": "-w lin-kv --concurrency 2n --disk",
-  "list_append": "-w txn-list-append",
+  "beyond/g_set": "-w g-set",
+  "beyond/lin_kv": "-w lin-kv --concurrency 2n --disk",
+  "beyond/list_append": "-w txn-list-append",
 };
 const released = {
   "79bc596": ofBoth,
@@ -51,11 +57,51 @@ const released = {
 const FAULTS =
   "--nemesis partition,pause --nemesis-interval 2 --rate 20 --time-limit 8";
 
+const LIBRARY = import.meta.resolve("../../lib/maelstrom.ts");
+
+/** Returns a released solution, changed to import the current library. */
+function readSolution(commit: string, name: string): string {
+  const { error, status, stdout, stderr } = spawnSync(
+    "git",
+    ["show", `${commit}:${name}.ts`],
+    { cwd: import.meta.dirname, encoding: "utf8" },
+  );
+  if (status !== 0) {
+    throw new Error(
+      `Cannot read ${name}.ts of release ${commit} from Git's history. ` +
+        "TRIES=all requires Git and a complete clone. In a shallow clone, " +
+        `run \`git fetch --unshallow\`.\n${error?.message ?? stderr}`,
+    );
+  }
+  return stdout.replace(/"\.\.?\/lib\/maelstrom\.ts"/, () => `"${LIBRARY}"`);
+}
+
+Deno.test("released: the solutions of every release pass the type check", {
+  ignore: !TRIES_ALL,
+}, () => {
+  const files: Record<string, string> = {};
+  for (const [commit, scripts] of Object.entries(released)) {
+    for (const name of Object.keys(scripts)) {
+      files[`${commit}/${name}.ts`] = readSolution(commit, name);
+    }
+  }
+  using folder = folderWith(files);
+  const { status, stderr } = spawnSync(
+    Deno.execPath(),
+    ["check", "--quiet", "--no-config", ...Object.keys(files)],
+    { cwd: folder.path, encoding: "utf8" },
+  );
+  assert.equal(status, 0, stderr);
+});
+
 for (const [commit, scripts] of Object.entries(released)) {
   for (const [name, flags] of Object.entries(scripts)) {
-    Deno.test(`released: ${name}.ts of ${commit} keeps its guarantees`, async () => {
+    Deno.test(`released: ${name}.ts of ${commit} keeps its guarantees`, {
+      ignore: !TRIES_ALL,
+    }, async () => {
+      using folder = folderWith({ "node.ts": readSolution(commit, name) });
       const module: { default: Program } = await import(
-        `./${commit}/${name}.ts`
+        pathToFileURL(`${folder.path}/node.ts`).href
       );
       for (const seed of ["a", "b"]) {
         const all = `--bin - --seed ${seed} --node-count 3 ${FAULTS} ${flags}`;

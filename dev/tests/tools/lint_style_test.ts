@@ -39,11 +39,10 @@ Deno.test("lint: spreads that have an effect are allowed", () => {
   for (const source of sources) assert.deepEqual(lint(source), [], source);
 });
 
-Deno.test("lint: the spread rule covers all code except copies of releases", () => {
+Deno.test("lint: the spread rule covers all code", () => {
   const source = "f(...[a, b]);";
   const covered = ["echo.ts", "lib/node.ts", "tests/released/stored_test.ts"];
   for (const path of covered) {
     assert.deepEqual(lint(source, path), [RULE], path);
   }
-  assert.deepEqual(lint(source, "tests/released/d4a792c/lin_kv.ts"), []);
 });
