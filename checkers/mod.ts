@@ -22,7 +22,7 @@
  *
  * @module
  */
-export { check, type CheckOptions } from "./models/check_history.ts";
+export { check, type CheckOptions } from "./pipeline/check_history.ts";
 export { type ModelInfo, type ModelOption, models } from "./models/listing.ts";
 export { type Converter, type RecordOrigin } from "./formats/convert.ts";
 export { type FormatInfo, formats } from "./formats/read.ts";
@@ -34,8 +34,8 @@ export {
   readHistory,
   type ReadOptions,
 } from "./normalize/read_history.ts";
-export { inspect } from "./models/check_history.ts";
-export { type Inspection } from "./models/inspection.ts";
+export { inspect } from "./pipeline/check_history.ts";
+export { type Inspection } from "./pipeline/inspection.ts";
 export { consistencyModelNames } from "./dependencies/consistency_models.ts";
 export {
   type Call,

@@ -14,6 +14,6 @@ export {
   historyOf,
   parseFiles,
   type ParseOptions,
-} from "../models/contents.ts";
+} from "../pipeline/contents.ts";
 export { converterStarter } from "../normalize/converter_starter.ts";
 export { validateMapEntry } from "../normalize/mapping.ts";

@@ -13,11 +13,14 @@ export {
 } from "../dependencies/consistency_models.ts";
 export { looksKeyed } from "../linearizability/calls.ts";
 export { checkers, knownModel } from "../models/by_name.ts";
-export { prepareContents } from "../models/contents.ts";
+export { prepareContents } from "../pipeline/contents.ts";
 export { type Checker, type ModelOptions } from "../models/definition.ts";
-export { dryRunOf, formatDryRun } from "../models/dry_run.ts";
-export { inferModel, whyNoModel } from "../models/infer_model.ts";
-export { countOutcomes, type OutcomeCounts } from "../models/outcome_counts.ts";
-export { checkPrepared, type Prepared } from "../models/pipeline.ts";
-export { explainRealTime } from "../models/real_time_notes.ts";
+export { dryRunOf, formatDryRun } from "../pipeline/dry_run.ts";
+export { inferModel, whyNoModel } from "../pipeline/infer_model.ts";
+export {
+  countOutcomes,
+  type OutcomeCounts,
+} from "../pipeline/outcome_counts.ts";
+export { checkPrepared, type Prepared } from "../pipeline/pipeline.ts";
+export { explainRealTime } from "../pipeline/real_time_notes.ts";
 export { schemaOfWorkload } from "../models/schemas.ts";

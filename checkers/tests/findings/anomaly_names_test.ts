@@ -16,7 +16,13 @@ const others = new Set(["ok", "fail", "info", "invoke"]);
 function* namedIn(folder: URL): Iterable<string> {
   for (const { name, isDirectory } of Deno.readDirSync(folder)) {
     if (isDirectory) {
-      const hasCheckers = !["formats", "models", "normalize", "tests"].includes(
+      const hasCheckers = ![
+        "formats",
+        "models",
+        "normalize",
+        "pipeline",
+        "tests",
+      ].includes(
         name,
       );
       if (hasCheckers) yield* namedIn(new URL(`${name}/`, folder));

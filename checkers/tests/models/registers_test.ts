@@ -7,7 +7,7 @@ import {
   HistoryError,
 } from "../../mod.ts";
 import { formatFindings } from "../../findings/text.ts";
-import { guessModel } from "../../models/guess.ts";
+import { guessModel } from "../../pipeline/guess.ts";
 import { parseJson } from "../../util/json.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";

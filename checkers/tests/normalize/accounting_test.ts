@@ -3,8 +3,8 @@
  */
 import assert from "node:assert/strict";
 import { knownModel } from "../../models/by_name.ts";
-import { countOutcomes } from "../../models/outcome_counts.ts";
-import { prepare } from "../../models/pipeline.ts";
+import { countOutcomes } from "../../pipeline/outcome_counts.ts";
+import { prepare } from "../../pipeline/pipeline.ts";
 import { interpret } from "../../normalize/records/interpret.ts";
 import { readStandard } from "../../normalize/standard/read_standard.ts";
 import {

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { jsonLinesOf } from "../../compact/json_lines.ts";
 import { readRecords } from "../../formats/read.ts";
 import { knownModel } from "../../models/by_name.ts";
-import { checkPrepared, prepare } from "../../models/pipeline.ts";
+import { checkPrepared, prepare } from "../../pipeline/pipeline.ts";
 import {
   canCheckStandard,
   checkStandard,
-} from "../../models/standard_pipeline.ts";
+} from "../../pipeline/standard_pipeline.ts";
 import { interpret } from "../../normalize/records/interpret.ts";
 import { readStandard } from "../../normalize/standard/read_standard.ts";
 import { quantiles, type Validity } from "../../result.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type History, type Op } from "../../history.ts";
-import { check as checkHistory } from "../../models/check_history.ts";
+import { check as checkHistory } from "../../pipeline/check_history.ts";
 import { checkRwRegisterFromInitial } from "../../models/transaction_initial_values.ts";
 import {
   checkRwRegister,

@@ -2,7 +2,7 @@
  * Tests how a history's model is inferred when the user does not specify one.
  */
 import assert from "node:assert/strict";
-import { guessModel } from "../../models/guess.ts";
+import { guessModel } from "../../pipeline/guess.ts";
 import { type Event, history, op } from "@glomers/test-support/histories";
 
 const guess = (...events: Event[][]) => guessModel(history(...events.flat()));

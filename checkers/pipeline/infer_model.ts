@@ -8,7 +8,7 @@ import { HistoryError } from "../formats/format.ts";
 import { asFlags } from "../normalize/mapping.ts";
 import { type Recording } from "../normalize/records/interpret.ts";
 import { type Contents, historyOf } from "./contents.ts";
-import { type Checker } from "./definition.ts";
+import { type Checker } from "../models/definition.ts";
 import { functionsOf, modelsWithFunctions } from "./functions.ts";
 import { guessModel, SAMPLE_SIZE } from "./guess.ts";
 import { normalizeFor } from "./pipeline.ts";

@@ -20,8 +20,8 @@ import {
 import { interpret, type Recording } from "../normalize/records/interpret.ts";
 import { type CheckResult } from "../result.ts";
 import { type Inspection, inspectionOf } from "./inspection.ts";
-import { type Checker, type ModelOptions } from "./definition.ts";
-import { checkers, knownModel } from "./by_name.ts";
+import { type Checker, type ModelOptions } from "../models/definition.ts";
+import { checkers, knownModel } from "../models/by_name.ts";
 import { checkPrepared, normalizeFor, prepare } from "./pipeline.ts";
 
 /** Options for {@linkcode check}. */

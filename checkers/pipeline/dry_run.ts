@@ -7,7 +7,7 @@ import { show } from "../formats/format.ts";
 import { withFileLines } from "../formats/merge.ts";
 import { eventsOf } from "../normalize/read_history.ts";
 import { type Contents } from "./contents.ts";
-import { type Checker } from "./definition.ts";
+import { type Checker } from "../models/definition.ts";
 import { whyNoModel } from "./infer_model.ts";
 import { type Inspection, inspectionOf } from "./inspection.ts";
 import { normalizeFor } from "./pipeline.ts";

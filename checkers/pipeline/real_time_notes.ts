@@ -8,7 +8,7 @@ import { plain } from "../findings/sentence.ts";
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { withViolationsOf } from "../txn/levels/table.ts";
-import { type Checker, type ModelOptions } from "./definition.ts";
+import { type Checker, type ModelOptions } from "../models/definition.ts";
 
 /**
  * The size limit, in events, for the second check of a history. That check

@@ -5,7 +5,7 @@
  */
 import { isPair, looksKeyed } from "../util/keyed.ts";
 import { type History, NEMESIS } from "../history.ts";
-import { WRITE_STEP } from "./schemas.ts";
+import { WRITE_STEP } from "../models/schemas.ts";
 
 /** The number of events to examine. */
 export const SAMPLE_SIZE = 10_000;

@@ -7,8 +7,8 @@ import { fold } from "../formats/field_names.ts";
 import { NEMESIS } from "../history.ts";
 import { type Recording } from "../normalize/records/interpret.ts";
 import { namesOf } from "../normalize/rules/function_names.ts";
-import { checkers } from "./by_name.ts";
-import { type Checker } from "./definition.ts";
+import { checkers } from "../models/by_name.ts";
+import { type Checker } from "../models/definition.ts";
 
 /** Lists the functions that the clients of a history called. */
 export const functionsOf = ({ operations }: Recording): string[] => [

@@ -24,7 +24,7 @@ import {
 } from "../normalize/records/interpret.ts";
 import { readStandard } from "../normalize/standard/read_standard.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
-import { type Checker } from "./definition.ts";
+import { type Checker } from "../models/definition.ts";
 import { prepare, type Prepared, type Requested } from "./pipeline.ts";
 import { canCheckStandard } from "./standard_pipeline.ts";
 

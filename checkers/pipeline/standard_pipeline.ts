@@ -10,7 +10,7 @@ import { withNearbyFaults } from "../findings/nearby_faults.ts";
 import { withoutType, withTypes } from "../findings/types_differ.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
 import { canonicalJson } from "../util/json.ts";
-import { type Checker, type ModelOptions } from "./definition.ts";
+import { type Checker, type ModelOptions } from "../models/definition.ts";
 import { type CheckResult } from "../result.ts";
 
 /** Returns whether a model can check a history without normalizing it. */

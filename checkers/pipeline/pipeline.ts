@@ -24,11 +24,11 @@ import { type CheckResult, combine } from "../result.ts";
 import { withTypes } from "../findings/types_differ.ts";
 import { isPair } from "../util/keyed.ts";
 import { counted } from "../findings/words.ts";
-import { type Checker, type ModelOptions } from "./definition.ts";
+import { type Checker, type ModelOptions } from "../models/definition.ts";
 import { modelsWithFunctions } from "./functions.ts";
 import { checkStandard } from "./standard_pipeline.ts";
-import { uncheckedResult } from "./unchecked.ts";
-import { unknownResult } from "./unknown_result.ts";
+import { uncheckedResult } from "../models/unchecked.ts";
+import { unknownResult } from "../models/unknown_result.ts";
 import {
   withoutOtherViolations,
   withoutPassedLevels,
