@@ -14,7 +14,7 @@ import {
   type GrudgeKind,
   Network,
 } from "./network/network.ts";
-import { type NodeHost } from "./nodes/node_host.ts";
+import { type NodeHost } from "./hosts/node_host.ts";
 import { RunError } from "./errors.ts";
 import { type Victim } from "./nemeses/nemesis.ts";
 import {

@@ -6,7 +6,7 @@
  * @module
  */
 import { type Packet } from "./network/journal.ts";
-import { type NodeHost } from "./nodes/node_host.ts";
+import { type NodeHost } from "./hosts/node_host.ts";
 import { type Random } from "./clock/random.ts";
 
 /**

@@ -26,8 +26,8 @@ import { Network, type NetworkOptions } from "./network/network.ts";
 import { createServices } from "./network/services.ts";
 import { type KillKind } from "./nemeses/kill_kind.ts";
 import { type DiskOptions } from "./disk/simulated_disk.ts";
-import { reportsAssertion } from "./nodes/assertions.ts";
-import { SimulatedNode } from "./nodes/simulated_node.ts";
+import { reportsAssertion } from "./output/assertions.ts";
+import { SimulatedNode } from "./hosts/typescript/simulated_node.ts";
 import { Invariants } from "./invariants/invariants.ts";
 import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
 

@@ -41,7 +41,7 @@ import { loadProgramFile, setAliases } from "./program_file.ts";
 import { EventRecorder } from "./run_events.ts";
 import { figuresOfRun } from "./run_figures.ts";
 import { replay } from "@glomers/store/run";
-import * as machineGuard from "./machine_guard.ts";
+import * as machineGuard from "@glomers/cluster/machine-guard";
 import { LiveDocument, trace } from "@glomers/store/document";
 import {
   abortedVerdict,

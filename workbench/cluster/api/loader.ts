@@ -4,18 +4,24 @@
  *
  * @module
  */
-export { type Breakpoints } from "../loader/breakpoints.ts";
-export { loadProgram } from "../loader/load_program.ts";
-export { type LoadedProgram } from "../loader/loaded_program.ts";
+export { type Breakpoints } from "../hosts/typescript/loader/breakpoints.ts";
+export { loadProgram } from "../hosts/typescript/loader/load_program.ts";
+export { type LoadedProgram } from "../hosts/typescript/loader/loaded_program.ts";
 export {
   type ModuleFunction,
   type ModuleHost,
   type Namespace,
-} from "../loader/module_graph.ts";
-export { lineOf, parseModule } from "../loader/parse_module.ts";
-export { ProgramError, type SourcePosition } from "../loader/program_error.ts";
+} from "../hosts/typescript/loader/module_graph.ts";
+export {
+  lineOf,
+  parseModule,
+} from "../hosts/typescript/loader/parse_module.ts";
+export {
+  ProgramError,
+  type SourcePosition,
+} from "../hosts/typescript/loader/program_error.ts";
 export {
   LIBRARY_NAMES,
   simulatedLibrary,
-} from "../loader/simulated_library.ts";
-export { stripTypes } from "../loader/strip_types.ts";
+} from "../hosts/typescript/loader/simulated_library.ts";
+export { stripTypes } from "../hosts/typescript/loader/strip_types.ts";

@@ -14,15 +14,18 @@ export {
   type Loss,
   Packet,
 } from "../network/journal.ts";
-export { formatChanges } from "../nodes/format_changes.ts";
-export { changesBetween, stateAt } from "../nodes/state_changes.ts";
-export { tellingLines } from "../nodes/message_logs.ts";
-export { reportsAssertion } from "../nodes/assertions.ts";
+export { formatChanges } from "../hosts/typescript/variables/format_changes.ts";
+export {
+  changesBetween,
+  stateAt,
+} from "../hosts/typescript/variables/state_changes.ts";
+export { tellingLines } from "../output/message_logs.ts";
+export { reportsAssertion } from "../output/assertions.ts";
 export {
   type Activation,
   type StateStep,
   type VariableChange,
-} from "../nodes/state_steps.ts";
+} from "../hosts/typescript/variables/state_steps.ts";
 export { abbreviate } from "../revealed_logs/abbreviate.ts";
 export {
   describeLogStop,

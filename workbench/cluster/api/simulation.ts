@@ -8,23 +8,26 @@ export { afterPromiseJobs, eventLoopTurn } from "../clock/promise_jobs.ts";
 export { RealScheduler, TimeQueue } from "../clock/scheduler.ts";
 export { Cluster } from "../cluster.ts";
 export { SimulatedDisk } from "../disk/simulated_disk.ts";
-export { currentScope, NodeScope } from "../globals/node_scope.ts";
+export {
+  currentScope,
+  NodeScope,
+} from "../hosts/typescript/globals/node_scope.ts";
 export {
   holderOf,
   prototypeOf,
   replace,
   replaceGetter,
-} from "../globals/patch.ts";
-export { hostFeatures } from "../globals/host_features.ts";
-export { installVirtualGlobals } from "../globals/virtual_globals.ts";
-export { type PauseSite } from "../loader/pause_site.ts";
+} from "../hosts/typescript/globals/patch.ts";
+export { hostFeatures } from "../hosts/typescript/globals/host_features.ts";
+export { installVirtualGlobals } from "../hosts/typescript/globals/virtual_globals.ts";
+export { type PauseSite } from "../hosts/typescript/loader/pause_site.ts";
 export { MAX_HOLD, Network } from "../network/network.ts";
 export { RpcClient } from "../network/rpc_client.ts";
 export { createServices } from "../network/services.ts";
 export { StoredValues } from "../network/stored_values.ts";
-export { LOG_LIMIT, logLimitAt } from "../nodes/log_limit.ts";
-export { LogLines } from "../nodes/log_lines.ts";
-export { frameLocation } from "../nodes/stack_traces.ts";
+export { LOG_LIMIT, logLimitAt } from "../output/log_limit.ts";
+export { LogLines } from "../output/log_lines.ts";
+export { frameLocation } from "../output/stack_traces.ts";
 export {
   type SimulatedProgram,
   simulateLoaded,
@@ -32,6 +35,6 @@ export {
   type SimulationSettings,
 } from "../run/simulation.ts";
 export { reevaluateRun } from "../run/verdict.ts";
-export { withoutGoSignals } from "../wasi/go_signals.ts";
-export { MAX_PAGES_PER_MODULE } from "../wasi/memory_limit.ts";
-export { canSuspend } from "../wasi/wasi.ts";
+export { withoutGoSignals } from "../hosts/wasi/go_signals.ts";
+export { MAX_PAGES_PER_MODULE } from "../hosts/wasi/memory_limit.ts";
+export { canSuspend } from "../hosts/wasi/wasi.ts";

@@ -10,13 +10,13 @@ export {
   hasDeno,
   requireDeno,
   useDownloadedDeno,
-} from "../nodes/deno_on_path.ts";
+} from "../executables/deno_on_path.ts";
 export {
   hasExecutePermission,
   howToBuild,
   isCompiled,
   namesDeno,
-} from "../nodes/executable.ts";
-export { readStat } from "../nodes/process_stat.ts";
-export { JAVASCRIPT_FILE, scriptKindOf } from "../nodes/script_kind.ts";
-export { signalGroup, Watchdog } from "../nodes/watchdog.ts";
+} from "../executables/executable.ts";
+export { readStat } from "../executables/process_stat.ts";
+export { JAVASCRIPT_FILE, scriptKindOf } from "../executables/script_kind.ts";
+export { signalGroup, Watchdog } from "../hosts/process/watchdog.ts";

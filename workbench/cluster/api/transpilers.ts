@@ -3,6 +3,9 @@
  *
  * @module
  */
-export { ProgramError } from "../loader/program_error.ts";
-export { transpileQuickly } from "../loader/strip_types.ts";
-export { importTypeScript, transpile } from "../loader/transpile.ts";
+export { ProgramError } from "../hosts/typescript/loader/program_error.ts";
+export { transpileQuickly } from "../hosts/typescript/loader/strip_types.ts";
+export {
+  importTypeScript,
+  transpile,
+} from "../hosts/typescript/loader/transpile.ts";

@@ -9,7 +9,7 @@ import { type Cluster } from "../cluster.ts";
 import { UnusableError } from "../errors.ts";
 import { Packet } from "../network/journal.ts";
 import { type RpcResult } from "../network/rpc_client.ts";
-import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";
+import { type NodeEvents, type NodeHost } from "../hosts/node_host.ts";
 import { nodeArguments, type RunOptions } from "../run_options.ts";
 
 /** How long a node has to answer `setup` or `teardown`, in ms. */

@@ -23,7 +23,7 @@ import { Knowledge } from "../knowledge.ts";
 import { faultCycles } from "../nemeses/by_name.ts";
 import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
 import { Network } from "../network/network.ts";
-import { type NodeEvents, type NodeHost } from "../nodes/node_host.ts";
+import { type NodeEvents, type NodeHost } from "../hosts/node_host.ts";
 import {
   NodeExited,
   RunError,
@@ -44,8 +44,8 @@ import {
   type WorkloadSpec,
 } from "../workloads/workload.ts";
 import { isProbing, RepeatedReads } from "../workloads/parts/probing.ts";
-import { AssertionWatcher } from "../nodes/assertions.ts";
-import { LogScanner } from "../nodes/log_scanner.ts";
+import { AssertionWatcher } from "../output/assertions.ts";
+import { LogScanner } from "../output/log_scanner.ts";
 import { type LoggedProblem } from "@glomers/checkers/run";
 import { print } from "@glomers/terminal";
 

@@ -11,10 +11,13 @@ import { RealScheduler } from "../clock/scheduler.ts";
 import { checkedLatency, latencies } from "../latencies/by_name.ts";
 import { nemeses } from "../nemeses/by_name.ts";
 import { type JournalSink } from "../network/journal.ts";
-import { LogBudget } from "../nodes/log_limit.ts";
-import { type NodeEvents } from "../nodes/node_host.ts";
-import { ProcessNode, type ProcessOptions } from "../nodes/process_node.ts";
-import { Watchdog } from "../nodes/watchdog.ts";
+import { LogBudget } from "../output/log_limit.ts";
+import { type NodeEvents } from "../hosts/node_host.ts";
+import {
+  ProcessNode,
+  type ProcessOptions,
+} from "../hosts/process/process_node.ts";
+import { Watchdog } from "../hosts/process/watchdog.ts";
 import {
   DATA_FOLDER,
   nodeArguments,

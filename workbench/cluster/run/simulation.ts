@@ -13,14 +13,20 @@ import { type Journal, type JournalSink } from "../network/journal.ts";
 import { Random } from "../clock/random.ts";
 import { environmentRandom } from "../clock/timed_random.ts";
 import { VirtualScheduler } from "../clock/scheduler.ts";
-import { type LoadedProgram } from "../loader/loaded_program.ts";
-import { ModuleNode } from "../wasi/module_node.ts";
+import { type LoadedProgram } from "../hosts/typescript/loader/loaded_program.ts";
+import { ModuleNode } from "../hosts/wasi/module_node.ts";
 import {
   SimulatedNode,
   type SimulatedOptions,
-} from "../nodes/simulated_node.ts";
-import { IncarnationRecorder, StateRecorder } from "../nodes/state_recorder.ts";
-import { type Activation, type StateStep } from "../nodes/state_steps.ts";
+} from "../hosts/typescript/simulated_node.ts";
+import {
+  IncarnationRecorder,
+  StateRecorder,
+} from "../hosts/typescript/variables/state_recorder.ts";
+import {
+  type Activation,
+  type StateStep,
+} from "../hosts/typescript/variables/state_steps.ts";
 import { executeRun, type Outcome, type RunSize } from "./lifecycle.ts";
 import { Invariants } from "../invariants/invariants.ts";
 import {
@@ -41,15 +47,15 @@ import {
 import { type TestResult } from "./test_result.ts";
 import { type Workload } from "../workloads/workload.ts";
 import { print } from "@glomers/terminal";
-import { limitedLog, LogBudget } from "../nodes/log_limit.ts";
-import { type Launcher } from "../nodes/launcher.ts";
+import { limitedLog, LogBudget } from "../output/log_limit.ts";
+import { type Launcher } from "../hosts/launcher.ts";
 import { LogRecorder } from "../revealed_logs/recorder.ts";
 import { ReplicaRecorder } from "../revealed_logs/replica_recorder.ts";
 import { type LogRecord } from "../revealed_logs/log_records.ts";
-import { AssertionFailed } from "../nodes/assertions.ts";
-import { LogScanner } from "../nodes/log_scanner.ts";
-import { MemoryBudget } from "../wasi/memory_limit.ts";
-import { wasiNotes } from "../wasi/wasi_notes.ts";
+import { AssertionFailed } from "../output/assertions.ts";
+import { LogScanner } from "../output/log_scanner.ts";
+import { MemoryBudget } from "../hosts/wasi/memory_limit.ts";
+import { wasiNotes } from "../hosts/wasi/wasi_notes.ts";
 
 /** A TypeScript program, a WebAssembly module, or a launcher of executables. */
 export type SimulatedProgram =

@@ -26,7 +26,7 @@ import {
   summarizeFailures,
 } from "@glomers/checkers/run";
 import { type Broken } from "../invariants/invariants.ts";
-import { AssertionFailed } from "../nodes/assertions.ts";
+import { AssertionFailed } from "../output/assertions.ts";
 import { type RunOptions } from "../run_options.ts";
 import { INVARIANT, isViolation, type TestResult } from "./test_result.ts";
 import { Interrupted, type Outcome } from "./lifecycle.ts";

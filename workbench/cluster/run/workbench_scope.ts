@@ -7,7 +7,7 @@
 import { print } from "@glomers/terminal";
 import { type Random } from "../clock/random.ts";
 import { type Scheduler } from "../clock/scheduler.ts";
-import { NodeScope } from "../globals/node_scope.ts";
+import { NodeScope } from "../hosts/typescript/globals/node_scope.ts";
 
 type Clock = Pick<Scheduler, "now" | "after">;
 

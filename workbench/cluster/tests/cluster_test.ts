@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Cluster } from "../cluster.ts";
 import { Journal } from "../network/journal.ts";
 import { Network, type NetworkOptions } from "../network/network.ts";
-import { type NodeHost } from "../nodes/node_host.ts";
+import { type NodeHost } from "../hosts/node_host.ts";
 import { Random } from "../clock/random.ts";
 import { VirtualScheduler } from "../clock/scheduler.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";

@@ -15,9 +15,9 @@ import {
   navigatorPrototype,
   subtleCrypto,
   type Values,
-} from "@glomers/search/guard";
+} from "@glomers/cluster/web-guard";
 
-export { caught, start } from "@glomers/search/guard";
+export { caught, start } from "@glomers/cluster/web-guard";
 
 const functions: Functions = [
   ...subtleCrypto(undefined),

@@ -1,6 +1,6 @@
 /** Tests the modules that a simulated program imports from `data:` URLs. */
 import assert from "node:assert/strict";
-import { places, runProgram } from "./guarded_program.ts";
+import { places, runProgram } from "@glomers/test-support/guarded-program";
 
 Deno.test("data URLs: each node evaluates the module for itself", async () => {
   const counter = "let n = 0; export default () => n % 1 ? 0 : ++n;";

@@ -6,7 +6,7 @@
 import { type Draft, say, textDraft, token } from "@glomers/checkers/findings";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
 import { NodeExited, type RunError } from "../../errors.ts";
-import { AssertionFailed } from "../../nodes/assertions.ts";
+import { AssertionFailed } from "../../output/assertions.ts";
 import { assertionDraft } from "./assertion.ts";
 
 /** The maximum time between a fatal log message and the node's exit, in ms. */

@@ -11,7 +11,7 @@ import {
 } from "@glomers/checkers/findings";
 import { type LoggedProblem } from "@glomers/checkers/run";
 import { type RunError } from "../../errors.ts";
-import { AssertionFailed } from "../../nodes/assertions.ts";
+import { AssertionFailed } from "../../output/assertions.ts";
 
 /** Matches quoted text and the text from a bracket to the last closing one. */
 const VALUES = /"[^"]*"|(?<!\p{L})'[^']*'|(?<![\p{L}\d])[[{].*[\]}]/gu;

@@ -1,0 +1,33 @@
+/**
+ * Loads the tracer on demand. Loading it opens the C library, which requires
+ * permissions and a system that other kinds of node do not need.
+ *
+ * @module
+ */
+import { messageOf } from "@glomers/maelstrom/basics";
+import { UnsupportedError, UnusableError } from "../../errors.ts";
+import { type SimulatedRun } from "../../run_options.ts";
+import type { Tracer } from "./tracer.ts";
+
+/**
+ * Creates the tracer for one run.
+ *
+ * @param storePath a folder that receives a copy of the nodes' disks
+ * @throws {UnsupportedError} if the tracer cannot work on this system
+ * @throws {UnusableError} if the program is not executable
+ */
+export async function openTracer(
+  run: SimulatedRun,
+  storePath?: string,
+): Promise<Tracer> {
+  try {
+    const { Tracer } = await import("./tracer.ts");
+    return new Tracer(run, storePath);
+  } catch (error) {
+    if (error instanceof UnusableError) throw error;
+    throw new UnsupportedError(
+      "The simulator cannot trace programs on this system. It requires Linux " +
+        `on x86-64, glibc and a writable temporary folder: ${messageOf(error)}`,
+    );
+  }
+}

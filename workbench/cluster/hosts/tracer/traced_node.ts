@@ -1,0 +1,305 @@
+/**
+ * Runs an unchanged executable as a node on the virtual clock.
+ *
+ * @module
+ */
+import { rmSync } from "node:fs";
+import { constants } from "node:os";
+import { isClient } from "@glomers/checkers/history";
+import { type Timer, type VirtualScheduler } from "../../clock/scheduler.ts";
+import { type Clock, createFaultyClock } from "../../clock/skewed_clock.ts";
+import { type KillKind } from "../../nemeses/kill_kind.ts";
+import { type Packet } from "../../network/journal.ts";
+import { findShebangProblem } from "../../executables/executable.ts";
+import { type HostOptions } from "../launcher.ts";
+import { type NodeEvents, type NodeHost } from "../node_host.ts";
+import { NodeStderr } from "../../output/node_stderr.ts";
+import { NodeStdout } from "../../output/node_stdout.ts";
+import { MILLISECOND, VirtualClock } from "./clock.ts";
+import { TracerLimit } from "./linux/libc.ts";
+import { type Command, ExecError } from "./linux/spawn.ts";
+import { Machine, type MachineOptions } from "./machine.ts";
+import { Rejections } from "./rejections.ts";
+import { OpenRequests } from "./silence.ts";
+import { describePolling, describeUnmodeledWait } from "./unmodeled_waits.ts";
+
+export interface TracedOptions
+  extends
+    HostOptions,
+    Pick<MachineOptions, "folders" | "provenLoops" | "disk"> {
+  /** The path of the executable, for messages. */
+  readonly bin: string;
+  readonly command: Command;
+  /** The mean duration of a disk sync, in ms. */
+  readonly diskLatency: number;
+  /** A folder to erase when the node is killed. @default none */
+  readonly wiped?: string;
+  nextVirtualPid(): number;
+}
+
+const ENVIRONMENT_ADVICE = "If it works with `test`, it may need an " +
+  "environment variable, which you can pass with --env NAME=VALUE";
+
+const encoder = new TextEncoder();
+
+export class TracedNode implements NodeHost, Disposable {
+  /** A wait that is not fully modeled, during which the node did not answer. */
+  unmodeledWait: string | undefined;
+  /** Whether the node has exited or violated the protocol. */
+  hasFailed = false;
+  /** Whether it has done so although no rejected call was pending. */
+  hasFailedByItself = false;
+  readonly rejections: Rejections = new Rejections();
+  /** Whether a power failure has reverted a change to a folder. */
+  hasLostNames = false;
+  #requests = new OpenRequests();
+  #machine: Machine | undefined;
+  #stdout: NodeStdout | undefined;
+  #stderr: NodeStderr | undefined;
+  #starts = 0;
+  #isPaused = false;
+  /** The lines that have been delivered since the last step. */
+  #input: string[] = [];
+  /** The next step and its time in ms. */
+  #next: { readonly time: number; readonly timer: Timer } | undefined;
+  /** The clocks of the machine, which a restart does not reset. */
+  readonly #clock: VirtualClock;
+  readonly #skewedClock: Clock | undefined;
+
+  constructor(
+    readonly id: string,
+    private readonly scheduler: VirtualScheduler,
+    private readonly options: TracedOptions,
+    private readonly events: NodeEvents,
+  ) {
+    const { random } = options;
+    this.#clock = new VirtualClock(random.fork("date").integer(MILLISECOND));
+    this.#skewedClock = createFaultyClock(random, options);
+  }
+
+  start(): void {
+    const { id, scheduler, options } = this;
+    const stderr = new NodeStderr(options.log);
+    const stdout = new NodeStdout(
+      id,
+      (src, dest, body, text) => {
+        // Forwarding a request in the name of its client also disposes of it.
+        if (isClient(src)) this.#noteReply(src, body?.msg_id);
+        else if (isClient(dest)) this.#noteReply(dest, body?.in_reply_to);
+        if (isClient(dest)) this.rejections.noteReply(body);
+        this.events.sent(src, dest, body, text);
+      },
+      (message) => this.#abort(message),
+      () => scheduler.now(),
+    );
+    this.#stdout = stdout;
+    this.#stderr = stderr;
+    const abort = (finding: string) => this.#abort(finding);
+    this.#starts++;
+    this.#requests = new OpenRequests();
+    this.#guard(() => {
+      this.#machine = new Machine({
+        ...options,
+        clock: this.#clock,
+        rejections: this.rejections,
+        random: options.random.fork(`${this.#starts}`),
+        output(stream, bytes) {
+          if (stream === "stdout") stdout.add(bytes);
+          else if (options.logBudget.admit(id, bytes.length, abort)) {
+            stderr.add(bytes);
+          }
+        },
+      });
+      this.#stepAt(scheduler.now());
+    });
+  }
+
+  deliver(packet: Packet): void {
+    if (this.#machine === undefined) return;
+    if (isClient(packet.src)) {
+      this.#requests.add(packet.src, packet.body.msg_id, this.scheduler.now());
+    }
+    this.#input.push(`${packet.line}\n`);
+    // Messages that arrive at the same instant share one step.
+    this.#stepAt(this.scheduler.now());
+  }
+
+  #noteReply(client: string, id: unknown): void {
+    const overdueSince = this.#requests.answer(
+      client,
+      id,
+      this.scheduler.now(),
+    );
+    const hold = this.#machine?.polling.lastHold;
+    if (overdueSince === undefined || hold === undefined) return;
+    // A loop that does some work between its polls is slower than in reality.
+    if (hold.time >= overdueSince * MILLISECOND) {
+      this.unmodeledWait ??= describePolling(hold.call);
+    }
+  }
+
+  /** Looks for a wait that explains why requests are still unanswered. */
+  #inspectWaits(): void {
+    const machine = this.#machine;
+    if (machine === undefined || this.#isPaused) return;
+    const now = this.scheduler.now();
+    if (this.#requests.hasOverdue(now)) this.rejections.noteFailure();
+    for (const thread of machine.tree.threads) {
+      // The node's clock is rounded to a nanosecond.
+      const start = (thread.callTime + 1) / MILLISECOND;
+      if (!this.#requests.areBlockedBy(start, now)) continue;
+      this.unmodeledWait ??= describeUnmodeledWait(thread, machine);
+    }
+  }
+
+  /** Schedules a step, unless the node is paused or an earlier step is due. */
+  #stepAt(time: number): void {
+    if (this.#isPaused || time >= (this.#next?.time ?? Infinity)) return;
+    this.#cancelStep();
+    const timer = this.scheduler.at(
+      time,
+      () => this.#guard(() => this.#step()),
+    );
+    this.#next = { time, timer };
+  }
+
+  #cancelStep(): void {
+    this.#next?.timer.cancel();
+    this.#next = undefined;
+  }
+
+  #step(): void {
+    this.#next = undefined;
+    const machine = this.#machine;
+    if (machine === undefined) return;
+    const now = this.scheduler.now();
+    const skew = (this.#skewedClock?.at(now) ?? now) - now;
+    this.#clock.skew = Math.round(skew * MILLISECOND);
+    const text = this.#input.splice(0).join("");
+    const wakeAt = machine.step(
+      Math.round(now * MILLISECOND),
+      text === "" ? undefined : encoder.encode(text),
+    );
+    if (machine.exitStatus === undefined) this.#stepAt(wakeAt / MILLISECOND);
+    else this.#exited(machine.exitStatus);
+  }
+
+  #noteFailure(): void {
+    this.hasFailed = true;
+    this.hasFailedByItself ||= this.rejections.pending === undefined;
+    this.rejections.noteFailure();
+  }
+
+  #exited(status: number): void {
+    this.#noteFailure();
+    this.#terminate();
+    this.#stdout?.end();
+    const when = this.#stdout?.hasPrinted
+      ? "during the run"
+      : this.#starts > 1
+      ? "right after a restart"
+      : `before it had printed anything to stdout. ${ENVIRONMENT_ADVICE}`;
+    const { failed, exited = failed } = this.events;
+    exited(
+      `Node ${this.id} exited unexpectedly with ${describeExit(status)} ` +
+        `${when}.${this.evidence}`,
+    );
+  }
+
+  /** Runs an action, and ends the run if the node cannot be simulated. */
+  #guard(action: () => void): void {
+    const { failed, refused = failed, unsupported = refused } = this.events;
+    try {
+      action();
+    } catch (error) {
+      this.#terminate();
+      if (error instanceof ExecError) {
+        const { bin } = this.options;
+        refused(
+          `Cannot start ${bin}: ${findShebangProblem(bin) ?? error.message}`,
+        );
+      } else if (error instanceof TracerLimit) {
+        const seconds = (this.scheduler.now() / 1000).toFixed(3);
+        unsupported(
+          `The simulator stopped node ${this.id} at ${seconds} s, because ` +
+            `${error.message}.`,
+        );
+      } else {
+        // A bug in the tracer must not be reported as the node's failure.
+        const details = error instanceof Error ? error.stack : error;
+        unsupported(
+          `The simulator failed while it ran node ${this.id}: ${details}`,
+        );
+      }
+    }
+  }
+
+  /** Fails the run from within a step. */
+  #abort(finding: string): void {
+    this.#noteFailure();
+    this.#machine?.halt();
+    this.events.failed(finding + this.evidence);
+  }
+
+  get outputAdvice(): string | undefined {
+    return this.#machine && this.#stdout?.outputAdvice;
+  }
+
+  get evidence(): string {
+    const advice = [findShebangProblem(this.options.bin), this.outputAdvice]
+      .flatMap((text) => text === undefined ? [] : `\n  ${text}.`);
+    return advice.join("") + (this.#stderr?.evidence ?? "");
+  }
+
+  #terminate(): void {
+    this.rejections.settle();
+    this.#cancelStep();
+    this.#machine?.kill();
+    this.#machine = undefined;
+    this.#stderr?.flush();
+    this.#input = [];
+    this.#isPaused = false;
+  }
+
+  kill(kind?: KillKind): void {
+    this.#guard(() => this.#inspectWaits());
+    this.#terminate();
+    const { wiped, disk } = this.options;
+    if (wiped !== undefined) rmSync(wiped, { recursive: true, force: true });
+    this.#guard(() => {
+      const losses = disk?.crash(kind) ?? [];
+      this.hasLostNames ||= losses.some(({ lost }) => lost !== "content");
+      this.events.lostData?.(losses);
+    });
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+    this.#cancelStep();
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#stepAt(this.scheduler.now());
+  }
+
+  stop(): Promise<void> {
+    this.#guard(() => this.#inspectWaits());
+    this.#terminate();
+    return Promise.resolve();
+  }
+
+  /** Releases the node, even if a run ended without stopping it. */
+  [Symbol.dispose](): void {
+    this.#terminate();
+    this.#clock.page.close();
+  }
+}
+
+/** Describes a wait status, as in `status 1` or `signal SIGABRT`. */
+function describeExit(status: number): string {
+  const signal = status & 0x7f;
+  if (signal === 0) return `status ${status >> 8 & 0xff}`;
+  const found = Object.entries(constants.signals).find(([, n]) => n === signal);
+  return `signal ${found?.[0] ?? signal}`;
+}

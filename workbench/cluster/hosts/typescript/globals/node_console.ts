@@ -1,0 +1,67 @@
+/**
+ * The `console` of a simulated node. As in a process, its output goes to the
+ * node's log, except for protocol messages, which are sent.
+ *
+ * @module
+ */
+import { type Message, type Runtime } from "@glomers/maelstrom";
+import { printedMessages } from "@glomers/maelstrom/basics";
+import { parseJson, stringifyJson } from "@glomers/checkers/util";
+import { reportsAssertion } from "../../../output/assertions.ts";
+import { hostFeatures } from "./host_features.ts";
+
+/** A node's connection to the network. */
+export interface Sender extends Pick<Runtime, "send"> {
+  readonly id: string;
+}
+
+/** Creates the console of one incarnation. */
+export function createNodeConsole(
+  log: (text: string) => void,
+  sender?: Sender,
+): Console {
+  // The lab captures the global console instead.
+  const output = hostFeatures.createConsole?.(log) ?? console;
+  const sending =
+    (method: "log" | "info" | "debug") => (...values: unknown[]) => {
+      const lines = sender && printedMessages(values, sender.id);
+      if (lines === undefined) return output[method](...values);
+      for (const line of lines) {
+        const { src, dest, body } = parseJson(line) as Message;
+        sender?.send(src, dest, stringifyJson(body));
+      }
+    };
+  const report = (values: readonly unknown[]): void => {
+    const frames = (new Error().stack ?? "").replace(/^Error\n/, "");
+    log(`${format(values)}\n${frames}`);
+  };
+  const watched = (method: "error" | "warn") => (...values: unknown[]) => {
+    const [first] = values;
+    const isReport = typeof first === "string" && reportsAssertion(first) &&
+      reportsAssertion(format(values));
+    if (isReport) report(values);
+    else output[method](...values);
+  };
+  return Object.assign(Object.create(output), {
+    log: sending("log"),
+    info: sending("info"),
+    debug: sending("debug"),
+    error: watched("error"),
+    warn: watched("warn"),
+    assert(condition: unknown, ...values: unknown[]): void {
+      if (!condition) report(["Assertion failed:", ...values]);
+    },
+  });
+}
+
+const format = (values: readonly unknown[]): string =>
+  values.map(formatValue).join(" ");
+
+function formatValue(value: unknown): string {
+  if (typeof value !== "object" || value instanceof Error) return String(value);
+  try {
+    return JSON.stringify(value);
+  } catch {
+    return "[object]"; // The object has a cycle or contains a bigint.
+  }
+}

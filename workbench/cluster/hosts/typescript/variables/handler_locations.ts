@@ -1,0 +1,98 @@
+/**
+ * Finds the source lines at which one incarnation of a node registers its
+ * handlers, sets its timers and sends its requests.
+ *
+ * @module
+ */
+import { type Body, Node, type Runtime, workloads } from "@glomers/maelstrom";
+import { type SourceLocation } from "@glomers/checkers/findings";
+import { type Registrations } from "../loader/loaded_program.ts";
+import { frameLocation } from "../../../output/stack_traces.ts";
+
+/** The number of frames that reach from the simulator to the program. */
+const STACK_DEPTH = 24;
+
+/** The number of unanswered requests whose lines are kept. */
+const MAX_REQUESTS = 10_000;
+
+export class HandlerLocations {
+  readonly #handlers = new Map<string, SourceLocation | undefined>();
+  readonly #requests = new Map<number, SourceLocation | undefined>();
+
+  /**
+   * @param files the program's own modules
+   * @param mapPaths rewrites a stack trace so that it names those modules
+   */
+  constructor(
+    private readonly files: ReadonlyMap<string, Registrations>,
+    private readonly mapPaths: (trace: string) => string,
+  ) {}
+
+  /** Returns the line of the program that led to this call, if there is one. */
+  caller(): SourceLocation | undefined {
+    const limit: unknown = Reflect.get(Error, "stackTraceLimit");
+    Reflect.set(Error, "stackTraceLimit", STACK_DEPTH);
+    const { stack } = new Error();
+    Reflect.set(Error, "stackTraceLimit", limit);
+    let location: SourceLocation | undefined;
+    for (const frame of this.mapPaths(`${stack}`).split("\n")) {
+      const file = this.files.keys().find((file) =>
+        frame.includes(`${file}:`) &&
+        /(?:^|[ (@])$/.test(frame.slice(0, frame.lastIndexOf(`${file}:`)))
+      );
+      const line = frameLocation(frame)?.line;
+      if (file === undefined || line === undefined) continue;
+      location = { file, line };
+      if (!this.files.get(file)?.wrapperLines.has(line)) break;
+    }
+    return location;
+  }
+
+  /** Creates a node that reports the registration of its handlers. */
+  createNode(runtime: Runtime): Node {
+    const node = new Node(runtime);
+    const watch = <Name extends "on" | "onInit" | "serve">(
+      name: Name,
+      typesOf: (...parameters: Parameters<Node[Name]>) => string[],
+    ) =>
+      Object.defineProperty(node, name, {
+        configurable: true,
+        writable: true,
+        value: (...parameters: Parameters<Node[Name]>) => {
+          Reflect.apply(Node.prototype[name], node, parameters);
+          this.#register(typesOf(...parameters));
+        },
+      });
+    watch("on", (type: string | { type: string }) => [
+      typeof type === "string" ? type : type.type,
+    ]);
+    watch("serve", (workload) => Object.keys(workloads[workload]));
+    watch("onInit", () => this.#handlers.get("init") ? [] : ["init"]);
+    return node;
+  }
+
+  #register(types: readonly string[]): void {
+    const call = this.caller();
+    for (const type of types) {
+      const line = call &&
+        this.files.get(call.file)?.handlerLines.get(`${call.line} ${type}`);
+      this.#handlers.set(type, call && { ...call, line: line ?? call.line });
+    }
+  }
+
+  /** Remembers the line that waits for the reply to a request. */
+  addRequest(id: number, location: SourceLocation | undefined): void {
+    this.#requests.set(id, location);
+    if (this.#requests.size <= MAX_REQUESTS) return;
+    const [oldest] = this.#requests.keys();
+    this.#requests.delete(oldest);
+  }
+
+  /** Returns the line of a message's handler, or that of a reply's request. */
+  take({ type, in_reply_to }: Body): SourceLocation | undefined {
+    if (in_reply_to === undefined) return this.#handlers.get(type);
+    const location = this.#requests.get(in_reply_to);
+    this.#requests.delete(in_reply_to);
+    return location;
+  }
+}

@@ -1,0 +1,53 @@
+/** Tests the model of power failures against SQLite, through Python. */
+import assert from "node:assert/strict";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import {
+  pythonNode,
+  skipReason,
+  testUnless,
+  tracedRun,
+} from "@glomers/test-support/system";
+import { simulate } from "../../../run/run.ts";
+import { type TestResult } from "../../../run/test_result.ts";
+
+const NODE = pythonNode("sqlite_node.py");
+/** A load under which many kills interrupt a commit. */
+const FLAGS = "-w g-set --node-count 1 --rate 40 --time-limit 3 --disk " +
+  "--disk-latency 5 --nemesis kill --nemesis-interval 0.3";
+const SEEDS = TRIES_ALL ? 10 : 1;
+
+async function run(seed: number, pragmas: string): Promise<TestResult> {
+  const options = tracedRun(NODE, `${FLAGS} --seed ${seed} ${pragmas}`.trim());
+  const { Tracer } = await import("../../../hosts/tracer/tracer.ts");
+  using tracer = new Tracer(options);
+  return await simulate(options, tracer);
+}
+
+for (
+  const [mode, pragmas] of [
+    ["its default mode", ""],
+    ["WAL mode", "-- journal_mode=WAL synchronous=FULL"],
+    ...(TRIES_ALL ? ["posix", "ext4"] : []).flatMap((name) => [
+      [`EXTRA mode on ${name}`, `--file-system ${name} -- synchronous=EXTRA`],
+      [
+        `WAL mode on ${name}`,
+        `--file-system ${name} -- journal_mode=WAL synchronous=FULL`,
+      ],
+    ]),
+  ]
+) {
+  const name = `SQLite survives power failures in ${mode}`;
+  testUnless(skipReason(NODE), name, async () => {
+    for (let seed = 0; seed < SEEDS; seed++) {
+      const { valid, explanation, faultCounts } = await run(seed, pragmas);
+      assert.equal(valid, true, explanation.join("\n"));
+      assertMentions(faultCounts.join(" "), "kills");
+    }
+  });
+}
+
+testUnless(skipReason(NODE), "SQLite loses data without syncs", async () => {
+  const { valid, notes } = await run(0, "-- synchronous=OFF");
+  assert.equal(valid, false);
+  assertMentions(notes.join("\n"), "data/n0/set.db");
+});
