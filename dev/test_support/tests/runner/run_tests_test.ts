@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { groupByThread } from "../../runner/run_tests.ts";
+import { groupByThread } from "../../runner/threads.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const main = fileURLToPath(

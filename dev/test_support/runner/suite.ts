@@ -1,0 +1,126 @@
+/**
+ * Runs tests side by side with other checks, such as the type check. A failed
+ * check or a signal stops everything.
+ *
+ * @module
+ */
+import { fileURLToPath } from "node:url";
+import { stripVTControlCharacters } from "node:util";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { folderWith } from "../system/files.ts";
+import { runInGroup } from "./process_group.ts";
+import { Reporter } from "./reporter.ts";
+import { writeThreads } from "./threads.ts";
+
+const CONFIG = fileURLToPath(new URL("../../../deno.json", import.meta.url));
+
+/**
+ * One more thread than there are cores, because many tests spend time waiting.
+ */
+const THREADS = navigator.hardwareConcurrency + 1;
+
+/** The flags of `deno test` whose output is printed as it is. */
+const OWN_FORMAT =
+  /^(--reporter|--watch|--help$|-h$|--no-run$|--junit-path=-$)/;
+
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
+const INTERRUPTED = "The run was interrupted.";
+
+/** The interval between attempts to show the progress, in ms. */
+const PROGRESS_INTERVAL = 250;
+
+export interface Suite {
+  /** The test files that share threads. */
+  readonly files: readonly string[];
+  /** Further arguments of `deno test`. */
+  readonly args: readonly string[];
+  /** The arguments of Deno for each check. The checks run in this order. */
+  readonly checks: readonly (readonly string[])[];
+}
+
+/** Runs a suite, prints its report, and returns the exit code. */
+export async function runSuite(
+  { files, args, checks }: Suite,
+): Promise<number> {
+  const stop = new AbortController();
+  for (const signal of SIGNALS) {
+    Deno.addSignalListener(signal, () => stop.abort(INTERRUPTED));
+  }
+  using folder = folderWith({});
+  const threads = writeThreads(files, folder.path);
+  const reporter = new Reporter(threads);
+  const isCondensed = !args.some((arg) => OWN_FORMAT.test(arg));
+  const timer = isCondensed
+    ? setInterval(() => reporter.showProgress(), PROGRESS_INTERVAL)
+    : undefined;
+  const [status] = await Promise.all([
+    runInGroup(testCommand([...threads.keys(), ...args]), {
+      env: {
+        DENO_JOBS: Deno.env.get("DENO_JOBS") ?? `${THREADS}`,
+        // The commands that the CLI suggests must not depend on the caller.
+        RUN_SH: "",
+      },
+      signal: stop.signal,
+      onOutput: (line) => isCondensed ? reporter.read(line) : console.log(line),
+      onError(line) {
+        if (stripVTControlCharacters(line) === "error: Test failed") return;
+        reporter.erase();
+        console.error(line);
+      },
+    }),
+    runChecks(checks, stop),
+  ]);
+  clearInterval(timer);
+  const reason: string | undefined = stop.signal.reason;
+  if (isCondensed) reporter.finish(reason ?? describeCrash(status, reporter));
+  else if (reason !== undefined) console.error(reason);
+  if (reason === INTERRUPTED) return 130;
+  return status.success && reason === undefined && !reporter.hasFailures
+    ? 0
+    : 1;
+}
+
+const testCommand = (args: readonly string[]): string[] => [
+  "test",
+  ...LOCK_FLAGS,
+  `--config=${CONFIG}`,
+  "--no-check",
+  "--allow-all",
+  "--parallel",
+  "--quiet",
+  ...args,
+];
+
+/** Runs checks until one fails, whose output becomes the reason to stop. */
+async function runChecks(
+  checks: Suite["checks"],
+  stop: AbortController,
+): Promise<void> {
+  for (const args of checks) {
+    if (stop.signal.aborted) return;
+    const lines: string[] = [];
+    const collect = (line: string) => lines.push(line);
+    const { success } = await runInGroup(args, {
+      signal: stop.signal,
+      onOutput: collect,
+      onError: collect,
+    });
+    if (success) continue;
+    lines.push(
+      "This check failed, so any remaining tests were not run.",
+      `Rerun: ./run.sh deno ${args.join(" ")}`,
+    );
+    stop.abort(lines.join("\n"));
+  }
+}
+
+/** Describes an exit of `deno test` that its results do not explain. */
+function describeCrash(
+  { success, code, signal }: Deno.CommandStatus,
+  { isComplete, hasFailures }: Reporter,
+): string | undefined {
+  if (isComplete && (success || hasFailures)) return undefined;
+  return `The test process ended unexpectedly with ${
+    signal ?? `code ${code}`
+  }.`;
+}
