@@ -1,8 +1,8 @@
 /** `package.json` is the only file that states the version of the project. */
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { readManifest } from "../../package/manifest.ts";
-import { modulesBelow } from "@glomers/test-support/system";
+import { filesBelow } from "@glomers/test-support/system";
 
 const root = new URL("../../../", import.meta.url);
 const read = (path: string): string =>
@@ -13,25 +13,36 @@ Deno.test("version: the newest release in the changelog has it", () => {
   assert.equal(newest, readManifest().version);
 });
 
-Deno.test("version: settings, build scripts and docs do not repeat it", () => {
-  const pages = readdirSync(new URL("docs/", root))
-    .filter((name) => name.endsWith(".md"))
-    .map((name) => `docs/${name}`);
-  const paths = [
-    "deno.json",
-    "README.md",
-    "CONTRIBUTING.md",
-    "dev/package/README.md",
-    ...pages,
-    ...modulesBelow("dev/package/"),
-    ...modulesBelow("dev/tests/package/"),
-  ];
+/** The folders that hold the project's own files. "" is the top level. */
+const FOLDERS = [
+  "",
+  ".ci/",
+  ".github/",
+  "beyond/",
+  "checkers/",
+  "dev/",
+  "docs/",
+  "examples/",
+  "exercises/",
+  "lessons/",
+  "lib/",
+  "tests/",
+  "workbench/",
+];
+
+/** Lock files list other packages, and the rest are pictures and archives. */
+const IGNORED = /\.(lock|png|svg|tgz)$/;
+
+Deno.test("version: only the changelog repeats it", () => {
+  // The top level may also have compiled solutions, which have no extension.
+  const paths = FOLDERS.flatMap(filesBelow)
+    .filter((path) => /\w[./]/.test(path) && !IGNORED.test(path));
   // The version of a dependency, as in name@1.2.3, may be the same by chance.
   const version = new RegExp(
     `(?<![@\\d.])${RegExp.escape(readManifest().version)}(?!\\.?\\d)`,
   );
-  assert.match(read("package.json"), version);
-  assert.deepEqual(paths.filter((path) => version.test(read(path))), []);
+  const stating = paths.filter((path) => version.test(read(path)));
+  assert.deepEqual(stating.sort(), ["CHANGELOG.md", "package.json"]);
 });
 
 Deno.test("version: run.sh and the npm package install the same Deno", () => {
