@@ -190,7 +190,7 @@ Deno.test({
 async function load(code: string): Promise<Program> {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
-    await Deno.writeTextFile(file, code.replaceAll('"../', `"${root}`));
+    await Deno.writeTextFile(file, code);
     const { default: program }: { default: Program } = await import(
       `file://${file}`
     );
@@ -625,10 +625,14 @@ Deno.test("docs: pages that call deno explain how to do so without installing it
   }
 });
 
-Deno.test("docs: examples keep the reader's files in mine/", () => {
+Deno.test("docs: examples import glomers by name, and keep the reader's files in mine/", () => {
   for (const page of pages) {
     for (const code of blocks(page, "ts")) {
-      assert.doesNotMatch(code, /from "\.\/(lib|workbench)\//, page);
+      assert.doesNotMatch(
+        code,
+        /from "(\.\.?\/(lib|checkers|workbench)|@gossip-glomers)\//,
+        page,
+      );
     }
     for (const [program, , ...args] of commandsOn(page)) {
       if (program === "maelstrom") continue;

@@ -121,7 +121,7 @@ Deno.test({
   ignore: !hasPython,
 }, async () => {
   await record(
-    (file) => codeOf("docs/histories.md", file),
+    (file) => read(`examples/recorder/${file}`),
     "py",
     "python3",
     [],

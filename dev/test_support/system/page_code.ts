@@ -6,8 +6,7 @@
 const root = new URL("../../../", import.meta.url);
 
 /**
- * Returns the first code block after a page mentions `mine/FILE`, with its
- * imports rewritten to absolute paths.
+ * Returns the first code block after a page mentions `mine/FILE`.
  *
  * @throws {RangeError} if there is no such block
  */
@@ -18,7 +17,7 @@ export function codeOf(page: string, file: string): string {
   if (at < 0 || code === undefined) {
     throw new RangeError(`${page} has no code for mine/${file}`);
   }
-  return code.replaceAll('"../', `"${root.href}`);
+  return code;
 }
 
 /**

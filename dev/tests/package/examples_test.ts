@@ -195,8 +195,6 @@ Deno.test("examples: each example is formatted, compiles and runs", async () => 
     examples.set(name, codeIn(Deno.readTextFileSync(path(name))));
   }
   const folder = await Deno.makeTempDir();
-  // The docs put files in mine/, so their relative imports need rewriting.
-  const fromHere = (code: string) => code.replaceAll('"../', `"${root}`);
   try {
     const names: string[] = [];
     const write = (name: string, code: string) =>
@@ -210,9 +208,6 @@ Deno.test("examples: each example is formatted, compiles and runs", async () => 
     }
     const formatted = await deno("fmt", "--check", folder);
     assert.ok(formatted.success, formatted.text);
-    for (const name of names) {
-      await write(name, fromHere(await Deno.readTextFile(`${folder}/${name}`)));
-    }
     // Other examples import these files by name.
     const node = "max_register_node.ts";
     await write(node, codeOf("docs/extending.md", node));

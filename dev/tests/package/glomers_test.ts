@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 import { buildGlomers } from "../../package/build_glomers.ts";
 import { readManifest } from "../../package/manifest.ts";
 import { CAN_TRACE } from "@glomers/cli/commands";
@@ -288,15 +288,6 @@ testPackage("the archive has no script that needs a clone", async () => {
   assert.ok(existsSync(`${folder}/${manifest.bin.glomers}`));
 });
 
-/** Returns an example of docs/extending.md with the package's imports. */
-function extensionExample(file: string): string {
-  const clone = pathToFileURL(root).href;
-  return codeOf("docs/extending.md", file)
-    .replace(`${clone}workbench/workloads/own.ts`, "glomers/custom")
-    .replace(`${clone}lib/maelstrom.ts`, "glomers")
-    .replace(`${clone}checkers/mod.ts`, "glomers/checkers");
-}
-
 testPackage("the documented extensions need no clone", async (test) => {
   await using there = await installed();
   const files = [
@@ -307,7 +298,9 @@ testPackage("the documented extensions need no clone", async (test) => {
     "tickets.ts",
     "tickets.jsonl",
   ];
-  for (const file of files) await there.write(file, extensionExample(file));
+  for (const file of files) {
+    await there.write(file, codeOf("docs/extending.md", file));
+  }
   const flags = "-w max_register.ts --nemesis slow_node.ts --latency 5 " +
     "--latency-dist bimodal.ts --node-count 2 --time-limit 2 --rate 20";
   const verdicts = {
