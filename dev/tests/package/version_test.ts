@@ -31,7 +31,7 @@ const FOLDERS = [
 ];
 
 /** Lock files list other packages, and the rest are pictures and archives. */
-const IGNORED = /\.(lock|png|svg|tgz)$/;
+const IGNORED = /\.(lock|sum|png|svg|tgz)$/;
 
 Deno.test("version: only the changelog repeats it", () => {
   // The top level may also have compiled solutions, which have no extension.
