@@ -678,6 +678,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "maelstrom", // a flag of the challenges
     "text", // dev/tools/evidence/show.ts
     "filter",
+    "reporter",
     "dry-run",
     "set-version",
     "allow-slow-types",
