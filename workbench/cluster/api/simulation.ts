@@ -28,8 +28,8 @@ export { StoredValues } from "../network/stored_values.ts";
 export { LOG_LIMIT, logLimitAt } from "../output/log_limit.ts";
 export { LogLines } from "../output/log_lines.ts";
 export { frameLocation } from "../output/stack_traces.ts";
+export { type SimulatedProgram } from "../hosts/simulated_launcher.ts";
 export {
-  type SimulatedProgram,
   simulateLoaded,
   type Simulation,
   type SimulationSettings,

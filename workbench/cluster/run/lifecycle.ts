@@ -23,7 +23,7 @@ import { Knowledge } from "../knowledge.ts";
 import { faultCycles } from "../nemeses/by_name.ts";
 import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
 import { Network } from "../network/network.ts";
-import { type NodeEvents, type NodeHost } from "../hosts/node_host.ts";
+import { type NodeEvents } from "../hosts/node_host.ts";
 import {
   NodeExited,
   RunError,
@@ -48,6 +48,7 @@ import { AssertionWatcher } from "../output/assertions.ts";
 import { LogScanner } from "../output/log_scanner.ts";
 import { type LoggedProblem } from "@glomers/checkers/run";
 import { print } from "@glomers/terminal";
+import { type Launcher } from "../hosts/launcher.ts";
 
 /** Seconds between the end of the faults and the final operations. */
 const RECOVERY = 10;
@@ -58,6 +59,7 @@ const MAX_STARTS = 10_000;
 /** The environment of a run: its clock, its nodes and its observers. */
 export interface RunEnvironment {
   readonly scheduler: Scheduler;
+  readonly launcher: Launcher;
   /** Whether the journal stores messages instead of only counting them. */
   readonly keepJournal: boolean;
   /** Callbacks that receive every journal event. */
@@ -67,16 +69,11 @@ export interface RunEnvironment {
    * history that the run appends to.
    */
   readonly watch?: (history: History) => void;
-  /** How long the clients wait before they begin, in ms. @default 0 */
-  readonly idle?: number;
   /** A source of faults that reacts to the events of the run. */
   readonly adversary?: Adversary;
   /** The driver that replaces the random load, if the run has a schedule. */
   readonly driver?: ScheduleDriver;
   readonly onStaleRead?: StaleReads["observer"];
-  /** Called when all nodes have answered `init`. */
-  readonly afterBoot?: (cluster: Cluster) => Promise<void>;
-  host(id: string, events: NodeEvents): NodeHost;
 }
 
 /** The number of operations and faults in a run. */
@@ -153,7 +150,7 @@ export async function executeRun(
   world: RunEnvironment,
   signal?: AbortSignal,
 ): Promise<Outcome> {
-  const { scheduler, keepJournal, journalSinks } = world;
+  const { scheduler, launcher, keepJournal, journalSinks } = world;
   const random = new Random(options.seed);
   const environment = environmentRandom(options, () => scheduler.now());
   const { logNetSend, logNetRecv } = options;
@@ -228,7 +225,7 @@ export async function executeRun(
   const assertions = new AssertionWatcher(fail);
   const hosts = new Map(
     options.nodeIds.map((id) => {
-      const host = world.host(id, {
+      const host = launcher.host(id, {
         ...events,
         stopped: (why) => stopped(id, why),
         lostData(losses) {
@@ -273,7 +270,7 @@ export async function executeRun(
   let interpreter: Interpreter | undefined;
   const work = async () => {
     await cluster.boot();
-    if (world.afterBoot) await world.afterBoot(cluster);
+    if (launcher.afterBoot) await launcher.afterBoot(cluster);
     const { setup } = spec;
     if (setup) {
       await cluster.setUp((node, client, done) =>
@@ -299,7 +296,7 @@ export async function executeRun(
     );
     world.watch?.(interpreter.history);
     cycles = faultCycles(options.nemesis, cluster, faultRandom, fail);
-    world.adversary?.begin(network, scriptRunner, world.idle);
+    world.adversary?.begin(network, scriptRunner, launcher.idle);
     await load(
       options,
       world,
@@ -376,7 +373,7 @@ const contextOf = (node: string, rpc: RpcClient): ClientContext => ({
  */
 async function load(
   options: RunOptions,
-  { scheduler, idle = 0, driver }: RunEnvironment,
+  { scheduler, launcher: { idle = 0 }, driver }: RunEnvironment,
   cycles: readonly FaultCycle[],
   faultRandom: Random,
   interpreter: Interpreter,

@@ -6,31 +6,16 @@
  * @module
  */
 import { type History } from "@glomers/checkers/history";
-import { warn } from "@glomers/terminal";
 import { RealScheduler } from "../clock/scheduler.ts";
 import { checkedLatency, latencies } from "../latencies/by_name.ts";
 import { nemeses } from "../nemeses/by_name.ts";
 import { type JournalSink } from "../network/journal.ts";
-import { LogBudget } from "../output/log_limit.ts";
-import { type NodeEvents } from "../hosts/node_host.ts";
-import {
-  ProcessNode,
-  type ProcessOptions,
-} from "../hosts/process/process_node.ts";
-import { Watchdog } from "../hosts/process/watchdog.ts";
-import {
-  DATA_FOLDER,
-  nodeArguments,
-  nodeEnvironment,
-  type RunOptions,
-} from "../run_options.ts";
+import { type RunOptions } from "../run_options.ts";
 import { loadChoice } from "../user_module.ts";
 import { loadWorkload } from "../workloads/load.ts";
 import { type Workload } from "../workloads/workload.ts";
-import { ExternalServer } from "./external_server.ts";
 import { executeRun } from "./lifecycle.ts";
 import {
-  type SimulatedProgram,
   simulateLoaded,
   type Simulation,
   type SimulationSettings,
@@ -38,14 +23,15 @@ import {
 import { type TestResult } from "./test_result.ts";
 import { evaluateRun } from "./verdict.ts";
 import { leftoverNotes, lowContentionNotes } from "./verdict/key_usage.ts";
+import {
+  ProcessLauncher,
+  type ProcessSettings,
+} from "../hosts/process/launcher.ts";
+import { type SimulatedProgram } from "../hosts/simulated_launcher.ts";
 
 /** The destinations of everything that a run of real processes produces. */
-export interface ProcessRunSettings {
-  /** The run's folder. With `--disk`, it must contain the data folder. */
-  readonly storePath: string;
+export interface ProcessRunSettings extends ProcessSettings {
   readonly journalSinks: JournalSink[];
-  /** Opens the log of a node. */
-  readonly log: (id: string) => ProcessOptions["log"];
   /** Aborts the run and stops the nodes. */
   readonly signal?: AbortSignal;
   /**
@@ -61,41 +47,25 @@ export async function runProcesses(
   options: RunOptions & { readonly bin: string },
   { storePath, journalSinks, log, signal, watch }: ProcessRunSettings,
 ): Promise<{ result: TestResult; history: History }> {
-  await using watchdog = new Watchdog();
   const scheduler = new RealScheduler();
-  const logBudget = new LogBudget(() => scheduler.now());
-  const server = new ExternalServer(options);
-  const host = (id: string, events: NodeEvents, logName = id): ProcessNode =>
-    new ProcessNode(id, {
-      bin: options.bin,
-      args: nodeArguments(options),
-      env: { ...nodeEnvironment(options), GLOMERS_RUN_ID: server.runId },
-      folder: options.disk ? storePath : undefined,
-      wiped: options.wipe
-        ? `${storePath}/${DATA_FOLDER}/${encodeURIComponent(id)}`
-        : undefined,
-      log: log(logName),
-      logBudget,
-      logStderr: options.logStderr,
-      watchdog,
-    }, events);
+  await using launcher = new ProcessLauncher(options, scheduler, {
+    storePath,
+    log,
+  });
   const outcome = await executeRun(workload, options, {
     scheduler,
     watch,
     keepJournal: false,
     journalSinks,
-    host,
-    afterBoot: (cluster) => server.setUp(cluster),
+    launcher,
   }, signal).finally(async () => {
     scheduler.stop();
-    const warning = await server.tearDown((id, events) =>
-      host(id, events, "teardown")
-    );
-    if (warning !== undefined) warn(warning);
+    await launcher.tearDown();
   });
   const { history } = outcome;
   const result = evaluateRun(options, outcome, storePath, true);
-  const mayBeExternal = server.isUsed || sharesStateSilently(options, result);
+  const mayBeExternal = launcher.usesExternalServer ||
+    sharesStateSilently(options, result);
   const notes = [
     ...result.valid === true
       ? lowContentionNotes(history, options.workload)

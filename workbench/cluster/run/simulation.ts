@@ -4,29 +4,12 @@
  *
  * @module
  */
-import { type Program } from "@glomers/maelstrom";
 import { Adversary, type AdversaryReport } from "../adversary/adversary.ts";
 import { type FaultPlan } from "../adversary/fault_plan.ts";
-import { jumpsOf } from "../nemeses/fault_script.ts";
 import { type History } from "@glomers/checkers/history";
 import { type Journal, type JournalSink } from "../network/journal.ts";
 import { Random } from "../clock/random.ts";
-import { environmentRandom } from "../clock/timed_random.ts";
 import { VirtualScheduler } from "../clock/scheduler.ts";
-import { type LoadedProgram } from "../hosts/typescript/loader/loaded_program.ts";
-import { ModuleNode } from "../hosts/wasi/module_node.ts";
-import {
-  SimulatedNode,
-  type SimulatedOptions,
-} from "../hosts/typescript/simulated_node.ts";
-import {
-  IncarnationRecorder,
-  StateRecorder,
-} from "../hosts/typescript/variables/state_recorder.ts";
-import {
-  type Activation,
-  type StateStep,
-} from "../hosts/typescript/variables/state_steps.ts";
 import { executeRun, type Outcome, type RunSize } from "./lifecycle.ts";
 import { Invariants } from "../invariants/invariants.ts";
 import {
@@ -38,31 +21,21 @@ import { citedOperations } from "./cited_operations.ts";
 import { evaluateRun } from "./verdict.ts";
 import { isReportedBy } from "./verdict/assertion.ts";
 import { WorkbenchScope } from "./workbench_scope.ts";
-import {
-  boundOf,
-  nodeArguments,
-  nodeEnvironment,
-  type RunOptions,
-} from "../run_options.ts";
+import { type RunOptions } from "../run_options.ts";
 import { type TestResult } from "./test_result.ts";
 import { type Workload } from "../workloads/workload.ts";
-import { print } from "@glomers/terminal";
-import { limitedLog, LogBudget } from "../output/log_limit.ts";
+import { LogBudget } from "../output/log_limit.ts";
 import { type Launcher } from "../hosts/launcher.ts";
 import { LogRecorder } from "../revealed_logs/recorder.ts";
 import { ReplicaRecorder } from "../revealed_logs/replica_recorder.ts";
 import { type LogRecord } from "../revealed_logs/log_records.ts";
 import { AssertionFailed } from "../output/assertions.ts";
 import { LogScanner } from "../output/log_scanner.ts";
-import { MemoryBudget } from "../hosts/wasi/memory_limit.ts";
-import { wasiNotes } from "../hosts/wasi/wasi_notes.ts";
-
-/** A TypeScript program, a WebAssembly module, or a launcher of executables. */
-export type SimulatedProgram =
-  | Program
-  | LoadedProgram
-  | WebAssembly.Module
-  | Launcher;
+import {
+  type HostSettings,
+  simulatedLauncher,
+  type SimulatedProgram,
+} from "../hosts/simulated_launcher.ts";
 
 /** The result of a simulated run, with its journal and history. */
 export interface Simulation
@@ -80,10 +53,13 @@ export interface Simulation
 }
 
 /** The outcome of a run, with the reports of its optional parts. */
-type SimulatedOutcome = Outcome & Pick<Simulation, "adversary" | "exploration">;
+type SimulatedOutcome =
+  & Outcome
+  & Pick<Simulation, "adversary" | "exploration">
+  & Pick<Launcher, "review">;
 
 /** Optional settings and callbacks of a simulated run. */
-export interface SimulationSettings {
+export interface SimulationSettings extends HostSettings {
   /**
    * Whether the journal stores messages. If not, it only counts them, which is
    * faster.
@@ -102,14 +78,6 @@ export interface SimulationSettings {
    */
   readonly onLogRecord?: (record: LogRecord) => void;
   /**
-   * Called when a node starts and whenever an event changes its variables, if
-   * the program is a `LoadedProgram`. The variables are read after every event,
-   * so set this only for a run that will be displayed.
-   */
-  readonly onStateStep?: (step: StateStep) => void;
-  /** Called before such a node handles an event. It requires `onStateStep`. */
-  readonly onActivation?: (activation: Activation) => void;
-  /**
    * Called with the node's ID, the text and the virtual time in ms whenever a
    * node writes to its log.
    */
@@ -121,15 +89,6 @@ export interface SimulationSettings {
   readonly onStaleRead?: (request: number, age: number) => void;
   /** Called after each simulated event, with the virtual time in ms. */
   readonly onEvent?: (time: number) => void;
-  /** Called just before a WebAssembly node starts or resumes. */
-  readonly onModuleRun?: (id: string) => void;
-  /**
-   * Called just before a TypeScript node starts or handles a message or a
-   * timer, with the virtual time in ms.
-   */
-  readonly onNodeRun?: (id: string, time: number) => void;
-  /** Wraps the handling of each message by a TypeScript node. */
-  readonly aroundReceive?: SimulatedOptions["aroundReceive"];
   /** A replacement for {@linkcode VirtualScheduler.betweenEvents}. */
   readonly betweenEvents?: (next: () => void) => void;
   /** Called when the run has ended, before it is checked. */
@@ -147,13 +106,6 @@ export interface SimulationSettings {
   /** The folder in which the results will be stored. */
   readonly storePath?: string;
 }
-
-/**
- * The maximum random delay before clients start sending requests to compiled
- * nodes, in ms. Without this delay, the nodes' periodic timers would fire at
- * the exact moment when the faults end, regardless of the seed.
- */
-const MAX_IDLE = 1000;
 
 /**
  * Runs a cluster in which every node executes the same program, in this thread
@@ -180,11 +132,7 @@ export async function simulateLoaded(
   }
   const logged = [...result.logged ?? [], ...scanner.finish()]
     .filter((problem) => !isReportedBy(outcome.error, problem));
-  const hostNotes = program instanceof WebAssembly.Module
-    ? wasiNotes(result.findings, history)
-    : "host" in program
-    ? program.review(result, history)
-    : [];
+  const hostNotes = outcome.review?.(result, history) ?? [];
   return {
     ...result,
     notes: [...result.notes, ...hostNotes],
@@ -217,19 +165,7 @@ async function runCluster(
   const { keepJournal = false, onMessage, log, onEvent, onEnd } = settings;
   const { mapPaths = (trace) => trace } = settings;
   const scheduler = new VirtualScheduler();
-  const { onStateStep } = settings;
-  const states = onStateStep && "withVariables" in program
-    ? new StateRecorder(
-      await program.withVariables(),
-      () => scheduler.now(),
-      mapPaths,
-      onStateStep,
-      settings.onActivation,
-    )
-    : undefined;
   scheduler.betweenEvents = settings.betweenEvents ?? scheduler.betweenEvents;
-  const random = new Random(options.seed);
-  const environment = environmentRandom(options, () => scheduler.now());
   const invariants = new Invariants(() => scheduler.now());
   const { onLogRecord } = settings;
   const recorders = onLogRecord === undefined ? [] : [
@@ -241,8 +177,6 @@ async function runCluster(
       (next, recorder) => recorder.observe(id, next),
       invariants.observe(id),
     );
-  const logBudget = new LogBudget(() => scheduler.now());
-  const memoryBudget = new MemoryBudget();
   const adversary = settings.faultPlan &&
     new Adversary(settings.faultPlan, options, scheduler);
   const abandonment = settings.exploration && new AbortController();
@@ -251,11 +185,23 @@ async function runCluster(
       // Other runs may not pass through the state that violated an invariant.
       if (invariants.broken.length === 0) abandonment?.abort();
     });
-  const workbenchScope = new WorkbenchScope(scheduler, random);
+  const launcher = await simulatedLauncher(program, {
+    run: options,
+    scheduler,
+    logBudget: new LogBudget(() => scheduler.now()),
+    mapPaths,
+    observerOf,
+    log,
+    onSync: adversary && ((id, ms) => adversary.onSync(id, ms)),
+  }, settings);
+  const workbenchScope = new WorkbenchScope(
+    scheduler,
+    new Random(options.seed),
+  );
   workbenchScope.enter();
   scheduler.afterEach = () => {
     workbenchScope.enter();
-    states?.check();
+    launcher.afterEvent?.();
     invariants.check();
     for (const recorder of recorders) recorder.check();
     onEvent?.(scheduler.now());
@@ -263,65 +209,12 @@ async function runCluster(
   const outcome = await scheduler.run(executeRun(workload, options, {
     scheduler,
     keepJournal,
-    idle: typeof program === "function" || "instantiate" in program
-      ? 0
-      : MAX_IDLE * random.fork("idle").float(),
+    launcher,
     adversary,
     driver,
     onStaleRead: settings.onStaleRead,
     journalSinks: [onMessage, adversary?.onMessage, driver?.onMessage]
       .filter((sink) => sink !== undefined),
-    host: (id, runEvents) => {
-      const logged = (text: string) => runEvents.logged?.(mapPaths(text));
-      const events = { ...runEvents, logged };
-      const onSync = adversary && ((ms: number) => adversary.onSync(id, ms));
-      const nodeOptions = {
-        args: nodeArguments(options),
-        // The tracer has a stream for each step of a node.
-        random: ("host" in program ? random : environment).fork(id),
-        clockSkew: options.clockSkew,
-        jumps: jumpsOf(options.faultScript?.steps ?? [], id),
-        log: (text: string) => {
-          log?.(id, text, scheduler.now());
-          // An untyped program may log any value.
-          logged(`${text}`);
-          if (options.logStderr) print("stderr", `${id}: ${text}`);
-        },
-      };
-      if ("host" in program) {
-        return program.host(
-          id,
-          scheduler,
-          { ...nodeOptions, logBudget, onSync },
-          events,
-        );
-      }
-      const disk = { ...options, diskSize: boundOf(options.diskSize), onSync };
-      return program instanceof WebAssembly.Module
-        ? new ModuleNode(id, scheduler, {
-          ...nodeOptions,
-          module: program,
-          onRun: () => settings.onModuleRun?.(id),
-          env: nodeEnvironment(options),
-          logBudget,
-          memoryBudget,
-          // A WebAssembly node may write log files, so it gets a disk even
-          // without --disk. That disk is erased on every kill.
-          disk: options.disk ? disk : { ...disk, wipe: true },
-        }, events)
-        : new SimulatedNode(scheduler, {
-          ...nodeOptions,
-          program: states?.program ?? program,
-          record: states && (() => new IncarnationRecorder(states, id)),
-          log: limitedLog(id, logBudget, nodeOptions.log, events.failed),
-          id,
-          warn: nodeOptions.log,
-          onRun: () => settings.onNodeRun?.(id, scheduler.now()),
-          aroundReceive: settings.aroundReceive,
-          disk,
-          observer: observerOf(id),
-        }, events);
-    },
   }, abandonment?.signal));
   workbenchScope.stopClock();
   onEnd?.();
@@ -334,5 +227,6 @@ async function runCluster(
     broken: invariants.broken,
     adversary: adversary?.report(),
     exploration: driver?.report(),
+    review: launcher.review,
   };
 }

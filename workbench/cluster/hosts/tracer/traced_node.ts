@@ -11,7 +11,7 @@ import { type Clock, createFaultyClock } from "../../clock/skewed_clock.ts";
 import { type KillKind } from "../../nemeses/kill_kind.ts";
 import { type Packet } from "../../network/journal.ts";
 import { findShebangProblem } from "../../executables/executable.ts";
-import { type HostOptions } from "../launcher.ts";
+import { type HostOptions } from "../virtual_world.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { NodeStderr } from "../../output/node_stderr.ts";
 import { NodeStdout } from "../../output/node_stdout.ts";

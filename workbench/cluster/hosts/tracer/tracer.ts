@@ -20,11 +20,7 @@ import {
   hasExecutePermission,
   startCommand,
 } from "../../executables/executable.ts";
-import {
-  type HostOptions,
-  type Launcher,
-  type ReviewedResult,
-} from "../launcher.ts";
+import { type Launcher, type ReviewedResult } from "../launcher.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { UnsupportedError, UnusableError } from "../../errors.ts";
 import {
@@ -41,6 +37,13 @@ import { MirroredDisk } from "./mirrored_disk.ts";
 import { PrivateFolders } from "./private_folders.ts";
 import { mayResultFromSilence } from "./silence.ts";
 import { TracedNode } from "./traced_node.ts";
+import { type TracedProgram } from "../simulated_launcher.ts";
+import {
+  connectNode,
+  type HostOptions,
+  randomIdle,
+  type VirtualWorld,
+} from "../virtual_world.ts";
 
 /**
  * The kernel's limit on process IDs. Virtual IDs are above it, so a signal that
@@ -57,7 +60,7 @@ const FOLDER_SYNC_ADVICE = "A power failure reverted a folder entry. After " +
  * The resources for one run of an executable. ptrace ties a process to the
  * thread that traces it, so a tracer must stay in the thread that created it.
  */
-export class Tracer implements Launcher, Disposable {
+export class Tracer implements TracedProgram, Disposable {
   readonly #resources = new DisposableStack();
   readonly #command: Command;
   readonly #folders: PrivateFolders;
@@ -101,6 +104,19 @@ export class Tracer implements Launcher, Disposable {
       new Random(run.seed).fork("process IDs").integer(PID_MAX_LIMIT);
     this.#resources.use(pinToCurrentCore());
     this.#resources.use(new Ticker());
+  }
+
+  launcher(world: VirtualWorld): Launcher {
+    return {
+      idle: randomIdle(world.run),
+      host: (id, runEvents) => {
+        const { options, events } = connectNode(world, id, runEvents);
+        // Each step of a node has its own stream, so none needs to be timed.
+        const random = new Random(world.run.seed).fork(id);
+        return this.host(id, world.scheduler, { ...options, random }, events);
+      },
+      review: (result, history) => this.review(result, history),
+    };
   }
 
   host(

@@ -1,0 +1,73 @@
+/**
+ * Launches the nodes of a run as instances of a TypeScript program, inside this
+ * process.
+ *
+ * @module
+ */
+import { type Program } from "@glomers/maelstrom";
+import { limitedLog } from "../../output/log_limit.ts";
+import { nodeArguments } from "../../run_options.ts";
+import { type Launcher } from "../launcher.ts";
+import { connectNode, diskOf, type VirtualWorld } from "../virtual_world.ts";
+import { type LoadedProgram } from "./loader/loaded_program.ts";
+import { SimulatedNode, type SimulatedOptions } from "./simulated_node.ts";
+import {
+  IncarnationRecorder,
+  StateRecorder,
+} from "./variables/state_recorder.ts";
+import { type Activation, type StateStep } from "./variables/state_steps.ts";
+
+/** The callbacks that observe TypeScript nodes. */
+export interface TypeScriptSettings {
+  /**
+   * Called when a node starts and whenever an event changes its variables, if
+   * the program is a `LoadedProgram`. The variables are read after every event,
+   * so set this only for a run that will be displayed.
+   */
+  readonly onStateStep?: (step: StateStep) => void;
+  /** Called before such a node handles an event. It requires `onStateStep`. */
+  readonly onActivation?: (activation: Activation) => void;
+  /**
+   * Called just before a TypeScript node starts or handles a message or a
+   * timer, with the virtual time in ms.
+   */
+  readonly onNodeRun?: (id: string, time: number) => void;
+  /** Wraps the handling of each message by a TypeScript node. */
+  readonly aroundReceive?: SimulatedOptions["aroundReceive"];
+}
+
+export async function typeScriptLauncher(
+  program: Program | LoadedProgram,
+  world: VirtualWorld,
+  { onStateStep, onActivation, onNodeRun, aroundReceive }: TypeScriptSettings,
+): Promise<Launcher> {
+  const { run, scheduler, logBudget } = world;
+  const states = onStateStep && "withVariables" in program
+    ? new StateRecorder(
+      await program.withVariables(),
+      () => scheduler.now(),
+      world.mapPaths,
+      onStateStep,
+      onActivation,
+    )
+    : undefined;
+  return {
+    afterEvent: states && (() => states.check()),
+    host(id, runEvents) {
+      const { options, events } = connectNode(world, id, runEvents);
+      return new SimulatedNode(scheduler, {
+        ...options,
+        args: nodeArguments(run),
+        disk: diskOf(run, options),
+        program: states?.program ?? program,
+        record: states && (() => new IncarnationRecorder(states, id)),
+        log: limitedLog(id, logBudget, options.log, events.failed),
+        id,
+        warn: options.log,
+        onRun: () => onNodeRun?.(id, scheduler.now()),
+        aroundReceive,
+        observer: world.observerOf(id),
+      }, events);
+    },
+  };
+}
