@@ -10,7 +10,8 @@ import { type History } from "@glomers/checkers/history";
 import { type Journal, type JournalSink } from "../network/journal.ts";
 import { Random } from "../clock/random.ts";
 import { VirtualScheduler } from "../clock/scheduler.ts";
-import { executeRun, type Outcome, type RunSize } from "./lifecycle.ts";
+import { executeRun, type Outcome } from "./lifecycle.ts";
+import { type RunSize } from "./load.ts";
 import { Invariants } from "../invariants/invariants.ts";
 import {
   type Exploration,

@@ -5,7 +5,7 @@
  */
 import { counted } from "@glomers/checkers/findings";
 import { type RunOptions } from "../../run_options.ts";
-import { type Stop } from "../lifecycle.ts";
+import { type Stop } from "../node_monitor.ts";
 
 /**
  * Returns a note if faults were requested but the run ended before any fault

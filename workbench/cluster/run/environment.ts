@@ -1,0 +1,32 @@
+/**
+ * The parts of a run that differ between real and virtual time.
+ *
+ * @module
+ */
+import { type Adversary } from "../adversary/adversary.ts";
+import { type History } from "@glomers/checkers/history";
+import { type ScheduleDriver } from "./schedule/schedule_driver.ts";
+import { type JournalSink } from "../network/journal.ts";
+import { type Scheduler } from "../clock/scheduler.ts";
+import { StaleReads } from "../network/stale_reads.ts";
+import { type Launcher } from "../hosts/launcher.ts";
+
+/** The environment of a run: its clock, its nodes and its observers. */
+export interface RunEnvironment {
+  readonly scheduler: Scheduler;
+  readonly launcher: Launcher;
+  /** Whether the journal stores messages instead of only counting them. */
+  readonly keepJournal: boolean;
+  /** Callbacks that receive every journal event. */
+  readonly journalSinks: readonly JournalSink[];
+  /**
+   * Called when the clients are about to start sending requests, with the
+   * history that the run appends to.
+   */
+  readonly watch?: (history: History) => void;
+  /** A source of faults that reacts to the events of the run. */
+  readonly adversary?: Adversary;
+  /** The driver that replaces the random load, if the run has a schedule. */
+  readonly driver?: ScheduleDriver;
+  readonly onStaleRead?: StaleReads["observer"];
+}

@@ -1,0 +1,89 @@
+/**
+ * Handles the events that hosts report about their nodes.
+ *
+ * @module
+ */
+import { type Body } from "@glomers/maelstrom";
+import { type PowerLoss } from "../disk/data_loss.ts";
+import { Network } from "../network/network.ts";
+import { type NodeEvents } from "../hosts/node_host.ts";
+import {
+  NodeExited,
+  RunError,
+  UnsupportedError,
+  UnusableError,
+} from "../errors.ts";
+import { type Scheduler } from "../clock/scheduler.ts";
+import { AssertionWatcher } from "../output/assertions.ts";
+import { LogScanner } from "../output/log_scanner.ts";
+
+/** A record of a node that stopped without being killed. */
+export interface Stop {
+  /** The time of the stop, in ms. */
+  readonly at: number;
+  /** The reason that the node reported, including the node's name. */
+  readonly why: string;
+}
+
+/** Ends a run when a node fails, and records the nodes' other incidents. */
+export class NodeMonitor {
+  readonly stops: Stop[] = [];
+  readonly powerLosses: PowerLoss[] = [];
+  readonly scanner: LogScanner = new LogScanner();
+  readonly assertions: AssertionWatcher;
+
+  /**
+   * @param fail ends the run
+   * @param onStop called when a node stops without being killed
+   */
+  constructor(
+    private readonly scheduler: Scheduler,
+    private readonly fail: (error: RunError) => void,
+    private readonly onStop: (id: string, why: string) => void,
+  ) {
+    this.assertions = new AssertionWatcher(fail);
+  }
+
+  /** Ends the run because a node violated the protocol. */
+  readonly failed = (text: string): void => this.fail(new RunError(text));
+
+  /** Returns the callbacks for the host of a node. */
+  eventsOf(id: string, network: Network, keepJournal: boolean): NodeEvents {
+    const { scheduler, fail, failed } = this;
+    const sending = (send: () => void) => {
+      try {
+        send();
+      } catch (error) {
+        // End the run instead of throwing, because the exception would reach the
+        // node that sent the message, which is not at fault.
+        if (error instanceof UnusableError) fail(error);
+        else throw error;
+      }
+    };
+    return {
+      sent: (src, dest, body?: Body, text?: string) =>
+        sending(() => network.send(src, dest, body, text)),
+      // A journal that keeps its messages needs them as text, which is compact.
+      sentCopy: keepJournal
+        ? undefined
+        : (src, dest, body) => sending(() => network.sendCopy(src, dest, body)),
+      failed,
+      refused: (text) => fail(new UnusableError(text)),
+      unsupported: (text) => fail(new UnsupportedError(text)),
+      exited: (text) => fail(new NodeExited(text, id, scheduler.now())),
+      stopped: (why) => {
+        this.stops.push({ at: scheduler.now(), why });
+        this.onStop(id, why);
+      },
+      lostData: (losses) => {
+        if (losses.length === 0) return;
+        this.powerLosses.push({ node: id, at: scheduler.now(), losses });
+      },
+      logged: (text) => {
+        const at = scheduler.now();
+        this.scanner.add(text, { node: id, at });
+        this.assertions.add(text, id, at);
+      },
+    };
+  }
+}
