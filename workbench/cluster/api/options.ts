@@ -5,34 +5,36 @@
  */
 export { Choices } from "../choices.ts";
 export { latencies } from "../latencies/by_name.ts";
+export { displayPath } from "../flags/files.ts";
+export { numberedNodeIds } from "../flags/node_names.ts";
+export { parseRun, runOptions, simulatedRun } from "../flags/parse.ts";
 export {
   commandFor,
   commandOnPage,
-  displayPath,
+  simulateCommandFor,
+  testCommandFor,
+  wordsFor,
+} from "../flags/replay_command.ts";
+export {
   executable,
-  flagTextIn,
-  ignoredBy,
   maelstromRunFlags,
   maelstromVerdictFlag,
   nodeFlags,
-  numberedNodeIds,
-  ownersOf,
-  parseRun,
   program,
-  runOptions,
-  simulateCommandFor,
-  simulatedRun,
-  testCommandFor,
   virtualTimeFlags,
-  withWorkload,
-  wordsFor,
   workbenchRunFlags,
   workload,
+} from "../flags/tables.ts";
+export {
+  flagTextIn,
+  ignoredBy,
+  ownersOf,
+  withWorkload,
   workloadFlagNamed,
   workloadFlags,
   workloadIn,
   workloadOf,
-} from "../run/run_flags.ts";
+} from "../flags/workload_flags.ts";
 export {
   DATA_FOLDER,
   type RunOptions,

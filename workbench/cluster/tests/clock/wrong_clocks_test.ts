@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Program } from "@glomers/maelstrom";
-import { parseRun } from "../../run/run_flags.ts";
+import { parseRun } from "../../flags/parse.ts";
 import { simulate } from "../../run/run.ts";
 import { tries } from "@glomers/test-support";
 

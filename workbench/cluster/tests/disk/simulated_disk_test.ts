@@ -3,7 +3,7 @@ import fc from "@glomers/test-support/fast-check";
 import { DiskError, DiskLog, integer, workloads } from "@glomers/maelstrom";
 import { Random } from "../../clock/random.ts";
 import { SimulatedDisk } from "../../disk/simulated_disk.ts";
-import { parseRun } from "../../run/run_flags.ts";
+import { parseRun } from "../../flags/parse.ts";
 import { simulate } from "../../run/run.ts";
 import { TestCluster } from "../../testing.ts";
 import { durableSet } from "@glomers/test-support/nodes";

@@ -10,7 +10,8 @@ import {
 } from "../../nemeses/fault_script.ts";
 import { type RunOptions } from "../../run_options.ts";
 import { simulate } from "../../run/run.ts";
-import { parseRun, wordsFor } from "../../run/run_flags.ts";
+import { parseRun } from "../../flags/parse.ts";
+import { wordsFor } from "../../flags/replay_command.ts";
 
 const FLAGS = "-w echo --program x --node-count 1 --rate 1 --disk --seed 1 " +
   "--time-limit 100 --nemesis-interval 1";

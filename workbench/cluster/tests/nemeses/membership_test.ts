@@ -5,7 +5,7 @@ import { broadcast } from "@glomers/maelstrom/programs";
 import { type Program, RpcError } from "@glomers/maelstrom";
 import { faultPeriods, meanwhile } from "@glomers/checkers/run";
 import { parseTestOptions } from "@glomers/cli/commands";
-import { parseRun } from "../../run/run_flags.ts";
+import { parseRun } from "../../flags/parse.ts";
 import { Random } from "../../clock/random.ts";
 import {
   formatFaultScript,

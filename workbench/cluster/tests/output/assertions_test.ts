@@ -16,7 +16,7 @@ import {
 } from "@glomers/test-support/system";
 import { AssertionWatcher, reportsAssertion } from "../../output/assertions.ts";
 import { simulate } from "../../run/run.ts";
-import { parseRun } from "../../run/run_flags.ts";
+import { parseRun } from "../../flags/parse.ts";
 import { kindsOf } from "../../run/test_result.ts";
 import { reevaluateRun } from "../../run/verdict.ts";
 import { assertionDraft } from "../../run/verdict/assertion.ts";

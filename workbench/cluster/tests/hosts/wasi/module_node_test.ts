@@ -10,7 +10,7 @@ import {
   simulateCommand,
 } from "@glomers/cli/commands";
 import { type Behavior, wasmNode } from "@glomers/test-support/nodes";
-import { parseRun } from "../../../run/run_flags.ts";
+import { parseRun } from "../../../flags/parse.ts";
 import { simulate as simulateRun } from "../../../run/run.ts";
 import { onPath, rejection } from "@glomers/test-support/system";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
