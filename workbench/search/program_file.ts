@@ -23,7 +23,7 @@ import { RunError } from "@glomers/cluster/errors";
 import { importInTime } from "@glomers/cluster/user-modules";
 import { requireOwn } from "./common_js.ts";
 import { isEmbeddedSource, readDataUrl } from "./data_url.ts";
-import { type Alias } from "./dependencies.ts";
+import { type Alias } from "./pool/dependencies.ts";
 
 const LIBRARY_FOLDER = `${INSTALLATION}lib/`;
 

@@ -16,8 +16,5 @@ export {
   NOT_DETERMINISTIC,
 } from "../describe.ts";
 export { jobsFlags } from "../jobs_flag.ts";
-export {
-  SeedPool,
-  type SeedPoolOptions,
-  UnusableProgram,
-} from "../seed_pool.ts";
+export { type SeedPoolOptions } from "../pool/options.ts";
+export { SeedPool, UnusableProgram } from "../pool/seed_pool.ts";

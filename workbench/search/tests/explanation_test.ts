@@ -6,7 +6,7 @@ import { parseRun } from "@glomers/cluster/options";
 import { assertMentions } from "@glomers/test-support";
 import { folderWith } from "@glomers/test-support/system";
 import { explainFailure } from "../explanation/explain_failure.ts";
-import { SeedPool } from "../seed_pool.ts";
+import { SeedPool } from "../pool/seed_pool.ts";
 import { ShrinkBudget } from "../shrink/budget.ts";
 
 const program = `${import.meta.dirname}/damaged_program.ts`;

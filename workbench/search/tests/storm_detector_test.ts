@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { checkStage } from "../exercises/check_stage.ts";
-import { SeedPool } from "../seed_pool.ts";
+import { SeedPool } from "../pool/seed_pool.ts";
 import { stageNamed } from "./exercises/runner.ts";
 
 const SOURCE = `export default function (node) {

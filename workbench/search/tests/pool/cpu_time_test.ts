@@ -3,7 +3,7 @@
  * time.
  */
 import assert from "node:assert/strict";
-import { afterCpuTime } from "../cpu_time.ts";
+import { afterCpuTime } from "../../pool/cpu_time.ts";
 
 /**
  * Runs a shell command with a CPU limit of 0.2 s, and returns its duration in

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseRun } from "@glomers/cluster/options";
-import { SeedPool } from "../seed_pool.ts";
-import { knownFlags, v8Flags } from "../worker_flags.ts";
+import { SeedPool } from "../../pool/seed_pool.ts";
+import { knownFlags, v8Flags } from "../../pool/worker_flags.ts";
 
 Deno.test("a worker that saves memory performs the same run as any other", async () => {
-  const program = fileURLToPath(new URL("../../../echo.ts", import.meta.url));
+  const program = fileURLToPath(
+    new URL("../../../../echo.ts", import.meta.url),
+  );
   const flags = "-w echo --time-limit 1 --seed x --program".split(" ");
   const run = parseRun([...flags, program]);
   const hashes = [];

@@ -1,0 +1,189 @@
+/**
+ * A pool of worker processes that run seeds in parallel.
+ *
+ * @module
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { messageOf } from "@glomers/maelstrom/basics";
+import { RunError, UnsupportedError } from "@glomers/cluster/errors";
+import { Watchdog } from "@glomers/cluster/system";
+import { inOrder, type SeedRunner } from "../seeds.ts";
+import { reportSharedModules } from "./shared_modules.ts";
+import { type SeedJob, type Verdict } from "../verdict.ts";
+import { type SeedPoolOptions } from "./options.ts";
+import { SeedProcess } from "./seed_process.ts";
+import { prepareWorker, type WorkerSetup } from "./worker_setup.ts";
+
+/** An error that prevents every seed from running. */
+export class UnusableProgram extends RunError {
+  override readonly name: string = "UnusableProgram";
+}
+
+/** The number of times to retry the removal of the temporary folder. */
+const REMOVAL_RETRIES = 3;
+
+interface QueuedJob {
+  readonly job: SeedJob;
+  readonly resolve: (verdict: Verdict) => void;
+  readonly reject: (error: Error) => void;
+}
+
+/** Runs seeds in worker processes, which it starts on demand and reuses. */
+export class SeedPool implements SeedRunner {
+  readonly size: number;
+  readonly #queue: QueuedJob[] = [];
+  readonly #idle: SeedProcess[] = [];
+  readonly #processes = new Set<SeedProcess>();
+  readonly #watchdog: Watchdog;
+  readonly #setup: Promise<WorkerSetup>;
+  /** The `TMPDIR` of workers that trace executables. */
+  readonly #temporaryFolder: string | undefined;
+  #closed = false;
+
+  /** @throws {RunError} if the temporary folder cannot be created */
+  constructor(private readonly options: SeedPoolOptions) {
+    this.size = options.size ?? navigator.hardwareConcurrency;
+    this.#setup = prepareWorker(options);
+    this.#temporaryFolder = options.tracesExecutables
+      ? makeTemporaryFolder()
+      : undefined;
+    this.#watchdog = new Watchdog();
+    this.#closed = options.signal?.aborted ?? false;
+    options.signal?.addEventListener("abort", () => this.close());
+  }
+
+  /**
+   * Runs a seed as soon as a worker is free. A run that times out or crashes
+   * its worker is invalid, unless the simulator may be the cause.
+   *
+   * @throws {UnsupportedError} if the run reaches a limit of the simulator
+   * @throws {UnusableProgram}
+   * @throws {Error} if the pool was closed
+   */
+  async run(job: SeedJob): Promise<Verdict> {
+    const setup = await this.#setup;
+    return await new Promise((resolve, reject) => {
+      this.#queue.push({ job, resolve, reject });
+      this.#next(setup);
+    });
+  }
+
+  /**
+   * Like {@linkcode run}, but uses a fresh process.
+   *
+   * @throws {UnusableProgram}
+   * @throws {Error} if the pool was closed
+   */
+  async runAlone(job: SeedJob): Promise<Verdict> {
+    const setup = await this.#setup;
+    if (this.#closed) throw new Error("interrupted");
+    const process = this.#start(setup);
+    this.#processes.add(process);
+    try {
+      return await this.#verdict(process, job);
+    } finally {
+      await process.kill();
+      this.#processes.delete(process);
+      this.#next(setup);
+    }
+  }
+
+  /**
+   * Runs seeds in parallel, and yields the verdicts in the order of the jobs.
+   */
+  all<J extends SeedJob>(
+    jobs: Iterable<J>,
+  ): AsyncGenerator<[job: J, verdict: Verdict]> {
+    return inOrder(jobs, (job) => this.run(job), 4 * this.size);
+  }
+
+  #next(setup: WorkerSetup): void {
+    if (this.#closed) this.#rejectQueued();
+    while (this.#queue.length > 0) {
+      let process = this.#idle.pop();
+      if (process === undefined) {
+        if (this.#processes.size >= this.size) return;
+        process = this.#start(setup);
+        this.#processes.add(process);
+      }
+      const waiting = this.#queue.shift();
+      if (waiting === undefined) return;
+      this.#perform(process, waiting).then(() => this.#next(setup));
+    }
+  }
+
+  #rejectQueued(): void {
+    for (const { reject } of this.#queue.splice(0)) {
+      reject(new Error("interrupted"));
+    }
+  }
+
+  #start(setup: WorkerSetup): SeedProcess {
+    return new SeedProcess(
+      setup,
+      this.options,
+      this.#watchdog,
+      this.#temporaryFolder,
+    );
+  }
+
+  async #perform(process: SeedProcess, waiting: QueuedJob): Promise<void> {
+    const { job, resolve, reject } = waiting;
+    await this.#verdict(process, job).then(resolve, reject);
+    if (process.alive) this.#idle.push(process);
+    else this.#processes.delete(process);
+  }
+
+  async #verdict(process: SeedProcess, job: SeedJob): Promise<Verdict> {
+    const verdict = await process.perform(job);
+    if (this.#closed) throw new Error("interrupted");
+    if ("unusable" in verdict) {
+      throw verdict.isUnsupported
+        ? new UnsupportedError(verdict.unusable)
+        : new UnusableProgram(verdict.unusable);
+    }
+    reportSharedModules(verdict.sharedModules ?? []);
+    return verdict;
+  }
+
+  /**
+   * Kills all workers and rejects the pending jobs.
+   *
+   * @returns a promise that resolves when all workers have exited. If this
+   * process exits before then, the workers may remain as zombies on systems
+   * that do not reap orphans.
+   */
+  async close(): Promise<void> {
+    this.#closed = true;
+    const ends = [...this.#processes].map((process) => process.kill());
+    this.#rejectQueued();
+    await Promise.all(ends);
+    await this.#setup.catch(() => {}); // wait for `deno info` to exit too
+    await this.#watchdog[Symbol.asyncDispose]();
+    if (this.#temporaryFolder === undefined) return;
+    // Retry, because a traced process may outlive its worker by a moment.
+    rmSync(this.#temporaryFolder, {
+      recursive: true,
+      force: true,
+      maxRetries: REMOVAL_RETRIES,
+    });
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
+
+/** @throws {RunError} if the folder cannot be created */
+function makeTemporaryFolder(): string {
+  try {
+    return mkdtempSync(join(tmpdir(), "glomers-"));
+  } catch (error) {
+    throw new RunError(
+      `Cannot create a temporary folder for the nodes: ${messageOf(error)}. ` +
+        "Set TMPDIR to a writable folder.",
+    );
+  }
+}

@@ -1,0 +1,171 @@
+/**
+ * The pool's side of the protocol with one worker. The worker announces that it
+ * is ready. It then answers each job with progress reports and a verdict, all
+ * as JSON lines.
+ *
+ * @module
+ */
+import { linesOf, parseJson } from "@glomers/checkers/util";
+import { logLimitAt } from "@glomers/cluster/simulation";
+import { signalGroup, Watchdog } from "@glomers/cluster/system";
+import { afterCpuTime } from "./cpu_time.ts";
+import { type SeedProgress } from "../seed_progress.ts";
+import { type SeedJob, type Unusable, type Verdict } from "../verdict.ts";
+import { v8Flags } from "./worker_flags.ts";
+import { WorkerLog } from "./worker_log.ts";
+import { type SeedPoolOptions } from "./options.ts";
+import { verdictOfDeath } from "./worker_death.ts";
+import { type WorkerSetup } from "./worker_setup.ts";
+
+/**
+ * Returns how many bytes a program may print with `console` in one run. There
+ * is no limit if a `--log-*` flag is set, because that flag's output also goes
+ * to stderr and cannot be counted separately.
+ */
+function consoleLimitOf({ run }: SeedJob): number {
+  const isShared = run.logStderr || run.logNetSend || run.logNetRecv;
+  return isShared ? Infinity : logLimitAt(run.timeLimit * 1000);
+}
+
+/** A worker process, which runs one seed at a time. */
+export class SeedProcess {
+  alive = true;
+  #hasEnded = false;
+  readonly #process: Deno.ChildProcess;
+  readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
+  readonly #lines: AsyncGenerator<string>;
+  readonly #log: WorkerLog;
+
+  constructor(
+    private readonly setup: WorkerSetup,
+    private readonly options: SeedPoolOptions,
+    watchdog: Watchdog,
+    temporaryFolder: string | undefined,
+  ) {
+    this.#process = new Deno.Command(Deno.execPath(), {
+      args: [
+        "run",
+        "--no-prompt",
+        "--cached-only", // never download during a run
+        ...setup.flags,
+        ...options.inspect ? [`--inspect-wait=${options.inspect}`] : [],
+        `--v8-flags=${v8Flags(options.savesMemory ?? false).join()}`,
+        setup.module,
+      ],
+      // Results must not depend on the machine's time zone or locale.
+      env: {
+        TZ: "UTC",
+        LC_ALL: "en_US.UTF-8",
+        ...temporaryFolder && { TMPDIR: temporaryFolder },
+      },
+      stdin: "piped",
+      stdout: "piped",
+      stderr: "piped",
+      detached: true, // the parent handles Ctrl-C and kills the worker
+    }).spawn();
+    const { pid } = this.#process;
+    watchdog.watch(pid);
+    this.#process.status.then(() => {
+      this.#hasEnded = true;
+      watchdog.forget(pid);
+    });
+    this.#writer = this.#process.stdin.getWriter();
+    this.#lines = linesOf(this.#process.stdout);
+    this.#log = new WorkerLog(this.#process.stderr, options.showLogs ?? false);
+  }
+
+  #withBuilt(job: SeedJob): SeedJob {
+    const { built } = this.options;
+    return built?.source === job.run.program
+      ? { ...job, run: { ...job.run, program: built.module } }
+      : job;
+  }
+
+  /**
+   * Reads the worker's progress reports until its verdict arrives. In the
+   * result, `value` is the line that contains the verdict, or undefined if the
+   * worker exited without sending a verdict.
+   */
+  async #answer(): Promise<
+    { value?: string; reach?: SeedProgress; silence: number }
+  > {
+    const began = performance.now();
+    let reportedAt = began;
+    let reach: SeedProgress | undefined;
+    for (;;) {
+      const { value } = await this.#lines.next();
+      const now = performance.now();
+      if (!value?.startsWith('{"reach":')) {
+        return { value, reach, silence: (now - reportedAt) / (now - began) };
+      }
+      reach = JSON.parse(value).reach;
+      reportedAt = now;
+    }
+  }
+
+  #ready: Promise<unknown> | undefined;
+
+  async perform(
+    job: SeedJob,
+  ): Promise<Verdict | Unusable> {
+    // The worker's startup does not count toward the time limit.
+    await (this.#ready ??= this.#lines.next());
+    const { timeout, inspect } = this.options;
+    let hasTimedOut = false;
+    const cancelTimeout = inspect
+      ? undefined
+      : afterCpuTime(this.#process.pid, timeout, () => {
+        hasTimedOut = true;
+        this.kill();
+      });
+    let hasFlooded = false;
+    this.#log.limit(consoleLimitOf(job), () => {
+      hasFlooded = true;
+      this.kill();
+    });
+    const { aliases } = this.setup;
+    const send = new TextEncoder().encode(
+      `${JSON.stringify({ ...this.#withBuilt(job), aliases })}\n`,
+    );
+    this.#writer.write(send).catch(() => {}); // an exit is detected below
+    const { value, reach, silence } = await this.#answer();
+    cancelTimeout?.();
+    await this.#log.caughtUp();
+    if (value !== undefined && !hasFlooded) {
+      try {
+        return parseJson(value) as Verdict;
+      } catch {
+        await this.kill();
+        this.alive = false;
+        return {
+          unusable:
+            `The program or one of its imports wrote to stdout, which is ` +
+            `reserved for verdicts: ${
+              value.slice(0, 100)
+            }\nUse node.log() or ` +
+            "console.error().",
+        };
+      }
+    }
+    this.alive = false;
+    const status = await this.#process.status;
+    await this.#log.ended;
+    const { tail, isOutOfMemory } = this.#log;
+    return verdictOfDeath(this.#withBuilt(job), {
+      status,
+      tail,
+      isOutOfMemory,
+      hasFlooded,
+      hasTimedOut,
+      timeout,
+      reach,
+      silence,
+    });
+  }
+
+  async kill(): Promise<void> {
+    if (!this.#hasEnded) signalGroup(this.#process.pid, "SIGKILL");
+    await this.#process.status;
+    await this.#log.ended;
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Finds the module that a worker runs, and the files that it may access.
+ *
+ * @module
+ */
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { INSTALLATION } from "@glomers/bundles/installation";
+import { RunError } from "@glomers/cluster/errors";
+import {
+  type Alias,
+  compilerFolders,
+  configFlags,
+  findDependencies,
+} from "./dependencies.ts";
+import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { type SeedPoolOptions } from "./options.ts";
+
+/** The information that is needed to start the workers of a pool. */
+export interface WorkerSetup {
+  readonly module: string;
+  /** The flags of `deno run`, including the permissions. */
+  readonly flags: readonly string[];
+  readonly aliases: readonly Alias[];
+}
+
+/** @throws {RunError} if the worker's packages cannot be downloaded */
+export async function prepareWorker(
+  { project, programs, storePath, tracesExecutables }: SeedPoolOptions,
+): Promise<WorkerSetup> {
+  const module = project === undefined
+    ? ownWorker()
+    : join(project, "workbench/search/seed_worker.ts");
+  const config = join(project ?? INSTALLATION, "deno.json");
+  const [compiler = [], { files, aliases }] = await Promise.all([
+    cachePackages(module)?.then(() => compilerFolders(config)),
+    findDependencies(programs, config),
+  ]);
+  const flags = [
+    ...configFlags(config),
+    // A bundled worker already contains the locked packages.
+    ...module.endsWith(".ts") ? LOCK_FLAGS : [],
+    ...tracesExecutables
+      ? ["--allow-all"]
+      : permissionFlags([...files, ...compiler], storePath),
+  ];
+  return { module, flags, aliases };
+}
+
+function permissionFlags(
+  files: readonly string[],
+  storePath: string | undefined,
+): string[] {
+  // A path in Deno's permission flags cannot contain a comma, so use the
+  // nearest parent folder whose path has no comma.
+  const list = (paths: readonly string[]) =>
+    paths.map((path) => path.replace(/[^/]*,.*/s, "")).join();
+  return [
+    `--allow-read=${list(files)}`,
+    ...(storePath === undefined ? [] : [`--allow-write=${list([storePath])}`]),
+  ];
+}
+
+/** Returns the worker's path. A bundle has all of its files in one folder. */
+function ownWorker(): string {
+  const source = new URL("../seed_worker.ts", import.meta.url);
+  const bundled = new URL("./seed_worker.js", import.meta.url);
+  return fileURLToPath(existsSync(source) ? source : bundled);
+}
+
+/** The download of the packages of each worker module that has been used. */
+const downloads = new Map<string, Promise<unknown>>();
+
+/**
+ * Downloads the npm packages that a worker imports, because the worker itself
+ * may not. A bundled worker already contains them.
+ *
+ * @throws {RunError} if the download fails
+ */
+function cachePackages(worker: string): Promise<unknown> | undefined {
+  if (!worker.endsWith(".ts")) return undefined;
+  return downloads.getOrInsertComputed(worker, async () => {
+    const { success, stderr } = await new Deno.Command(Deno.execPath(), {
+      args: ["cache", "--quiet", ...LOCK_FLAGS, worker],
+      cwd: dirname(worker),
+    }).output();
+    if (success) return;
+    downloads.delete(worker);
+    throw new RunError(
+      "Cannot load the simulator. On first use, Deno downloads a few " +
+        `packages from npm. Deno reported: ${new TextDecoder().decode(stderr)}`,
+    );
+  });
+}
