@@ -50,13 +50,5 @@ export {
   type FormatOptions,
 } from "../findings/text.ts";
 export { withoutType } from "../findings/types_differ.ts";
-export {
-  capital,
-  counted,
-  displayValue,
-  isNothing,
-  nameOf,
-  show,
-  times,
-} from "../findings/words.ts";
+export { displayValue, isNothing, nameOf, show } from "../findings/words.ts";
 export { mayExplainOthers } from "../findings/relevance.ts";

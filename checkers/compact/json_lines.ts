@@ -5,7 +5,7 @@
  * @module
  */
 import { NEMESIS } from "../history.ts";
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { ByteWriter, Encoded } from "./byte_writer.ts";
 import { type Column } from "./column.ts";
 import { type CompactHistory } from "./compact_history.ts";

@@ -11,17 +11,21 @@ import {
   wrongOperations,
 } from "../findings/anomalies.ts";
 import { type CheckResult, withStricterFindings } from "../result.ts";
-import { countLeading } from "../util/count_leading.ts";
+import {
+  counted,
+  countLeading,
+  integerOf,
+  isInteger,
+  stringifyJson,
+} from "@glomers/common";
 import { explainWrongRead, readStep } from "./wrong_reads.ts";
 import { say, type Sentence, token } from "../findings/sentence.ts";
 import { describedDraft } from "../findings/build.ts";
 import { type Draft } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
-import { counted, displayValue, eventName } from "../findings/words.ts";
+import { displayValue, eventName } from "../findings/words.ts";
 import { type History, type Op, pairs } from "../history.ts";
-import { integerOf, isInteger } from "../util/integers.ts";
 import { acceptableSums, type Range } from "../util/sums.ts";
-import { stringifyJson } from "../util/json.ts";
 
 /** An add that did not fail. */
 interface Add {

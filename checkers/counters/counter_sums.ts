@@ -5,7 +5,7 @@
  * @module
  */
 import { type History, type Op } from "../history.ts";
-import { type Integer, isInteger } from "../util/integers.ts";
+import { type Integer, isInteger } from "@glomers/common";
 import { checkLinearizability } from "../linearizability/check.ts";
 import { type Model } from "../linearizability/model.ts";
 import { type CheckResult } from "../result.ts";

@@ -15,16 +15,21 @@
  * @module
  */
 import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
-import { countLeading } from "../util/count_leading.ts";
+import {
+  compare,
+  counted,
+  countLeading,
+  integerOf,
+  isInteger,
+  stringifyJson,
+} from "@glomers/common";
 import { type CheckResult } from "../result.ts";
-import { compare, integerOf, isInteger } from "../util/integers.ts";
 import { explainWrongRead, readStep } from "./wrong_reads.ts";
 import { describedDraft, textDraft } from "../findings/build.ts";
 import { inHistoryOrder } from "../findings/steps.ts";
 import { reported } from "../findings/stories.ts";
 import { say, token } from "../findings/sentence.ts";
-import { counted, displayValue, eventName } from "../findings/words.ts";
-import { stringifyJson } from "../util/json.ts";
+import { displayValue, eventName } from "../findings/words.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
 /** An add that took effect or may have taken effect. */

@@ -23,7 +23,7 @@ import { type CheckResult } from "../result.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
 import { eventName, nameOf as formatKey } from "../findings/words.ts";
-import { sameJson, stringifyJson } from "../util/json.ts";
+import { sameJson, stringifyJson } from "@glomers/common";
 import { type History, type Op, pairs } from "../history.ts";
 
 /**

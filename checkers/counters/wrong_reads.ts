@@ -16,7 +16,7 @@ import {
 import { displayValue } from "../findings/words.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 import { mentionsTimeout } from "../run/failures.ts";
-import { isInteger } from "../util/integers.ts";
+import { isInteger } from "@glomers/common";
 
 /** The maximum number of adds that a finding's timeline shows. */
 const MAX_STEPS = 3;

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 
 /**
  * The maximum length of a string value, or of a single word in a text, before

@@ -5,7 +5,7 @@
  * @module
  */
 import { type Op, type Pair } from "../history.ts";
-import { canonicalJson, sameJson } from "../util/json.ts";
+import { canonicalJson, sameJson } from "@glomers/common";
 import { type Fact } from "./facts.ts";
 import {
   type Clause,

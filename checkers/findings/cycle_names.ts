@@ -5,7 +5,7 @@
  * @module
  */
 import { type History, type Op, type Pair, pairs } from "../history.ts";
-import { sameJson } from "../util/json.ts";
+import { sameJson } from "@glomers/common";
 import { hasRead, microOperationsOf, readsOf } from "./micro_operations.ts";
 
 /** A dependency between two transactions. */

@@ -6,7 +6,7 @@
  * @module
  */
 import { type History, type Op, type Pair, who } from "../history.ts";
-import { sameJson } from "../util/json.ts";
+import { capital, sameJson } from "@glomers/common";
 import { Accesses } from "./accesses.ts";
 import { eventFact } from "./facts.ts";
 import { type Description, type Step } from "./finding.ts";
@@ -20,7 +20,7 @@ import {
 } from "./micro_operations.ts";
 import { operationAt, outcome } from "./operation_words.ts";
 import { and, say, type Sentence, token } from "./sentence.ts";
-import { capital, nameOf } from "./words.ts";
+import { nameOf } from "./words.ts";
 import { type Edge, nameOrderedCycle } from "./cycle_names.ts";
 
 /** The reason why one transaction must precede another. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { sameJson } from "../util/json.ts";
+import { sameJson } from "@glomers/common";
 import { and, list, say, type Sentence } from "./sentence.ts";
 import { displayValue, isNothing, nameOf } from "./words.ts";
 

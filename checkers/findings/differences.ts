@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson, sameJson } from "../util/json.ts";
+import { canonicalJson, sameJson } from "@glomers/common";
 import { plain, say, type Sentence, type Token } from "./sentence.ts";
 import { displayValue, show } from "./words.ts";
 

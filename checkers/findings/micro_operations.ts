@@ -5,7 +5,7 @@
  * @module
  */
 import { type Op } from "../history.ts";
-import { sameJson } from "../util/json.ts";
+import { sameJson } from "@glomers/common";
 import { recordsDeletes } from "./deletes.ts";
 import { type Fact } from "./facts.ts";
 import { plain, say, type Sentence } from "./sentence.ts";

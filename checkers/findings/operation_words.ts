@@ -8,8 +8,7 @@ import { ErrorCode } from "@glomers/maelstrom/basics";
 import { codeOf, isRefused, mentionsTimeout } from "../run/failures.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { valueAtKey } from "../util/keyed.ts";
-import { countLeading } from "../util/count_leading.ts";
-import { sameJson } from "../util/json.ts";
+import { capital, countLeading, sameJson } from "@glomers/common";
 import { and, list, say, type Sentence } from "./sentence.ts";
 import {
   describeTransaction,
@@ -17,7 +16,7 @@ import {
   isTransaction,
 } from "./describe_transaction.ts";
 import { functionOf, recordsDeletes } from "./deletes.ts";
-import { capital, displayValue, isNothing, nameOf } from "./words.ts";
+import { displayValue, isNothing, nameOf } from "./words.ts";
 
 /**
  * Returns the operation to which an event belongs.

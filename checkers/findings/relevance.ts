@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Finding } from "./finding.ts";
 
 /** The types of finding that mean that a node could not do its work. */

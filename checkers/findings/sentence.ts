@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 
 /**
  * A value from the history that is embedded in a sentence, such as a number

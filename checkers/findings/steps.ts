@@ -7,7 +7,7 @@ import { type Op, who } from "../history.ts";
 import { eventFact, type Fact } from "./facts.ts";
 import { type Step } from "./finding.ts";
 import { say, type Sentence } from "./sentence.ts";
-import { capital } from "./words.ts";
+import { capital } from "@glomers/common";
 
 const NS_PER_MS = 1e6;
 

@@ -7,7 +7,7 @@ import { type Fact } from "./facts.ts";
 import { type Finding, type Step } from "./finding.ts";
 import { isRelated } from "./relevance.ts";
 import { list, plain } from "./sentence.ts";
-import { counted } from "./words.ts";
+import { counted } from "@glomers/common";
 
 /**
  * The maximum number of additional findings that non-verbose output lists after

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { canonicalJson, floatText } from "../util/json.ts";
+import { canonicalJson, capital, counted, floatText } from "@glomers/common";
 import { type History, type Op, type Pair, pairs, who } from "../history.ts";
 import { looksKeyed, valueAtKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
@@ -16,7 +16,7 @@ import { findingsOf } from "./from_prose.ts";
 import { describeOperation } from "./operation_words.ts";
 import { say, token } from "./sentence.ts";
 import { reported } from "./stories.ts";
-import { capital, counted, displayValue } from "./words.ts";
+import { displayValue } from "./words.ts";
 
 /**
  * If the result is not valid and a value changed its type between a write and a

@@ -5,7 +5,7 @@
  * @module
  */
 import { type History, type Op } from "../history.ts";
-import { canonicalJson } from "../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { stepsOf } from "./build.ts";
 import { type Fact } from "./facts.ts";
 import { type Cause, type Step } from "./finding.ts";

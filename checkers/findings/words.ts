@@ -3,35 +3,15 @@
  *
  * @module
  */
-import { truncate } from "../util/truncate.ts";
+import { stringifyJson, truncate } from "@glomers/common";
 import { abridgeData, abridgeString } from "./abridge.ts";
-import { stringifyJson } from "../util/json.ts";
 import { type Op, who } from "../history.ts";
 import { type Token, token } from "./sentence.ts";
-
-// cspell:ignore aeiou
 
 /** Names an event and its client: `op 17 of client 3 (n0)`. */
 export function eventName(op: Op): string {
   return `op ${op.index} of ${who(op)}`;
 }
-
-/** Formats a count with its noun: `1 seed`, `2 seeds`. */
-export const counted = (
-  count: number,
-  noun: string,
-  digits: string = `${count}`,
-): string => `${digits} ${noun}${count === 1 ? "" : "s"}`;
-
-/** Formats a frequency: `once`, `twice`, `3 times`. */
-export function times(count: number): string {
-  if (count === 1) return "once";
-  return count === 2 ? "twice" : `${count} times`;
-}
-
-/** Adds the indefinite article: `a read`, `an add`. */
-export const withArticle = (noun: string): string =>
-  `${/^[aeiou]/i.test(noun) ? "an" : "a"} ${noun}`;
 
 /** Formats the time of an event since the start of the run: `1.250 s`. */
 export function seconds({ time }: Pick<Op, "time">): string {
@@ -77,9 +57,6 @@ export function show(value: unknown): string {
   };
   return shorten(text(value));
 }
-
-export const capital = (text: string): string =>
-  text.charAt(0).toUpperCase() + text.slice(1);
 
 /** The maximum length of the JSON of an object that is shown in full. */
 const MAX_TOKEN_LENGTH = 60;

@@ -4,8 +4,7 @@
  *
  * @module
  */
-import { counted } from "../findings/words.ts";
-import { copyJson, MAX_DEPTH } from "../util/json.ts";
+import { copyJson, counted, MAX_DEPTH } from "@glomers/common";
 import { type Fields, HistoryError, show } from "./format.ts";
 import { type Records } from "./read.ts";
 

@@ -17,7 +17,7 @@ import {
   NestingError,
   sameJson,
   stringifyJson,
-} from "../util/json.ts";
+} from "@glomers/common";
 import { describeDuplicate } from "./json/duplicate_keys.ts";
 import { show } from "./format.ts";
 

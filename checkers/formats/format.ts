@@ -4,7 +4,7 @@
  * @module
  */
 import { abridgeText } from "../findings/abridge.ts";
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 
 /**
  * The error for a file that cannot be read as a history. Its message gives the

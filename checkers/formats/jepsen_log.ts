@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { counted } from "../findings/words.ts";
+import { counted } from "@glomers/common";
 import { LineReader } from "./line_reader.ts";
 import { EdnError, EdnLimitError, EdnReader } from "./edn.ts";
 import {

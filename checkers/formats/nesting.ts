@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { MAX_DEPTH, NestingError } from "../util/json.ts";
+import { MAX_DEPTH, NestingError } from "@glomers/common";
 import { HistoryError } from "./format.ts";
 
 /**

@@ -1,11 +1,10 @@
 import { tableOf } from "../util/operation_table.ts";
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { stringifyJson } from "../util/json.ts";
+import { counted, stringifyJson } from "@glomers/common";
 import { describedDraft } from "../findings/build.ts";
 import { type Recheck } from "../findings/failed_writes.ts";
 import { reported } from "../findings/stories.ts";
-import { counted } from "../findings/words.ts";
 import { faultPeriods } from "../run/faults.ts";
 import { findCommitAnomalies, isFinal } from "./commits.ts";
 import {

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Integer } from "../util/integers.ts";
+import { type Integer } from "@glomers/common";
 
 const PAGE_BITS = 10;
 const PAGE_SIZE = 1 << PAGE_BITS;

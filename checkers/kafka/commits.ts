@@ -22,13 +22,17 @@
  */
 
 import { type Op } from "../history.ts";
-import { type Integer, isInteger } from "../util/integers.ts";
+import {
+  capital,
+  countLeading,
+  type Integer,
+  isInteger,
+} from "@glomers/common";
 import { type Anomalies, Status } from "../findings/anomalies.ts";
-import { countLeading } from "../util/count_leading.ts";
 import { assigns, type Call, type Logs, NONE } from "./logs.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
-import { capital, nameOf } from "../findings/words.ts";
+import { nameOf } from "../findings/words.ts";
 import { offsetStep } from "./steps.ts";
 import { type Formatter } from "./words.ts";
 import { inHistoryOrder } from "../findings/steps.ts";

@@ -4,10 +4,9 @@
  * @module
  */
 
-import { compare } from "../util/integers.ts";
+import { capital, compare, counted } from "@glomers/common";
 import { Anomalies, Status } from "../findings/anomalies.ts";
 import { type Call, type Logs, NONE } from "./logs.ts";
-import { capital, counted } from "../findings/words.ts";
 import { type Describer } from "./descriptions.ts";
 import { type Formatter } from "./words.ts";
 

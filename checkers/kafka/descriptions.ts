@@ -14,7 +14,8 @@ import {
 } from "../findings/finding.ts";
 import { list, say, type Sentence, token } from "../findings/sentence.ts";
 import { untyped } from "../findings/value_findings.ts";
-import { capital, displayValue, nameOf } from "../findings/words.ts";
+import { capital } from "@glomers/common";
+import { displayValue, nameOf } from "../findings/words.ts";
 import { type History, who } from "../history.ts";
 import { findOffsetShift } from "./offset_shift.ts";
 import { type Call, type Logs, NONE } from "./logs.ts";

@@ -8,7 +8,7 @@
  */
 
 import { type Op, who } from "../history.ts";
-import { type Integer, successor } from "../util/integers.ts";
+import { capital, counted, type Integer, successor } from "@glomers/common";
 import { type Anomalies, Status } from "../findings/anomalies.ts";
 import { isFinal } from "./commits.ts";
 import {
@@ -18,7 +18,7 @@ import {
   NONE,
   seeksToBeginning,
 } from "./logs.ts";
-import { capital, counted, seconds } from "../findings/words.ts";
+import { seconds } from "../findings/words.ts";
 import { type Describer } from "./descriptions.ts";
 import { type Formatter } from "./words.ts";
 

@@ -11,7 +11,7 @@ import { formatAnomalyName } from "../findings/anomaly_names.ts";
 import { type Draft } from "../findings/finding.ts";
 import { type Instance, operationsOf } from "../findings/instance.ts";
 import { say } from "../findings/sentence.ts";
-import { capital } from "../findings/words.ts";
+import { capital } from "@glomers/common";
 import { type History } from "../history.ts";
 import { meanings } from "./words.ts";
 

@@ -5,9 +5,8 @@
  */
 
 import { type Op } from "../history.ts";
-import { type Integer } from "../util/integers.ts";
+import { countLeading, type Integer } from "@glomers/common";
 import { Status } from "../findings/anomalies.ts";
-import { countLeading } from "../util/count_leading.ts";
 import { assigns, type Logs, NONE } from "./logs.ts";
 
 /**

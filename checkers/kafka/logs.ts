@@ -8,10 +8,13 @@
  * @module
  */
 
-import { countLeading } from "../util/count_leading.ts";
+import {
+  compare,
+  countLeading,
+  type Integer,
+  stringifyJson,
+} from "@glomers/common";
 import { type History, NEMESIS, type Op } from "../history.ts";
-import { compare, type Integer } from "../util/integers.ts";
-import { stringifyJson } from "../util/json.ts";
 import { EVENTS_PER_OPERATION, ReservedList } from "../util/reserved_list.ts";
 import { IntList } from "../dependencies/graph.ts";
 import { Status, UncheckableError } from "../findings/anomalies.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isInteger } from "../util/integers.ts";
+import { isInteger } from "@glomers/common";
 import { type Logs } from "./logs.ts";
 
 /**

@@ -6,7 +6,13 @@
  */
 
 import { type Op, who } from "../history.ts";
-import { type Integer, isInteger, successor } from "../util/integers.ts";
+import {
+  capital,
+  counted,
+  type Integer,
+  isInteger,
+  successor,
+} from "@glomers/common";
 import { type Anomalies, Status } from "../findings/anomalies.ts";
 import {
   assigns,
@@ -16,7 +22,7 @@ import {
   seeksToBeginning,
   wasRebalanced,
 } from "./logs.ts";
-import { capital, counted, seconds } from "../findings/words.ts";
+import { seconds } from "../findings/words.ts";
 import { type Describer } from "./descriptions.ts";
 import { type Formatter } from "./words.ts";
 

@@ -7,9 +7,9 @@ import { eventFact, type Fact } from "../findings/facts.ts";
 import { type Step } from "../findings/finding.ts";
 import { outcome } from "../findings/operation_words.ts";
 import { and, say, type Sentence } from "../findings/sentence.ts";
-import { capital, displayValue, nameOf } from "../findings/words.ts";
+import { capital, type Integer } from "@glomers/common";
+import { displayValue, nameOf } from "../findings/words.ts";
 import { who } from "../history.ts";
-import { type Integer } from "../util/integers.ts";
 import { assigns, type Call, type Logs, NONE } from "./logs.ts";
 
 /**

@@ -5,12 +5,10 @@
  */
 
 import { type Op, who } from "../history.ts";
-import { type Integer } from "../util/integers.ts";
-import { stringifyJson } from "../util/json.ts";
+import { countLeading, type Integer, stringifyJson } from "@glomers/common";
 import { type FaultPeriod, meanwhile } from "../run/faults.ts";
 import { Status } from "../findings/anomalies.ts";
 import { seconds, shorten } from "../findings/words.ts";
-import { countLeading } from "../util/count_leading.ts";
 import { type Logs, NONE } from "./logs.ts";
 
 /**

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { canonicalJson, stringifyJson } from "../util/json.ts";
+import { canonicalJson, stringifyJson } from "@glomers/common";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 import { isFlatCas, valueAtKey } from "../util/keyed.ts";
 import { tableOf } from "../util/operation_table.ts";

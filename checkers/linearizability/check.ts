@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { parseJson } from "../util/json.ts";
+import { parseJson } from "@glomers/common";
 import { type History } from "../history.ts";
 import { type Anomaly, type CheckResult, type Validity } from "../result.ts";
 import { looksKeyed, partsOf } from "./calls.ts";

@@ -13,7 +13,7 @@ import {
 } from "../compact/operations_by_key.ts";
 import { MISSING } from "../compact/value_pool.ts";
 import { type History } from "../history.ts";
-import { canonicalJson } from "../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { NONE } from "../util/operation_table.ts";
 import { type Call, type Interval } from "./model.ts";
 import { casRegister, type RegisterOperation } from "./models/register.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type History } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { looksKeyed, partsOf } from "./calls.ts";

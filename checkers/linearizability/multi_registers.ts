@@ -4,7 +4,7 @@
  * @module
  */
 import { type History } from "../history.ts";
-import { parseJson } from "../util/json.ts";
+import { parseJson } from "@glomers/common";
 import { type CheckResult } from "../result.ts";
 import { looksKeyed, partsOf } from "./calls.ts";
 import { checkLinearizability } from "./check.ts";

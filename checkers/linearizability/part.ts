@@ -5,7 +5,7 @@
  */
 import { type Description, type Draft } from "../findings/finding.ts";
 import { type History, type Op } from "../history.ts";
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type HistoryModel, type Interval, type Model } from "./model.ts";
 import { asJson } from "./search/states.ts";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { parseJson, stringifyJson } from "../util/json.ts";
+import { parseJson, stringifyJson } from "@glomers/common";
 import { type Op, who } from "../history.ts";
 import { type Evidence, type Validity } from "../result.ts";
 import { seconds } from "../findings/words.ts";

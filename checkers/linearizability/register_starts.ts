@@ -5,7 +5,7 @@
  * @module
  */
 import { type CheckResult } from "../result.ts";
-import { canonicalJson } from "../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { type Inferred } from "./initial_values.ts";
 import {
   casRegister,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson, stringifyJson } from "../util/json.ts";
+import { canonicalJson, capital, stringifyJson } from "@glomers/common";
 import { type History, NEMESIS, type Op, who } from "../history.ts";
 import { Anomalies, verdictOf } from "../findings/anomalies.ts";
 import { byKey } from "../util/keyed.ts";
@@ -12,7 +12,7 @@ import { eventStep } from "../findings/steps.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";
-import { capital, eventName, shorten } from "../findings/words.ts";
+import { eventName, shorten } from "../findings/words.ts";
 
 /** The field of an `ok` event that holds the version. */
 export const VERSION_FIELD = "toldVersion";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { canonicalJson, parseJson, stringifyJson } from "../util/json.ts";
+import { canonicalJson, parseJson, stringifyJson } from "@glomers/common";
 import { type History, who } from "../history.ts";
 import { type CheckResult, combine, withStricterFindings } from "../result.ts";
 import { partitionOfEvents, valueOf } from "./calls.ts";

@@ -6,8 +6,7 @@
 import { lowestPreviousSum } from "../counters/counter_sums.ts";
 import { HistoryError } from "../formats/format.ts";
 import { type History } from "../history.ts";
-import { integerOf, isInteger } from "../util/integers.ts";
-import { stringifyJson } from "../util/json.ts";
+import { integerOf, isInteger, stringifyJson } from "@glomers/common";
 import { type CheckResult } from "../result.ts";
 import { type Starts } from "./initial_values.ts";
 

@@ -5,7 +5,7 @@
  */
 import { type Flags } from "@glomers/flags";
 import { type History } from "../history.ts";
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { byKey, looksKeyed } from "../util/keyed.ts";
 import { type CheckResult, combine } from "../result.ts";
 import { findingsOf } from "../findings/from_prose.ts";

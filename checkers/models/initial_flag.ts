@@ -5,7 +5,7 @@
  * @module
  */
 import { type Flag } from "@glomers/flags";
-import { parseJson, stringifyJson } from "../util/json.ts";
+import { parseJson, stringifyJson } from "@glomers/common";
 
 /** The option value that allows each key to have a different initial value. */
 export const ANY = "any";

@@ -9,7 +9,7 @@
  * @module
  */
 import { quoted } from "@glomers/flags";
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Inferred } from "../linearizability/initial_values.ts";
 import { type CheckResult } from "../result.ts";
 import { ANY, initial, optionStating, statedValue } from "./initial_flag.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { canonicalJson } from "../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { looksKeyed } from "../util/keyed.ts";
 import { checkLinearizability } from "../linearizability/check.ts";
 import {

@@ -5,7 +5,7 @@
  */
 import { Anomalies, verdictOf } from "../findings/anomalies.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
-import { canonicalJson, parseJson, sameJson } from "../util/json.ts";
+import { canonicalJson, parseJson, sameJson } from "@glomers/common";
 import { type CheckResult, combine } from "../result.ts";
 import { isZeroValue } from "../txn/register/versions.ts";
 import { type TxnOptions } from "../txn/result.ts";

@@ -6,7 +6,7 @@
  */
 import { type Flags } from "@glomers/flags";
 import { type History, NEMESIS, type Op, pairs } from "../history.ts";
-import { canonicalJson } from "../util/json.ts";
+import { canonicalJson, counted } from "@glomers/common";
 import { byKey, looksKeyed } from "../util/keyed.ts";
 import { valueOf } from "../linearizability/calls.ts";
 import { fenceIn } from "../linearizability/models/mutex.ts";
@@ -14,7 +14,7 @@ import { type Ambiguity } from "../normalize/assumptions.ts";
 import { asFlags } from "../normalize/mapping.ts";
 import { type CheckResult, combine } from "../result.ts";
 import { keyOf, setElements } from "../sets/set_elements.ts";
-import { counted, eventName } from "../findings/words.ts";
+import { eventName } from "../findings/words.ts";
 import { type Checker } from "./definition.ts";
 import { unknownResult } from "./unknown_result.ts";
 

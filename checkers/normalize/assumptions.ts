@@ -4,7 +4,7 @@
  * @module
  */
 import { HistoryError } from "../formats/format.ts";
-import { counted } from "../findings/words.ts";
+import { counted } from "@glomers/common";
 import { UnmappedError } from "./mapping.ts";
 
 /** One interpretation that was applied to a history. */

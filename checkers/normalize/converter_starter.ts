@@ -6,7 +6,7 @@
 import { type Role } from "../formats/field_names.ts";
 import { type Fields, HistoryError } from "../formats/format.ts";
 import { type Chunks, readRecords } from "../formats/read.ts";
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { Assumptions } from "./assumptions.ts";
 import { Mapping } from "./mapping.ts";
 import { Decoder } from "./records/decoder.ts";

@@ -8,7 +8,7 @@ import { SUM } from "../counters/counter_sums.ts";
 import { DELETES } from "../findings/deletes.ts";
 import { type Fields } from "../formats/format.ts";
 import { type History, isOpType, NEMESIS, type Op } from "../history.ts";
-import { canonicalJson } from "../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { isPair } from "../util/keyed.ts";
 import { attachTable, NONE } from "../util/operation_table.ts";
 import { withFields } from "../util/packed_events.ts";

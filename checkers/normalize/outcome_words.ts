@@ -6,7 +6,7 @@
  */
 import { ErrorCode, errorName } from "@glomers/maelstrom/basics";
 import { fold } from "../formats/field_names.ts";
-import { isInteger } from "../util/integers.ts";
+import { isInteger } from "@glomers/common";
 import { type Meaning } from "./mapping.ts";
 import { isRecord } from "./values.ts";
 

@@ -5,7 +5,7 @@
  */
 import { isObject } from "@glomers/maelstrom/basics";
 import { type Fields } from "../formats/format.ts";
-import { floatText } from "../util/json.ts";
+import { floatText } from "@glomers/common";
 
 export function isNothing(value: unknown): value is null | undefined {
   return value === undefined || value === null;

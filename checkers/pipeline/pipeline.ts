@@ -23,7 +23,7 @@ import {
 import { type CheckResult, combine } from "../result.ts";
 import { withTypes } from "../findings/types_differ.ts";
 import { isPair } from "../util/keyed.ts";
-import { counted } from "../findings/words.ts";
+import { counted } from "@glomers/common";
 import { type Checker, type ModelOptions } from "../models/definition.ts";
 import { modelsWithFunctions } from "./functions.ts";
 import { checkStandard } from "./standard_pipeline.ts";

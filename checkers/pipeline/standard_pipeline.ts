@@ -9,7 +9,7 @@ import { abridge } from "../findings/abridge.ts";
 import { withNearbyFaults } from "../findings/nearby_faults.ts";
 import { withoutType, withTypes } from "../findings/types_differ.ts";
 import { type StandardHistory } from "../normalize/standard/standard_registers.ts";
-import { canonicalJson } from "../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { type Checker, type ModelOptions } from "../models/definition.ts";
 import { type CheckResult } from "../result.ts";
 

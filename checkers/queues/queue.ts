@@ -24,8 +24,8 @@ import {
   differsOnlyInType,
   operationSteps,
 } from "../findings/value_findings.ts";
-import { counted, displayValue, eventName, times } from "../findings/words.ts";
-import { canonicalJson, stringifyJson } from "../util/json.ts";
+import { canonicalJson, counted, stringifyJson, times } from "@glomers/common";
+import { displayValue, eventName } from "../findings/words.ts";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 
 /** The operations on all messages that have the same value. */

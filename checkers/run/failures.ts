@@ -1,8 +1,7 @@
 import { ErrorCode, errorName } from "@glomers/maelstrom/basics";
 import { seconds } from "../findings/words.ts";
 import { forEachPair, type History, NEMESIS, type Op } from "../history.ts";
-import { stringifyJson } from "../util/json.ts";
-import { truncate } from "../util/truncate.ts";
+import { stringifyJson, truncate } from "@glomers/common";
 
 /** Returns an operation's Maelstrom error code, if it has one. */
 export function codeOf({ error }: Op): number | undefined {

@@ -22,7 +22,8 @@ import { and, list, plain, say, type Sentence } from "../findings/sentence.ts";
 import { meaningOf } from "../findings/build.ts";
 import { eventStep } from "../findings/steps.ts";
 import { failureStep, requestStep } from "./unanswered.ts";
-import { capital, seconds } from "../findings/words.ts";
+import { capital } from "@glomers/common";
+import { seconds } from "../findings/words.ts";
 
 /**
  * Application-level errors. A node that returns one of them has processed the

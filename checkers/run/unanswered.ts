@@ -11,7 +11,7 @@ import { eventStep } from "../findings/steps.ts";
 import { eventFact } from "../findings/facts.ts";
 import { type Draft, type Step } from "../findings/finding.ts";
 import { list, say, type Sentence } from "../findings/sentence.ts";
-import { capital } from "../findings/words.ts";
+import { capital } from "@glomers/common";
 import { type History, type Op, type Pair, pairs, who } from "../history.ts";
 import { codeOf, describeError } from "./failures.ts";
 

@@ -16,9 +16,8 @@ import { readStep } from "../counters/wrong_reads.ts";
 import { MAX_FINDINGS } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
 import { type Draft } from "../findings/finding.ts";
-import { capital, displayValue, eventName } from "../findings/words.ts";
-import { isInteger } from "../util/integers.ts";
-import { parseJson, stringifyJson } from "../util/json.ts";
+import { capital, isInteger, parseJson, stringifyJson } from "@glomers/common";
+import { displayValue, eventName } from "../findings/words.ts";
 import { say, token } from "../findings/sentence.ts";
 import { absenceStep, presenceStep } from "./set_findings.ts";
 

@@ -12,8 +12,8 @@ import { keyOf, setElements, whyImpossible } from "./set_elements.ts";
 import { SetFindings } from "./set_findings.ts";
 import { textDraft } from "../findings/build.ts";
 import { reported } from "../findings/stories.ts";
-import { counted, eventName } from "../findings/words.ts";
-import { stringifyJson } from "../util/json.ts";
+import { counted, stringifyJson } from "@glomers/common";
+import { eventName } from "../findings/words.ts";
 import { type History } from "../history.ts";
 
 /**

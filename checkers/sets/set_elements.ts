@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson } from "../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { type History, type Op, type Pair, pairs } from "../history.ts";
 
 /**

@@ -24,7 +24,8 @@ import {
   operationSteps,
   untyped,
 } from "../findings/value_findings.ts";
-import { displayValue, times } from "../findings/words.ts";
+import { displayValue } from "../findings/words.ts";
+import { times } from "@glomers/common";
 import { type History, type Op } from "../history.ts";
 import { type Added, keyOf, type SetElements } from "./set_elements.ts";
 

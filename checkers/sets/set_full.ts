@@ -24,8 +24,8 @@ import {
 } from "./set_elements.ts";
 import { SetFindings } from "./set_findings.ts";
 import { addForks, addReversals, findReversals } from "./set_order.ts";
-import { counted, seconds } from "../findings/words.ts";
-import { stringifyJson } from "../util/json.ts";
+import { counted, stringifyJson } from "@glomers/common";
+import { seconds } from "../findings/words.ts";
 import { type Draft } from "../findings/finding.ts";
 import { token } from "../findings/sentence.ts";
 import { reported } from "../findings/stories.ts";

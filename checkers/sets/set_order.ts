@@ -20,7 +20,7 @@
  * @module
  */
 import { type Anomalies } from "../findings/anomalies.ts";
-import { countLeading } from "../util/count_leading.ts";
+import { countLeading, stringifyJson } from "@glomers/common";
 import {
   type Added,
   keyOf,
@@ -31,7 +31,6 @@ import { partialReadStep, presenceStep } from "./set_findings.ts";
 import { say } from "../findings/sentence.ts";
 import { clientStep, inHistoryOrder } from "../findings/steps.ts";
 import { displayValue, eventName } from "../findings/words.ts";
-import { stringifyJson } from "../util/json.ts";
 import { type Op } from "../history.ts";
 
 /** A read that contains an element but lacks another that was added earlier. */

@@ -19,9 +19,9 @@ import {
 import { operationAt, outcome } from "../findings/operation_words.ts";
 import { and, say, type Sentence, token } from "../findings/sentence.ts";
 import { withoutType } from "../findings/types_differ.ts";
-import { capital, displayValue, nameOf, times } from "../findings/words.ts";
+import { canonicalJson, capital, sameJson, times } from "@glomers/common";
+import { displayValue, nameOf } from "../findings/words.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
-import { canonicalJson, sameJson } from "../util/json.ts";
 import { displayAgainst } from "../findings/differences.ts";
 import { hasFracturedRead } from "./fractured.ts";
 import { isNonRepeatableRead } from "./non_repeatable.ts";

@@ -10,12 +10,11 @@ import { type Recheck } from "../findings/failed_writes.ts";
 import { type Description, type Draft } from "../findings/finding.ts";
 import { type Instance, operationsOf } from "../findings/instance.ts";
 import { say, type Sentence } from "../findings/sentence.ts";
-import { capital } from "../findings/words.ts";
+import { capital, sameJson } from "@glomers/common";
 import { type History } from "../history.ts";
 import { definitionOf } from "./definitions.ts";
 import { describeAnomaly } from "./descriptions.ts";
 import { visibilityAnomalies } from "./visibility.ts";
-import { sameJson } from "../util/json.ts";
 
 /** The cycles that may be lost updates if they involve only one key. */
 const SKEWS: readonly string[] = ["G-single-item", "G2-item"];

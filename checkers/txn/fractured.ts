@@ -10,7 +10,7 @@ import {
   shows,
 } from "../findings/micro_operations.ts";
 import { type Op, type Pair } from "../history.ts";
-import { sameJson } from "../util/json.ts";
+import { sameJson } from "@glomers/common";
 
 /** Checks whether one transaction saw a write of another and missed a second. */
 export function hasFracturedRead(transactions: readonly Pair[]): boolean {

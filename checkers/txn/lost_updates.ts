@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Op } from "../history.ts";
 import {
   type Anomalies,

@@ -8,7 +8,7 @@ import { type Instance, operationsOf } from "../findings/instance.ts";
 import { microOperationsOf } from "../findings/micro_operations.ts";
 import { isNothing } from "../findings/words.ts";
 import { type History, type Op } from "../history.ts";
-import { sameJson } from "../util/json.ts";
+import { sameJson } from "@glomers/common";
 
 /**
  * Checks whether an anomaly concerns a single key, which one of its

@@ -11,7 +11,7 @@ import { reported } from "../findings/stories.ts";
 import { isNothing } from "../findings/words.ts";
 import { type History, type Op, who } from "../history.ts";
 import { type CheckResult } from "../result.ts";
-import { sameJson, stringifyJson } from "../util/json.ts";
+import { sameJson, stringifyJson } from "@glomers/common";
 import { transactionStep } from "./descriptions.ts";
 import { isZeroValue } from "./register/versions.ts";
 import { anomalyFields } from "./result.ts";

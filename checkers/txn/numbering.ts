@@ -4,7 +4,7 @@
  * @module
  */
 import { IntList } from "../dependencies/graph.ts";
-import { canonicalJson } from "../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 
 const UNKNOWN = -1;
 

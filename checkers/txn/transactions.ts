@@ -6,9 +6,8 @@
  */
 
 import { type History, NEMESIS, type Op } from "../history.ts";
-import { canonicalJson, stringifyJson } from "../util/json.ts";
+import { canonicalJson, countLeading, stringifyJson } from "@glomers/common";
 import { Status, UncheckableError } from "../findings/anomalies.ts";
-import { countLeading } from "../util/count_leading.ts";
 import { IntList } from "../dependencies/graph.ts";
 import { shorten } from "../findings/words.ts";
 import { Numbering } from "./numbering.ts";

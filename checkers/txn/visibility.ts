@@ -20,7 +20,7 @@
  * @module
  */
 import { type Op, who } from "../history.ts";
-import { stringifyJson } from "../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import {
   type Anomalies,
   type Instance,

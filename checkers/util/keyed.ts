@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { canonicalJson, sameJson } from "./json.ts";
+import { canonicalJson, sameJson } from "@glomers/common";
 import { type History, NEMESIS, type Op } from "../history.ts";
 import { tableOf } from "./operation_table.ts";
 

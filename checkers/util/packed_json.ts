@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { MAX_DEPTH } from "./json.ts";
+import { MAX_DEPTH } from "@glomers/common";
 
 /**
  * Returns the JSON text of a value, or undefined unless `JSON.parse` restores

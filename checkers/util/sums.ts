@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { compare } from "./integers.ts";
+import { compare } from "@glomers/common";
 
 /** An inclusive range of consecutive sums. */
 export type Range = readonly [lower: bigint, upper: bigint];

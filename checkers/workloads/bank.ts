@@ -14,14 +14,13 @@ import {
   verdictOf,
 } from "../findings/anomalies.ts";
 import { type CheckResult } from "../result.ts";
-import { integerOf, isInteger } from "../util/integers.ts";
+import { integerOf, isInteger, stringifyJson } from "@glomers/common";
 import { isTransfer } from "../findings/operation_words.ts";
 import { type Description } from "../findings/finding.ts";
 import { say } from "../findings/sentence.ts";
 import { stepsOf } from "../findings/build.ts";
 import { clientStep, inHistoryOrder } from "../findings/steps.ts";
 import { eventName } from "../findings/words.ts";
-import { stringifyJson } from "../util/json.ts";
 import { type History, type Op, pairs } from "../history.ts";
 
 /** The bank's accounts and rules. */

@@ -10,8 +10,8 @@
 import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
 import { byKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
-import { counted, eventName } from "../findings/words.ts";
-import { sameJson, stringifyJson } from "../util/json.ts";
+import { counted, sameJson, stringifyJson } from "@glomers/common";
+import { eventName } from "../findings/words.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 
 /** The state of a register after an operation. */

@@ -8,7 +8,7 @@
  * @module
  */
 import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
-import { counted } from "../findings/words.ts";
+import { counted } from "@glomers/common";
 import { byKey } from "../util/keyed.ts";
 import { type CheckResult } from "../result.ts";
 import { type SetElements, setElements } from "../sets/set_elements.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { MAX_FINDINGS, wrongOperations } from "../findings/anomalies.ts";
-import { sameJson, stringifyJson } from "../util/json.ts";
+import { sameJson, stringifyJson } from "@glomers/common";
 import { type History, type Op, pairs, who } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { describedDraft } from "../findings/build.ts";

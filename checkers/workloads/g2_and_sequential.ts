@@ -6,7 +6,7 @@
 import { Anomalies, nothingRead, verdictOf } from "../findings/anomalies.ts";
 import { type CheckResult } from "../result.ts";
 import { eventName } from "../findings/words.ts";
-import { canonicalJson, stringifyJson } from "../util/json.ts";
+import { canonicalJson, stringifyJson } from "@glomers/common";
 import { type History, type Op, pairs } from "../history.ts";
 
 /**

@@ -16,8 +16,8 @@ import {
 } from "../findings/anomalies.ts";
 import { type CheckResult } from "../result.ts";
 import { type ElementKey, keyOf } from "../sets/set_elements.ts";
-import { counted, eventName } from "../findings/words.ts";
-import { sameJson, stringifyJson } from "../util/json.ts";
+import { counted, sameJson, stringifyJson } from "@glomers/common";
+import { eventName } from "../findings/words.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
 
 export interface LongForkOptions {

@@ -11,8 +11,8 @@ import { type Cause, type Draft } from "../findings/finding.ts";
 import { say, token } from "../findings/sentence.ts";
 import { describedDraft, stepsOf } from "../findings/build.ts";
 import { reported } from "../findings/stories.ts";
-import { displayValue, eventName, times } from "../findings/words.ts";
-import { canonicalJson } from "../util/json.ts";
+import { displayValue, eventName } from "../findings/words.ts";
+import { canonicalJson, times } from "@glomers/common";
 
 /** The maximum number of occurrences of one ID that a finding lists. */
 const MAX_OCCURRENCES = 4;

@@ -13,8 +13,7 @@
 import { runCommand } from "@glomers/cli";
 import { Arguments, type Command, usage } from "@glomers/flags/command";
 import { toggle, UsageError } from "@glomers/flags";
-import { RunError } from "@glomers/cluster/errors";
-import { linesOf } from "@glomers/checkers/util";
+import { linesOf, RunError } from "@glomers/common";
 import { updatePage } from "./results_page.ts";
 import { formatValue, type Row } from "./row.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";

@@ -8,7 +8,7 @@
 import { fileURLToPath } from "node:url";
 import { type Program } from "@glomers/maelstrom";
 import { buildProgram, type BuiltProgram } from "@glomers/cli/commands";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { simulate } from "@glomers/cluster/run";
 import { parseRun } from "@glomers/cluster/options";
 import { challenges } from "@glomers/cluster/workloads";

@@ -15,7 +15,7 @@ import {
 } from "node:fs";
 import process from "node:process";
 import ts from "typescript";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { bundle, writeBundle } from "@glomers/bundles";
 import { INSTALLATION as root } from "@glomers/bundles/installation";
 import { bundleCheckers } from "./bundle_checkers.ts";

@@ -8,7 +8,7 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 
 /** Matches the quoted name of an entry point of a package in the workspace. */
 const WORKSPACE_SPECIFIER = /"(@glomers\/[\w/-]+)"/g;

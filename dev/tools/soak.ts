@@ -5,7 +5,7 @@
  * @module
  */
 import { resolve } from "node:path";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { number, text } from "@glomers/flags";
 import { runCommand } from "@glomers/cli";
 import { Arguments, type Command, usage } from "@glomers/flags/command";

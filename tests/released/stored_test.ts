@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { ErrorCode } from "../../lib/maelstrom.ts";
 import { type CheckResult } from "@glomers/checkers/history";
-import { linesOf } from "@glomers/checkers/util";
+import { linesOf } from "@glomers/common";
 import { type TestResult } from "@glomers/cluster";
 import { CheckFolder } from "@glomers/test-support/system";
 import { storedOptions } from "@glomers/store";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import kafka from "../../kafka.ts";
 import { type Body } from "../../lib/maelstrom.ts";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";

@@ -25,7 +25,7 @@ import {
 } from "../../lib/maelstrom.ts";
 import txn from "../../txn.ts";
 import uniqueIds from "../../unique_ids.ts";
-import { copyJson, stringifyJson } from "@glomers/checkers/util";
+import { copyJson, stringifyJson } from "@glomers/common";
 import { TestCluster } from "@glomers/cluster/testing";
 import { tries } from "@glomers/test-support";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { linesOf } from "@glomers/checkers/util";
+import { linesOf } from "@glomers/common";
 import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 
 const ECHO = fileURLToPath(new URL("../../echo.ts", import.meta.url));

@@ -16,7 +16,7 @@ import {
   type Stamps,
 } from "./manifest.ts";
 import { INSTALLATION, IS_PACKAGE } from "./installation.ts";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { writeBundle } from "./bundler.ts";
 import { LOCK_FLAGS } from "./lock.ts";
 import { appendStandardLibrary } from "./standard_library.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import {
   callAs,
   calledAs,

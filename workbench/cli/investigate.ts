@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { counted, plain } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { plain } from "@glomers/checkers/findings";
 import { commandFor } from "@glomers/cluster/options";
 import { type FailingRun, type SeedRunner, type Seeds } from "@glomers/search";
 import {

@@ -6,7 +6,7 @@
  */
 import process from "node:process";
 import { IS_PACKAGE } from "@glomers/bundles/installation";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { UsageError } from "@glomers/flags";
 import {
   acceptedNames,

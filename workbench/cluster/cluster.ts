@@ -15,7 +15,7 @@ import {
   Network,
 } from "./network/network.ts";
 import { type NodeHost } from "./hosts/node_host.ts";
-import { RunError } from "./errors.ts";
+import { RunError } from "@glomers/common";
 import { type Victim } from "./nemeses/nemesis.ts";
 import {
   type MalformedReply,

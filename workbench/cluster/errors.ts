@@ -3,13 +3,7 @@
  *
  * @module
  */
-
-/**
- * An error that ends the run. The message explains the cause and the remedy.
- */
-export class RunError extends Error {
-  override readonly name: string = "RunError";
-}
+import { RunError } from "@glomers/common";
 
 /** A node exited or crashed during a run. */
 export class NodeExited extends RunError {

@@ -29,7 +29,7 @@ import { type DiskOptions } from "./disk/simulated_disk.ts";
 import { reportsAssertion } from "./output/assertions.ts";
 import { SimulatedNode } from "./hosts/typescript/simulated_node.ts";
 import { Invariants } from "./invariants/invariants.ts";
-import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
+import { parseNumbers, stringifyJson } from "@glomers/common";
 
 export type { NetworkOptions } from "./network/network.ts";
 export type { FileSystem, FileSystemOptions } from "./disk/file_systems.ts";

@@ -7,7 +7,7 @@
 import { statSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
-import { RunError } from "./errors.ts";
+import { RunError } from "@glomers/common";
 import { type Choices } from "./choices.ts";
 import { type ExportRequirements } from "./user_file.ts";
 

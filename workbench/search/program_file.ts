@@ -19,7 +19,7 @@ import {
 } from "@glomers/cluster/loader";
 import { importTypeScript, transpile } from "@glomers/cluster/transpilers";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { importInTime } from "@glomers/cluster/user-modules";
 import { requireOwn } from "./common_js.ts";
 import { isEmbeddedSource, readDataUrl } from "./data_url.ts";

@@ -17,7 +17,8 @@ import {
   Random,
   type TestResult,
 } from "@glomers/cluster";
-import { RunError, UnsupportedError } from "@glomers/cluster/errors";
+import { linesOf, RunError, stringifyJson } from "@glomers/common";
+import { UnsupportedError } from "@glomers/cluster/errors";
 import {
   canSuspend,
   currentScope,
@@ -30,7 +31,6 @@ import {
 } from "@glomers/cluster/simulation";
 import { type LoadedProgram } from "@glomers/cluster/loader";
 import { loadCustomModules, openTracer, simulate } from "@glomers/cluster/run";
-import { linesOf, stringifyJson } from "@glomers/checkers/util";
 import { isModulePath } from "@glomers/cluster/options";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
 import { MessageStorm, StormDetector } from "./storm_detector.ts";

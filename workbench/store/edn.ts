@@ -10,7 +10,7 @@
  * @module
  */
 import { type Form, type Forms } from "@glomers/checkers/history";
-import { floatText, parseJson } from "@glomers/checkers/util";
+import { floatText, parseJson } from "@glomers/common";
 
 /** @param indent the prefix of every line after the first */
 type Writer = (value: unknown, indent: string) => string;

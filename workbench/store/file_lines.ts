@@ -4,7 +4,7 @@
  * @module
  */
 import { createReadStream } from "node:fs";
-import { Lines } from "@glomers/checkers/util";
+import { Lines } from "@glomers/common";
 
 /**
  * Calls `onLine` for each line of a file, with LF or CRLF endings. The callback

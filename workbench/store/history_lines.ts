@@ -4,7 +4,7 @@
  * @module
  */
 import { type History } from "@glomers/checkers/history";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 
 /** The number of events that are serialized with one call. */
 const BATCH_SIZE = 256;

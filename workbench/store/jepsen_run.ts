@@ -25,7 +25,7 @@ import { compose } from "@glomers/analysis/diagnose";
 import { type RunDocument, type Setting } from "@glomers/analysis";
 import { latenciesOf } from "@glomers/checkers/run";
 import { type History, type Validity } from "@glomers/checkers/history";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { readJepsenHistory } from "./jepsen_history.ts";
 import {
   type FailedCheck,

@@ -5,8 +5,8 @@
  *
  * @module
  */
+import { counted, parseNumbers, stringifyJson } from "@glomers/common";
 import {
-  counted,
   plain as plainText,
   type Reported,
   reported,
@@ -33,7 +33,6 @@ import {
 } from "@glomers/cluster";
 import { slowestStory } from "@glomers/analysis/queries";
 import { combine, type History, type Op } from "@glomers/checkers/history";
-import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
 import { type FaultScript } from "@glomers/cluster/faults";
 import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
 import { excusedLossesIn, figuresOf, type Measured } from "./figures.ts";

@@ -6,7 +6,7 @@
  * @module
  */
 import { parseEdn } from "@glomers/checkers/encoding";
-import { stringifyJson, truncate } from "@glomers/checkers/util";
+import { stringifyJson, truncate } from "@glomers/common";
 import { type Summary } from "@glomers/cluster/workloads";
 import { quantiles } from "@glomers/checkers/history";
 import { missingFinalReads } from "./maelstrom_caveats.ts";

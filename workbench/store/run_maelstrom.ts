@@ -5,7 +5,7 @@
  */
 import { readFile, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { linesOf } from "@glomers/checkers/util";
+import { linesOf } from "@glomers/common";
 import { signalGroup, Watchdog } from "@glomers/cluster/system";
 import { type Summary } from "@glomers/cluster/workloads";
 import { UnreadNodes } from "./maelstrom_caveats.ts";

@@ -35,7 +35,7 @@ import {
   type LogRecord,
   type TestResult,
 } from "@glomers/cluster";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import {
   EXPLANATION,
   FORMAT,

@@ -21,7 +21,7 @@ import {
   parseLogRecord,
   type TestResult,
 } from "@glomers/cluster";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import {
   type Anomaly,
   type Evidence,

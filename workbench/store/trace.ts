@@ -5,7 +5,7 @@
  */
 import { faultPeriods } from "@glomers/checkers/run";
 import { type History } from "@glomers/checkers/history";
-import { stringifyJson, truncate } from "@glomers/checkers/util";
+import { stringifyJson, truncate } from "@glomers/common";
 import { fateLabel } from "@glomers/analysis";
 import {
   involvesClient,

@@ -6,7 +6,7 @@
  * @module
  */
 import type { Variables } from "@glomers/analysis";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { type StateStep } from "@glomers/cluster";
 import {
   type SimulatedProgram,

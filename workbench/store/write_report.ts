@@ -9,7 +9,7 @@ import process from "node:process";
 import { plain } from "@glomers/checkers/findings";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { pack, type RunDocument } from "@glomers/analysis";
 import {
   verdictLabel,

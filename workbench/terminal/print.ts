@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { truncateWithLength } from "@glomers/checkers/util";
+import { truncateWithLength } from "@glomers/common";
 
 /**
  * The length at which a line is truncated, in characters. It is large enough

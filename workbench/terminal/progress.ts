@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { StatusLine } from "./status_line.ts";
 import { say } from "./print.ts";
 

@@ -7,7 +7,7 @@
  */
 // @ts-types="./papaparse.d.ts"
 import Papa from "papaparse";
-import { sameJson } from "../../util/json.ts";
+import { sameJson } from "@glomers/common";
 import { Column } from "./csv_cells.ts";
 import {
   isBlank,

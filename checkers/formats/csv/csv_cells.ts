@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { floatText, NestingError, parseShallow } from "../../util/json.ts";
+import { floatText, NestingError, parseShallow } from "@glomers/common";
 import { refuseDuplicateKeys } from "../json/duplicate_keys.ts";
 import { isTimeName, roleOfName } from "../field_names.ts";
 import { HistoryError, quoted, show } from "../format.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { MAX_DEPTH, NestingError, parseJson } from "../../util/json.ts";
+import { MAX_DEPTH, NestingError, parseJson } from "@glomers/common";
 import { endOfString, refuseDuplicateKeys } from "../json/duplicate_keys.ts";
 
 /** An opening quote, a word, punctuation, or a run of other characters. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { isObject, messageOf } from "@glomers/maelstrom/basics";
-import { NestingError, parseShallow } from "../../util/json.ts";
+import { NestingError, parseShallow } from "@glomers/common";
 import { endOfString, refuseDuplicateKeys } from "./duplicate_keys.ts";
 import { type Fields, HistoryError, quoted } from "../format.ts";
 

@@ -6,7 +6,7 @@
  */
 import { isObject } from "@glomers/maelstrom/basics";
 import { isOpType } from "../../history.ts";
-import { MAX_DEPTH, NestingError } from "../../util/json.ts";
+import { MAX_DEPTH, NestingError } from "@glomers/common";
 import { endOfString } from "./duplicate_keys.ts";
 import { fold, hasStartField } from "../field_names.ts";
 import { type Fields, HistoryError, show } from "../format.ts";

@@ -9,7 +9,7 @@
  * @module
  */
 import { isObject } from "@glomers/maelstrom/basics";
-import { parseShallow } from "../../util/json.ts";
+import { parseShallow } from "@glomers/common";
 import { LineReader } from "../line_reader.ts";
 import { refuseDuplicateKeys } from "./duplicate_keys.ts";
 import {

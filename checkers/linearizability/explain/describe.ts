@@ -5,7 +5,7 @@
  * @module
  */
 import { list, say, type Sentence } from "../../findings/sentence.ts";
-import { capital, counted } from "../../findings/words.ts";
+import { capital, counted } from "@glomers/common";
 import { type History } from "../../history.ts";
 import { failuresIn } from "../calls.ts";
 import { type HistoryModel, type Shortcut } from "../model.ts";

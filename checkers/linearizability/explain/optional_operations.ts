@@ -7,7 +7,7 @@
  * @module
  */
 import { type Validity } from "../../result.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Interval, type Model } from "../model.ts";
 import { asJson } from "../search/states.ts";
 import { type Budget } from "./budget.ts";

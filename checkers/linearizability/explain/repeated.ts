@@ -5,10 +5,10 @@
  */
 import { eventFact } from "../../findings/facts.ts";
 import { say } from "../../findings/sentence.ts";
-import { displayValue, times } from "../../findings/words.ts";
+import { displayValue } from "../../findings/words.ts";
+import { canonicalJson, sameJson, times } from "@glomers/common";
 import { who } from "../../history.ts";
 import { type Validity } from "../../result.ts";
-import { canonicalJson, sameJson } from "../../util/json.ts";
 import { type Explanation, type Placeable } from "../part.ts";
 import { type Budget, minimize } from "./budget.ts";
 import { type Violation } from "./first_violation.ts";

@@ -14,7 +14,8 @@ import {
   refusalReason,
 } from "../../findings/operation_words.ts";
 import { say, type Sentence } from "../../findings/sentence.ts";
-import { capital, nameOf } from "../../findings/words.ts";
+import { capital } from "@glomers/common";
+import { nameOf } from "../../findings/words.ts";
 import { type Op, who } from "../../history.ts";
 import { valueAtKey } from "../../util/keyed.ts";
 import { type HistoryModel } from "../model.ts";

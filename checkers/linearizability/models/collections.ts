@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson, parseJson } from "../../util/json.ts";
+import { canonicalJson, parseJson } from "@glomers/common";
 import { type Call, type HistoryModel } from "../model.ts";
 import { type ElementOperation, NULL_ELEMENT } from "./empty_takes.ts";
 import { queueContents, queueOrder } from "./queue_order.ts";

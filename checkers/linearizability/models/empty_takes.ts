@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { countLeading } from "../../util/count_leading.ts";
+import { countLeading } from "@glomers/common";
 import { type Interval, type Shortcut } from "../model.ts";
 
 /**

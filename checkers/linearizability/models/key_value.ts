@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type HistoryModel } from "../model.ts";
 import { REMOVAL } from "./removals.ts";
 

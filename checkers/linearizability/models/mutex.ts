@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { canonicalJson } from "../../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { type Call, type HistoryModel } from "../model.ts";
 
 type Fence = number | bigint;

@@ -4,7 +4,7 @@
  * @module
  */
 import { ErrorCode, errorName, isObject } from "@glomers/maelstrom/basics";
-import { canonicalJson } from "../../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { type Call, type HistoryModel } from "../model.ts";
 import { REMOVAL } from "./removals.ts";
 

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { countLeading } from "../../util/count_leading.ts";
+import { countLeading } from "@glomers/common";
 import { type Numbered, type QueueOperations } from "../models/empty_takes.ts";
 import { lifetimesOf, nest, type Segment } from "./nesting.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson } from "../../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { type Model } from "../model.ts";
 import { States } from "./states.ts";
 

@@ -16,7 +16,7 @@ import {
 } from "../../formats/field_names.ts";
 import { type Fields } from "../../formats/format.ts";
 import { isOpType, type OpType } from "../../history.ts";
-import { sameJson } from "../../util/json.ts";
+import { sameJson } from "@glomers/common";
 import { type Assumptions } from "../assumptions.ts";
 import { asFlags, type Mapping, MappingError } from "../mapping.ts";
 import {

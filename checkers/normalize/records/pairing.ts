@@ -11,12 +11,11 @@
 import { fold } from "../../formats/field_names.ts";
 import { HistoryError, show } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
-import { sameJson } from "../../util/json.ts";
+import { counted, sameJson } from "@glomers/common";
 import {
   EVENTS_PER_OPERATION,
   ReservedList,
 } from "../../util/reserved_list.ts";
-import { counted } from "../../findings/words.ts";
 import { ReadingsError, unknownFunction, WordError } from "../advice.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { ANY_WORD, type Mapping } from "../mapping.ts";

@@ -5,7 +5,7 @@
  */
 import { HistoryError, show } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
-import { floatText } from "../../util/json.ts";
+import { floatText } from "@glomers/common";
 import { type Assumptions } from "../assumptions.ts";
 import { MappingError } from "../mapping.ts";
 import { isNothing } from "../values.ts";

@@ -7,7 +7,7 @@
 import { fold } from "../../formats/field_names.ts";
 import { HistoryError } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
-import { canonicalJson, sameJson } from "../../util/json.ts";
+import { canonicalJson, sameJson } from "@glomers/common";
 import { type Mapping } from "../mapping.ts";
 import { meaningOfWord } from "../outcome_words.ts";
 import { isNothing } from "../values.ts";

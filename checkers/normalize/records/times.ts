@@ -8,7 +8,7 @@
  */
 import { type TimeUnit, unitOfName } from "../../formats/field_names.ts";
 import { HistoryError, show } from "../../formats/format.ts";
-import { floatText } from "../../util/json.ts";
+import { floatText } from "@glomers/common";
 import { type Assumptions } from "../assumptions.ts";
 
 interface Unit {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { canonicalJson } from "../../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { type Rule } from "../operation.ts";
 import { stepsIn } from "./steps.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson, sameJson } from "../../util/json.ts";
+import { canonicalJson, sameJson } from "@glomers/common";
 import { type Assume, type Context, type Rule } from "../operation.ts";
 import { completionOf, invocationOf } from "../records/recording.ts";
 import { possibleCommits, type Step, stepsIn } from "./steps.ts";

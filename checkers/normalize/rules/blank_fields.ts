@@ -6,7 +6,7 @@
  * @module
  */
 import { show } from "../../formats/format.ts";
-import { sameJson } from "../../util/json.ts";
+import { sameJson } from "@glomers/common";
 import { asFlags, UnmappedError } from "../mapping.ts";
 import {
   type Context,

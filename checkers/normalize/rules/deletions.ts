@@ -7,7 +7,7 @@
  */
 import { fold } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
-import { sameJson } from "../../util/json.ts";
+import { sameJson } from "@glomers/common";
 import { ANY_WORD } from "../mapping.ts";
 import {
   type Assume,

@@ -6,7 +6,7 @@
  * @module
  */
 import { show } from "../../formats/format.ts";
-import { isInteger } from "../../util/integers.ts";
+import { isInteger } from "@glomers/common";
 import { type Operation, refusal } from "../operation.ts";
 import { isNothing, isScalar } from "../values.ts";
 

@@ -5,9 +5,8 @@
  * @module
  */
 import { show } from "../../formats/format.ts";
-import { canonicalJson, sameJson } from "../../util/json.ts";
+import { canonicalJson, sameJson, withArticle } from "@glomers/common";
 import { isPair } from "../../util/keyed.ts";
-import { withArticle } from "../../findings/words.ts";
 import { MappingError } from "../mapping.ts";
 import {
   addUnused,

@@ -5,8 +5,7 @@
  */
 import { fold } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
-import { sameJson } from "../../util/json.ts";
-import { capital, withArticle } from "../../findings/words.ts";
+import { capital, sameJson, withArticle } from "@glomers/common";
 import { asFlags, MappingError } from "../mapping.ts";
 import {
   addUnused,

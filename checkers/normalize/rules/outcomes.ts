@@ -10,7 +10,7 @@ import { ErrorCode, errorName } from "@glomers/maelstrom/basics";
 import { fold, nameInPath } from "../../formats/field_names.ts";
 import { type HistoryError, show } from "../../formats/format.ts";
 import { isOpType } from "../../history.ts";
-import { capital, withArticle } from "../../findings/words.ts";
+import { capital, withArticle } from "@glomers/common";
 import { unknownMeaning } from "../advice.ts";
 import { ANY_WORD, asFlags, MappingError, UnmappedError } from "../mapping.ts";
 import {

@@ -6,9 +6,7 @@
  * @module
  */
 import { type Fields, type HistoryError, show } from "../../formats/format.ts";
-import { isInteger } from "../../util/integers.ts";
-import { sameJson } from "../../util/json.ts";
-import { capital, withArticle } from "../../findings/words.ts";
+import { capital, isInteger, sameJson, withArticle } from "@glomers/common";
 import { ReadingsError } from "../advice.ts";
 import {
   addUnused,

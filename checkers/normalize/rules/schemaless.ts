@@ -6,7 +6,7 @@
  * @module
  */
 import { show } from "../../formats/format.ts";
-import { sameJson } from "../../util/json.ts";
+import { sameJson } from "@glomers/common";
 import { isPair } from "../../util/keyed.ts";
 import { type Operation, refusal, type Rule } from "../operation.ts";
 import { isListOfSteps } from "../records/pairing.ts";

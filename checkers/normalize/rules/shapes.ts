@@ -5,10 +5,14 @@
  * @module
  */
 import { show } from "../../formats/format.ts";
-import { integerOf, isInteger } from "../../util/integers.ts";
-import { floatText } from "../../util/json.ts";
+import {
+  capital,
+  floatText,
+  integerOf,
+  isInteger,
+  withArticle,
+} from "@glomers/common";
 import { isPair } from "../../util/keyed.ts";
-import { capital, withArticle } from "../../findings/words.ts";
 import {
   type Assume,
   type Context,

@@ -6,7 +6,7 @@
  */
 import { fold } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
-import { capital, withArticle } from "../../findings/words.ts";
+import { capital, withArticle } from "@glomers/common";
 import { unknownFunction, unknownMeaning } from "../advice.ts";
 import {
   addUnused,

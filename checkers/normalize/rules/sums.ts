@@ -5,8 +5,7 @@
  * @module
  */
 import { fold } from "../../formats/field_names.ts";
-import { integerOf, isInteger } from "../../util/integers.ts";
-import { sameJson } from "../../util/json.ts";
+import { integerOf, isInteger, sameJson } from "@glomers/common";
 import { ANY_WORD } from "../mapping.ts";
 import { type Operation, type Rule } from "../operation.ts";
 

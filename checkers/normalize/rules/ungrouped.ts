@@ -6,7 +6,7 @@
  */
 import { fold, isDuration, nameInPath } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
-import { canonicalJson } from "../../util/json.ts";
+import { canonicalJson } from "@glomers/common";
 import { asFlags, UnmappedError } from "../mapping.ts";
 import {
   type Context,

@@ -13,7 +13,7 @@ import {
   wordsOf,
 } from "../../formats/field_names.ts";
 import { show } from "../../formats/format.ts";
-import { sameJson } from "../../util/json.ts";
+import { sameJson } from "@glomers/common";
 import { asFlags, MappingError } from "../mapping.ts";
 import {
   type Context,

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { isInteger } from "../../util/integers.ts";
+import { isInteger } from "@glomers/common";
 import { isPair } from "../../util/keyed.ts";
 import { type Operation, type Rule } from "../operation.ts";
 import { isNothing } from "../values.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { EdnReader } from "../../formats/edn.ts";
 import { EdnScanner } from "../../formats/edn_scanner.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/cluster";
 
 const ORDINARY = [

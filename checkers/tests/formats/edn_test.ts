@@ -3,7 +3,7 @@ import { parseEDNString } from "edn-data";
 import fc from "@glomers/test-support/fast-check";
 import { EdnError, parseEdn } from "../../formats/edn.ts";
 import { type Op } from "../../history.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { readText, refusalAt } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MAX_LENGTH } from "../../formats/format.ts";
 import { HistoryError, readHistory } from "../../mod.ts";
-import { parseJson, stringifyJson } from "../../util/json.ts";
+import { parseJson, stringifyJson } from "@glomers/common";
 import { simulate } from "@glomers/cluster/run";
 import { parseSimulateOptions } from "@glomers/cli/commands";
 import {

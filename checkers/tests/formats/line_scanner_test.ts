@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { refuseDuplicateKeys } from "../../formats/json/duplicate_keys.ts";
 import { LineScanner } from "../../formats/json/line_scanner.ts";
-import { parseShallow, stringifyJson } from "../../util/json.ts";
+import { parseShallow, stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/cluster";
 
 const ORDINARY = [

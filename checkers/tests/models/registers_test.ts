@@ -8,7 +8,7 @@ import {
 } from "../../mod.ts";
 import { formatFindings } from "../../findings/text.ts";
 import { guessModel } from "../../pipeline/guess.ts";
-import { parseJson } from "../../util/json.ts";
+import { parseJson } from "@glomers/common";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
 

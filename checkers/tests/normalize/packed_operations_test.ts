@@ -3,7 +3,7 @@ import { type Fields } from "../../formats/format.ts";
 import { kafka } from "../../models/schemas.ts";
 import { normalize } from "../../normalize/normalize.ts";
 import { interpret } from "../../normalize/records/interpret.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { tableOf } from "../../util/operation_table.ts";
 import { EventPacker, isPackedListOfLists } from "../../util/packed_events.ts";
 import { Random } from "@glomers/cluster";

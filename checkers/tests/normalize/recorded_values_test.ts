@@ -1,7 +1,7 @@
 /** Tests that custom models get inputs and outputs as they were recorded. */
 import assert from "node:assert/strict";
 import { type Call, check, type CheckOptions, type Model } from "../../mod.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import fc from "@glomers/test-support/fast-check";
 import { readText } from "@glomers/test-support/histories";
 import { trials } from "@glomers/test-support";

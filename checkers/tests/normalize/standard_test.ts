@@ -11,7 +11,7 @@ import { interpret } from "../../normalize/records/interpret.ts";
 import { readStandard } from "../../normalize/standard/read_standard.ts";
 import { quantiles, type Validity } from "../../result.ts";
 import { latenciesOf } from "../../run/latencies.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { Random } from "@glomers/cluster";
 import { damage, registerRecords } from "../oracles/register_files.ts";
 import { tries } from "@glomers/test-support";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { checkStats } from "../../run/stats.ts";
 import { toStoredResult } from "../../result.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { toEdn } from "@glomers/store";
 import { history, op } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";

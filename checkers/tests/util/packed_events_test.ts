@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type Op } from "../../history.ts";
 import { checkKafka } from "../../kafka/check.ts";
-import { parseJson, stringifyJson } from "../../util/json.ts";
+import { parseJson, stringifyJson } from "@glomers/common";
 import { EventPacker, withFields } from "../../util/packed_events.ts";
 import { Random } from "@glomers/cluster";
 import { StoredValues } from "@glomers/cluster/simulation";

@@ -6,7 +6,7 @@
  * @module
  */
 import { Status } from "../../findings/anomalies.ts";
-import { countLeading } from "../../util/count_leading.ts";
+import { countLeading } from "@glomers/common";
 import { NIL, type Transactions } from "../transactions.ts";
 
 /** The source of a read that returned the initial state. */

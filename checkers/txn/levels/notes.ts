@@ -4,9 +4,9 @@
  * @module
  */
 import { microOperationsOf } from "../../findings/micro_operations.ts";
-import { capital, counted, isNothing } from "../../findings/words.ts";
+import { capital, counted, sameJson } from "@glomers/common";
+import { isNothing } from "../../findings/words.ts";
 import { type History } from "../../history.ts";
-import { sameJson } from "../../util/json.ts";
 import { definitionOf } from "../definitions.ts";
 import { isZeroValue } from "../register/versions.ts";
 import { type IsolationLevel } from "./table.ts";

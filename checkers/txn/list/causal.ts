@@ -18,7 +18,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Anomalies, Status } from "../../findings/anomalies.ts";
 import { type CycleEdge, Rel } from "../../dependencies/cycles.ts";
 import { EdgeList, Graph } from "../../dependencies/graph.ts";

@@ -7,7 +7,7 @@
  */
 
 import { type History } from "../../history.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { Anomalies, Status } from "../../findings/anomalies.ts";
 import { type Recheck } from "../../findings/failed_writes.ts";
 import {

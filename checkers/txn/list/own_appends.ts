@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Anomalies, Status } from "../../findings/anomalies.ts";
 import { brief, show } from "../../findings/words.ts";
 import { type ListVersions } from "./versions.ts";

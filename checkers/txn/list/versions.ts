@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { Status, UncheckableError } from "../../findings/anomalies.ts";
 import { NIL, type Transactions } from "../transactions.ts";
 import { type Versions } from "../visibility.ts";

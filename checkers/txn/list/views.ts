@@ -12,7 +12,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Anomalies } from "../../findings/anomalies.ts";
 import {
   type Cycle,

@@ -1,4 +1,4 @@
-import { countLeading } from "../../util/count_leading.ts";
+import { countLeading } from "@glomers/common";
 import { IntList } from "../../dependencies/graph.ts";
 
 /**

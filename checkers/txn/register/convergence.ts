@@ -1,7 +1,7 @@
 import { type History, NEMESIS, type Op, who } from "../../history.ts";
 import { type Anomaly, type CheckResult } from "../../result.ts";
-import { parseJson, stringifyJson } from "../../util/json.ts";
-import { capital, displayValue, nameOf } from "../../findings/words.ts";
+import { capital, parseJson, stringifyJson } from "@glomers/common";
+import { displayValue, nameOf } from "../../findings/words.ts";
 import { type Draft, type Step } from "../../findings/finding.ts";
 import { say } from "../../findings/sentence.ts";
 import { describedDraft } from "../../findings/build.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import {
   type Anomalies,
   Status,

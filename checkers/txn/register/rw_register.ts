@@ -19,7 +19,7 @@
  */
 
 import { type History } from "../../history.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { Anomalies, Status } from "../../findings/anomalies.ts";
 import { impliedBy } from "../../dependencies/consistency_models.ts";
 import { findCycles, Rel, type RelName } from "../../dependencies/cycles.ts";

@@ -26,7 +26,7 @@
  * @module
  */
 import { who } from "../../history.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Anomalies, type Instance } from "../../findings/anomalies.ts";
 import { prohibitedAnomalies } from "../../dependencies/consistency_models.ts";
 import { EdgeList, Graph } from "../../dependencies/graph.ts";

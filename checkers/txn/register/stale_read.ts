@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { countLeading } from "../../util/count_leading.ts";
+import { capital, countLeading } from "@glomers/common";
 import { Status } from "../../findings/anomalies.ts";
-import { capital, nameOf } from "../../findings/words.ts";
+import { nameOf } from "../../findings/words.ts";
 import { describedDraft, meaningOf } from "../../findings/build.ts";
 import { eventStep } from "../../findings/steps.ts";
 import { type Draft, type Step } from "../../findings/finding.ts";

@@ -29,7 +29,7 @@
  *
  * @module
  */
-import { countLeading } from "../../util/count_leading.ts";
+import { countLeading } from "@glomers/common";
 import { Graph } from "../../dependencies/graph.ts";
 import {
   PathFinder,

@@ -5,7 +5,7 @@
  * @module
  */
 import { who } from "../../history.ts";
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Anomalies, type Instance } from "../../findings/anomalies.ts";
 import { describe, type Reason } from "../../dependencies/explain_cycles.ts";
 import { type PathFinder } from "../../dependencies/shortest_paths.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { stringifyJson } from "../../util/json.ts";
+import { stringifyJson } from "@glomers/common";
 import { type Op } from "../../history.ts";
 import { type Instance } from "../../findings/anomalies.ts";
 import { introduce, timeReason } from "../../dependencies/explain_cycles.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { HistoryError, type ReadHistory, readHistory } from "@glomers/checkers";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { type History } from "@glomers/checkers/history";
 
 /** Yields a file's bytes in chunks of a given size. */

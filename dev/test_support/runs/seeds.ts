@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { parseJson, stringifyJson } from "@glomers/checkers/util";
+import { parseJson, stringifyJson } from "@glomers/common";
 import { UnusableProgram } from "@glomers/search/pool";
 import { perform } from "@glomers/search/worker";
 import {

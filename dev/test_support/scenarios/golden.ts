@@ -34,7 +34,7 @@
  */
 import { type Program } from "@glomers/maelstrom";
 import { type Packet } from "@glomers/cluster";
-import { parseNumbers, stringifyJson } from "@glomers/checkers/util";
+import { parseNumbers, stringifyJson } from "@glomers/common";
 import { TestCluster } from "@glomers/cluster/testing";
 
 const ROOT = new URL("../../../", import.meta.url);

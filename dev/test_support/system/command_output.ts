@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { UsageError } from "@glomers/flags";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { divert } from "@glomers/terminal";
 import { printed } from "../runs/seeds.ts";
 

@@ -12,7 +12,7 @@ import { pythonNode } from "@glomers/test-support/nodes";
 import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
 import { codeOf } from "@glomers/test-support/system";
 import { escapeInlineScript, runDeno } from "@glomers/bundles";
-import { linesOf } from "@glomers/checkers/util";
+import { linesOf } from "@glomers/common";
 import manifest from "../../../package.json" with { type: "json" };
 import { HAS_NPM } from "./npm.ts";
 import { TRIES_ALL } from "@glomers/test-support";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { parseJson } from "@glomers/checkers/util";
+import { parseJson } from "@glomers/common";
 import { parseExact, rawJSON, stringify } from "../../../lib/json.ts";
 import { plainCopy } from "../../../lib/plain_copy.ts";
 

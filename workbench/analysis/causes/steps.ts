@@ -6,8 +6,8 @@
  *
  * @module
  */
+import { capital } from "@glomers/common";
 import {
-  capital,
   type Fact,
   type Finding,
   type MessagePattern,

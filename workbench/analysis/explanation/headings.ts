@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type Explanation, type TimelineEntry } from "./explanation.ts";
 
 const list = (items: readonly string[]): string =>

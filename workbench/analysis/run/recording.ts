@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { truncateWithLength } from "@glomers/checkers/util";
+import { truncateWithLength } from "@glomers/common";
 import {
   ARRIVED,
   type Fate,

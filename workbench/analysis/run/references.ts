@@ -6,7 +6,7 @@
  * @module
  */
 import { type Finding } from "@glomers/checkers/findings";
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { type Messages, type Operation, type RunDocument } from "./document.ts";
 
 type Operations = readonly Pick<Operation, "index" | "completed">[];

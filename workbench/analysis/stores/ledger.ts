@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
 import { StoreLog, type StoreRequest } from "./store_requests.ts";
 

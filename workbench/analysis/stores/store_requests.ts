@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { type Operation, ROUNDING, type RunDocument } from "../run/document.ts";
 import { JournalView, type Message } from "../causes/journal_view.ts";
 

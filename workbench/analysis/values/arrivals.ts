@@ -17,7 +17,7 @@
  *
  * @module
  */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { ARRIVED, type Messages, type RunDocument } from "../run/document.ts";
 import { isClient } from "../run/recording.ts";
 import { micros } from "../run/pack.ts";

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type Cause, counted, say } from "@glomers/checkers/findings";
+import { type Cause, say } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type Operation, ROUNDING } from "../run/document.ts";
 import { type Message } from "../causes/journal_view.ts";
 import { deliveredFact } from "../causes/steps.ts";

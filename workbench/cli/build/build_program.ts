@@ -17,7 +17,8 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import process from "node:process";
 import { pathArgument, quoted } from "@glomers/flags";
-import { RunError, UnsupportedError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
+import { UnsupportedError } from "@glomers/cluster/errors";
 import { warn } from "@glomers/terminal";
 import {
   cargoBinaryArguments,

@@ -9,7 +9,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { severalPrograms } from "./several_programs.ts";
 
 /** The environment variables of a compiler. */

@@ -5,7 +5,7 @@
  */
 import { relative } from "node:path";
 import { pathArgument, quoted } from "@glomers/flags";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 
 /** Returns an error that lists the paths that `--program` accepts instead. */
 export function severalPrograms(

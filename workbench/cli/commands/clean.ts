@@ -5,7 +5,7 @@
  */
 import { lstatSync, readdirSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { number, type Values } from "@glomers/flags";
 import { say } from "@glomers/terminal";
 import {

@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import process from "node:process";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { handOver } from "../dispatch/hand_over.ts";
 
 /** Runs a maintainer's command, which parses its own arguments. */

@@ -6,7 +6,7 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { UsageError } from "@glomers/flags";
 import {

@@ -4,7 +4,7 @@
  * @module
  */
 import { spawn, type SpawnOptions } from "node:child_process";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 
 /**
  * Runs Deno on this process's terminal, and returns its exit code.

@@ -16,7 +16,7 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import {
   downloadDenoWith,
   hasDeno,

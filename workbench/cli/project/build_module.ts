@@ -5,7 +5,8 @@
  */
 import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { RunError, UnsupportedError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
+import { UnsupportedError } from "@glomers/cluster/errors";
 import { buildProgram } from "../build/build_program.ts";
 import { type Project } from "./project.ts";
 

@@ -6,7 +6,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { basename, delimiter, dirname, join, relative } from "node:path";
 import process from "node:process";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { quoted } from "@glomers/flags";
 import { isFile } from "@glomers/cluster/search-path";
 import { type Toolchain } from "./languages.ts";

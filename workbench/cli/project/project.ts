@@ -8,7 +8,7 @@ import { join, relative } from "node:path";
 import process from "node:process";
 import { UsageError } from "@glomers/flags";
 import { isObject, messageOf } from "@glomers/maelstrom/basics";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { calledAs } from "@glomers/flags/command";
 import type { Level } from "@glomers/search/exercises";
 import { findProjectRoot, PROJECT_FILE } from "./find_project.ts";

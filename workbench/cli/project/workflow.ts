@@ -8,7 +8,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import process from "node:process";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
 import { type Language } from "./languages.ts";
 

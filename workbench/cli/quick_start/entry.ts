@@ -4,7 +4,7 @@
  * @module
  */
 import { UsageError } from "@glomers/flags";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { wantsHelp } from "@glomers/flags/command";
 import { runToExit } from "../command.ts";
 import { runCheck } from "../commands/check/check.ts";

@@ -7,7 +7,7 @@
 import { type Finding, formatFindings } from "@glomers/checkers/findings";
 import process from "node:process";
 import { toggle } from "@glomers/flags";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { type Validity } from "@glomers/checkers/history";
 import {
   divert,

@@ -1,7 +1,7 @@
 /** Tests that Ctrl-C and time limits never lose what a search has found. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { linesOf } from "@glomers/checkers/util";
+import { linesOf } from "@glomers/common";
 import { TRIES_ALL } from "@glomers/test-support";
 import { RUN_SH, shell, withStore } from "@glomers/test-support/system";
 

@@ -5,7 +5,7 @@ import { dirname, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { formatVerdictLine } from "../terminal/summary.ts";
 import { ReportQueue } from "../report_queue.ts";
-import { linesOf } from "@glomers/checkers/util";
+import { linesOf } from "@glomers/common";
 import { TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 

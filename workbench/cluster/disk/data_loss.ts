@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 
 /** The bytes of a file from `start` up to, but not including, `end`. */
 export type ByteRange = readonly [start: number, end: number];

@@ -5,7 +5,7 @@
  */
 import { basename, delimiter, dirname } from "node:path";
 import process from "node:process";
-import { RunError } from "../errors.ts";
+import { RunError } from "@glomers/common";
 import { findOnPath } from "./search_path.ts";
 
 /**

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { Random } from "../clock/random.ts";
 import { createServices } from "../network/services.ts";
 import { UsageError } from "@glomers/flags";

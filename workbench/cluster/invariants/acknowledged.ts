@@ -12,7 +12,7 @@ import {
   string,
   tuple,
 } from "@glomers/maelstrom";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type History, type Op } from "@glomers/checkers/history";
 
 /**

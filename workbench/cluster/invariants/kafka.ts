@@ -11,7 +11,7 @@ import {
   string,
   tuple,
 } from "@glomers/maelstrom/basics";
-import { sameJson } from "@glomers/checkers/util";
+import { sameJson } from "@glomers/common";
 import { type History } from "@glomers/checkers/history";
 import { Checksums } from "./checksums.ts";
 import { type Invariant } from "./invariant.ts";

@@ -13,8 +13,7 @@
  * @module
  */
 import { canonicalJson } from "@glomers/maelstrom";
-import { counted } from "@glomers/checkers/findings";
-import { sameJson } from "@glomers/checkers/util";
+import { counted, sameJson } from "@glomers/common";
 import { type History, pairs } from "@glomers/checkers/history";
 import { type Invariant } from "./invariant.ts";
 

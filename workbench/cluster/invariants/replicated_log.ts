@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { packJson, sameJson } from "@glomers/checkers/util";
+import { packJson } from "@glomers/checkers/util";
+import { sameJson } from "@glomers/common";
 import { type Invariant } from "./invariant.ts";
 
 /** A node's copy of a `ReplicatedLog`. */

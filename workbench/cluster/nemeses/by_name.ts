@@ -11,7 +11,8 @@ import { oneWay } from "./one_way.ts";
 import { partition } from "./partition.ts";
 import { kill, pause } from "./kill_and_pause.ts";
 import { Choices } from "../choices.ts";
-import { type RunError, UnusableError } from "../errors.ts";
+import { type RunError } from "@glomers/common";
+import { UnusableError } from "../errors.ts";
 import { guardCycle } from "./guard_cycle.ts";
 
 const EXAMPLE =

@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { isKillKind, type KillKind } from "./kill_kind.ts";
 

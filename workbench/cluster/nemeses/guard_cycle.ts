@@ -5,7 +5,8 @@
  */
 import { messageOf } from "@glomers/maelstrom/basics";
 import { warn } from "@glomers/terminal";
-import { RunError, UnusableError } from "../errors.ts";
+import { RunError } from "@glomers/common";
+import { UnusableError } from "../errors.ts";
 import { type FaultCycle, type FaultOperation } from "./nemesis.ts";
 
 /**

@@ -6,7 +6,7 @@
 import { type Body } from "@glomers/maelstrom";
 import { mayBeInexact, parseExact, plainCopy } from "@glomers/maelstrom/basics";
 import { isClient } from "@glomers/checkers/history";
-import { copyJson, parseJson, stringifyJson } from "@glomers/checkers/util";
+import { copyJson, parseJson, stringifyJson } from "@glomers/common";
 
 /**
  * A message in the network.

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isInteger, stringifyJson, truncate } from "@glomers/checkers/util";
+import { isInteger, stringifyJson, truncate } from "@glomers/common";
 import { type Body, type Shape } from "@glomers/maelstrom";
 
 /** The fields that every reply may have. */

@@ -5,7 +5,7 @@
  * @module
  */
 import { type Body, ErrorCode, RpcError, type Shape } from "@glomers/maelstrom";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { type Packet } from "./journal.ts";
 import { type Network } from "./network.ts";
 import { extraField, hasValidId, mismatchOf } from "./reply_shape.ts";

@@ -8,7 +8,7 @@
  * @module
  */
 import { type Body, ErrorCode } from "@glomers/maelstrom";
-import { sameJson, stringifyJson } from "@glomers/checkers/util";
+import { sameJson, stringifyJson } from "@glomers/common";
 import { type Random } from "../clock/random.ts";
 import { StaleReads } from "./stale_reads.ts";
 import { StoredValues } from "./stored_values.ts";

@@ -4,8 +4,7 @@
  * @module
  */
 import { type SourceLocation } from "@glomers/checkers/findings";
-import { truncate } from "@glomers/checkers/util";
-import { RunError } from "../errors.ts";
+import { RunError, truncate } from "@glomers/common";
 import { withoutColors } from "./log_lines.ts";
 import { isFrame, locationOfReport } from "./stack_traces.ts";
 

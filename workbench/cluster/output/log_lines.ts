@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Lines } from "@glomers/checkers/util";
+import { Lines } from "@glomers/common";
 
 /**
  * The length, in characters, at which a line is returned even though its

@@ -4,7 +4,7 @@
  * @module
  */
 import { type LoggedProblem, type Occurrence } from "@glomers/checkers/run";
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { withoutColors } from "./log_lines.ts";
 import { type TraceFormat, traceFormats } from "./stack_traces.ts";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { NestingError, parseShallow } from "@glomers/checkers/util";
+import { NestingError, parseShallow } from "@glomers/common";
 import { isObject } from "@glomers/maelstrom/basics";
 
 /** The outer fields of a message. Maelstrom rejects unknown fields. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { LogLines } from "./log_lines.ts";
 import { MAX_QUOTED_LINE } from "./node_stdout.ts";
 import { repeatsMessage } from "./message_logs.ts";

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { Lines, stringifyJson, truncate } from "@glomers/checkers/util";
+import { Lines, stringifyJson, truncate } from "@glomers/common";
 import { isObject, messageOf } from "@glomers/maelstrom/basics";
 import { type Body } from "@glomers/maelstrom";
 import { type NodeEvents } from "../hosts/node_host.ts";

@@ -1,5 +1,5 @@
 /** Abbreviates values so that they fit in a cell of the log picture. @module */
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 
 /** The number of characters that fit in a cell. */
 const MAX_LABEL = 5;

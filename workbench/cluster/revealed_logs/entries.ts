@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { stringifyJson, truncateWithLength } from "@glomers/checkers/util";
+import { stringifyJson, truncateWithLength } from "@glomers/common";
 import { isObject } from "@glomers/maelstrom/basics";
 import { type LogEntry, MAX_ENTRY_TEXT } from "./log_records.ts";
 import { abbreviate } from "./abbreviate.ts";

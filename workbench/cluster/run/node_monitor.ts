@@ -7,12 +7,8 @@ import { type Body } from "@glomers/maelstrom";
 import { type PowerLoss } from "../disk/data_loss.ts";
 import { Network } from "../network/network.ts";
 import { type NodeEvents } from "../hosts/node_host.ts";
-import {
-  NodeExited,
-  RunError,
-  UnsupportedError,
-  UnusableError,
-} from "../errors.ts";
+import { NodeExited, UnsupportedError, UnusableError } from "../errors.ts";
+import { RunError } from "@glomers/common";
 import { type Scheduler } from "../clock/scheduler.ts";
 import { AssertionWatcher } from "../output/assertions.ts";
 import { LogScanner } from "../output/log_scanner.ts";

@@ -1,7 +1,7 @@
 /** Tests the loading of users' modules and the errors for unusable modules. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { RunError } from "../errors.ts";
+import { RunError } from "@glomers/common";
 import { latencies } from "../latencies/by_name.ts";
 import { faultCycles, nemeses } from "../nemeses/by_name.ts";
 import { type Victim } from "../nemeses/nemesis.ts";

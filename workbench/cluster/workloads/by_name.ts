@@ -4,7 +4,7 @@
  * @module
  */
 import { Choices } from "../choices.ts";
-import { RunError } from "../errors.ts";
+import { RunError } from "@glomers/common";
 import { objectsWith } from "../user_file.ts";
 import { workloadSpecs } from "./mod.ts";
 import { type Workload } from "./workload.ts";

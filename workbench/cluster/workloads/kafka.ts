@@ -2,7 +2,7 @@ import { workloads } from "@glomers/maelstrom";
 import { checkKafka } from "@glomers/checkers/workloads";
 import { optional, toggle, type Values } from "@glomers/flags";
 import { type Op } from "@glomers/checkers/history";
-import { type Integer, max, successor } from "@glomers/checkers/util";
+import { type Integer, max, successor } from "@glomers/common";
 import {
   type ClientContext,
   type Completion,

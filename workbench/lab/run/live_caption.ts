@@ -4,12 +4,8 @@
  *
  * @module
  */
-import {
-  counted,
-  list,
-  plain,
-  type Sentence,
-} from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { list, plain, type Sentence } from "@glomers/checkers/findings";
 import { type LiveCluster } from "./live_cluster.ts";
 
 export interface LiveCaption {

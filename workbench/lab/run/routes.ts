@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { canonicalJson } from "@glomers/checkers/util";
+import { canonicalJson } from "@glomers/common";
 import { type FaultStep } from "@glomers/cluster/faults";
 import {
   type Exercise,

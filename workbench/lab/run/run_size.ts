@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type FailingRun } from "@glomers/search";
 import { sizeOfFailure } from "@glomers/search/explain";
 

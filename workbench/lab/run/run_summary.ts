@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { counted, list, plain } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { list, plain } from "@glomers/checkers/findings";
 import { type RunDocument } from "@glomers/analysis";
 import { lostValues } from "@glomers/analysis/queries";
 import { describeConstantFaults, verdictOf } from "@glomers/viewer/text";

@@ -13,7 +13,7 @@ import {
   type CommandModule,
 } from "@glomers/flags/command";
 import { number, toggle, UsageError } from "@glomers/flags";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { bundle, isBundled } from "@glomers/bundles";
 import { authorOf } from "@glomers/store";
 import { openInBrowser } from "./browser.ts";

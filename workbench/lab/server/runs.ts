@@ -17,7 +17,7 @@ import {
   plain,
   type Sentence,
 } from "@glomers/checkers/findings";
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { type Validity } from "@glomers/checkers/history";
 import {
   numberOf,

@@ -8,7 +8,7 @@ import { plain, reported } from "@glomers/checkers/findings";
 import { sha256 } from "@noble/hashes/sha2";
 import { bytesToHex } from "@noble/hashes/utils";
 import { journalLine, type JournalSink } from "@glomers/cluster";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import {
   LiveDocument,
   measured,

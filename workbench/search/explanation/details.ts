@@ -5,8 +5,8 @@
  */
 import { basename } from "pathe";
 import { formatTime } from "@glomers/analysis/explanation";
-import { counted, type SourceLocation } from "@glomers/checkers/findings";
-import { truncate } from "@glomers/checkers/util";
+import { counted, truncate } from "@glomers/common";
+import { type SourceLocation } from "@glomers/checkers/findings";
 import { isObject } from "@glomers/maelstrom/basics";
 import {
   changesBetween,

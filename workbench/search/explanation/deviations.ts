@@ -4,9 +4,8 @@
  * @module
  */
 import { formatTime } from "@glomers/analysis/explanation";
-import { counted } from "@glomers/checkers/findings";
+import { counted, stringifyJson } from "@glomers/common";
 import { NEMESIS } from "@glomers/checkers/history";
-import { stringifyJson } from "@glomers/checkers/util";
 import { describeStep, type FaultStep } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type DataFlow } from "./data_flow.ts";

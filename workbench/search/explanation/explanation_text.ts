@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { counted, type Finding } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { type Finding } from "@glomers/checkers/findings";
 import {
   type Explanation,
   faultsHeading,

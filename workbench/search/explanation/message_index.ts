@@ -4,7 +4,7 @@
  * @module
  */
 import { isClient } from "@glomers/checkers/history";
-import { parseJson, stringifyJson, truncate } from "@glomers/checkers/util";
+import { parseJson, stringifyJson, truncate } from "@glomers/common";
 import { isObject } from "@glomers/maelstrom/basics";
 import { type VariableChange } from "@glomers/cluster";
 import { type RecordedMessage, type RunEvents } from "../run_events.ts";

@@ -5,7 +5,7 @@
  */
 import { type Finding, plain } from "@glomers/checkers/findings";
 import { isClient, type Op, pairs } from "@glomers/checkers/history";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { reportsAssertion } from "@glomers/cluster";
 import { FIRST_PROBE_VALUE } from "@glomers/cluster/workloads";
 import { type RecordedMessage } from "../run_events.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { linesOf, parseJson } from "@glomers/checkers/util";
+import { linesOf, parseJson } from "@glomers/common";
 import { logLimitAt } from "@glomers/cluster/simulation";
 import { signalGroup, Watchdog } from "@glomers/cluster/system";
 import { afterCpuTime } from "./cpu_time.ts";

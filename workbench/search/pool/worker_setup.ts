@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import {
   type Alias,
   compilerFolders,

@@ -7,7 +7,7 @@
  */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type Validity } from "@glomers/checkers/history";
 import { aligned } from "@glomers/terminal";
 import { type Origin, originOf } from "./origin.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readStoredRun } from "../stored_run.ts";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import {
   maelstromRunFiles,
   MAELSTROMS,

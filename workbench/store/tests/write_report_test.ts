@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { echo } from "@glomers/maelstrom/programs";
 import { ARRIVED } from "@glomers/analysis";
 import { bundle } from "@glomers/bundles";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { readStoredRun } from "../stored_run.ts";
 import { writeReport } from "../write_report.ts";
 import { forgetful } from "@glomers/test-support/nodes";

@@ -1,6 +1,6 @@
 /** Short descriptions of messages, operations and faults. @module */
 import { plain } from "@glomers/checkers/findings";
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { describeParts } from "../workloads/requests.ts";
 import { ARRIVED, fateLabel, fates, type Operation } from "@glomers/analysis";
 import { describeBlockedSenders } from "./bands.ts";

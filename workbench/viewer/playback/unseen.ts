@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { canonicalJson, countLeading } from "@glomers/checkers/util";
+import { canonicalJson, countLeading } from "@glomers/common";
 import { logsOf } from "../workloads/kafka.ts";
 import { type RunDocument } from "@glomers/analysis";
 import { type CountChange, type TimeRange } from "./step_function.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { plain, type Sentence } from "@glomers/checkers/findings";
 import { unbroken } from "../ui/number_format.ts";
 

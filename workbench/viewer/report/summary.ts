@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { counted, list, plain } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { list, plain } from "@glomers/checkers/findings";
 import { type Validity } from "@glomers/checkers/history";
 import { duration } from "../ui/scale.ts";
 import {

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { countLeading, stringifyJson } from "@glomers/checkers/util";
+import { countLeading, stringifyJson } from "@glomers/common";
 import { type Operation, ROUNDING, type RunDocument } from "@glomers/analysis";
 import { type Badge } from "./moment.ts";
 import { lastWritten, tokenText } from "./token_text.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { fateLabel, fates } from "@glomers/analysis";
 import { lowerBound } from "../diagram/operations/spans.ts";
 import { type TabProps } from "../report/actions.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import {
   namedIn,
   type OperationColumn,

@@ -1,5 +1,5 @@
 /** Places labels so that they do not overlap. @module */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 
 export interface Box {
   readonly x: number;

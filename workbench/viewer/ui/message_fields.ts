@@ -1,6 +1,5 @@
 /** Summarizes the body of a message for the label of its arrow. @module */
-import { counted } from "@glomers/checkers/findings";
-import { truncate } from "@glomers/checkers/util";
+import { counted, truncate } from "@glomers/common";
 
 /** The fields that identify a message but do not describe its contents. */
 const ENVELOPE: ReadonlySet<string> = new Set([

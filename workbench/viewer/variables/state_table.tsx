@@ -1,7 +1,7 @@
 /** The table of all nodes' variables at a position in the run. @module */
 import { useMemo, useState } from "preact/hooks";
 import { type RunDocument } from "@glomers/analysis";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { stateAt, type StateStep } from "@glomers/cluster";
 import { States } from "../ring/state.ts";
 import { type Cursor, overallKind } from "./steps.ts";

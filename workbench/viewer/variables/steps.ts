@@ -5,7 +5,7 @@ import {
   ROUNDING,
   type RunDocument,
 } from "@glomers/analysis";
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { type StateStep, type VariableChange } from "@glomers/cluster";
 
 export type ChangeKind = "added" | "removed" | "changed";

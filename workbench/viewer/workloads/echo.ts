@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { sameJson } from "@glomers/checkers/util";
+import { sameJson } from "@glomers/common";
 import { type Operation, type RunDocument } from "@glomers/analysis";
 
 export interface Echo {

@@ -5,8 +5,7 @@
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
-import { counted } from "@glomers/checkers/findings";
-import { truncate } from "@glomers/checkers/util";
+import { counted, truncate } from "@glomers/common";
 import { type Echo, echoesOf, wrongFirst } from "./echo.ts";
 import { duration, moment } from "../ui/scale.ts";
 import { type TabProps } from "../report/actions.ts";

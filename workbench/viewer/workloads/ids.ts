@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { canonicalJson } from "@glomers/checkers/util";
+import { canonicalJson } from "@glomers/common";
 import { type RunDocument } from "@glomers/analysis";
 
 export interface IssuedIds {

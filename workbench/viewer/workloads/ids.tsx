@@ -5,7 +5,7 @@
  * @module
  */
 import { useCallback, useMemo, useState } from "preact/hooks";
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { type DuplicateId, idsOf, type IssuedIds } from "./ids.ts";
 import { moment } from "../ui/scale.ts";
 import { whole } from "../diagram/view.ts";

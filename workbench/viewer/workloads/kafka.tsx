@@ -6,7 +6,7 @@
  */
 import { clientName } from "./requests.ts";
 import { useMemo, useState } from "preact/hooks";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { ticks } from "../ui/ticks.ts";
 import { brokenAxis, positionOn, type Segment } from "./parts/broken_axis.ts";
 import { type KeyLog, type LogRow, logsOf } from "./kafka.ts";

@@ -13,7 +13,7 @@ import {
 } from "@glomers/checkers/findings";
 import { who } from "@glomers/checkers/history";
 import { errorTitle } from "@glomers/checkers/run";
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { isClient } from "../../run/recording.ts";
 import { type Message } from "../journal_view.ts";
 import { deliveredStep, outcomeStep, sentStep } from "../steps.ts";

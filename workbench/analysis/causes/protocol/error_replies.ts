@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { inHistoryOrder, say, times } from "@glomers/checkers/findings";
+import { inHistoryOrder, say } from "@glomers/checkers/findings";
+import { times } from "@glomers/common";
 import { ErrorCode } from "@glomers/maelstrom/basics";
 import { type Message } from "../journal_view.ts";
 import { sentFact } from "../steps.ts";

@@ -3,9 +3,8 @@
  *
  * @module
  */
+import { capital, counted } from "@glomers/common";
 import {
-  capital,
-  counted,
   type Draft,
   inHistoryOrder,
   say,

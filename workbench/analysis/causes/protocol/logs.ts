@@ -4,12 +4,8 @@
  *
  * @module
  */
-import {
-  inHistoryOrder,
-  say,
-  type Step,
-  times,
-} from "@glomers/checkers/findings";
+import { inHistoryOrder, say, type Step } from "@glomers/checkers/findings";
+import { times } from "@glomers/common";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
 import { ROUNDING } from "../../run/document.ts";
 import { type Message } from "../journal_view.ts";

@@ -3,12 +3,8 @@
  *
  * @module
  */
-import {
-  inHistoryOrder,
-  say,
-  type Step,
-  times,
-} from "@glomers/checkers/findings";
+import { inHistoryOrder, say, type Step } from "@glomers/checkers/findings";
+import { times } from "@glomers/common";
 import { type Message } from "../journal_view.ts";
 import { deliveredFact, deliveredStep } from "../steps.ts";
 import {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { type RunDocument } from "../../run/document.ts";
 import { JournalView, type Message } from "../journal_view.ts";
 

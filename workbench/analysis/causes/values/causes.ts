@@ -5,13 +5,8 @@
  *
  * @module
  */
-import {
-  type Cause,
-  counted,
-  type Fact,
-  say,
-  token,
-} from "@glomers/checkers/findings";
+import { type Cause, type Fact, say, token } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { ROUNDING, type RunDocument } from "../../run/document.ts";
 import { neverCommunicated, neverSent, serversOf } from "../absence.ts";
 import { type Message } from "../journal_view.ts";

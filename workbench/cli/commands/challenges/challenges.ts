@@ -6,11 +6,8 @@
  */
 import { join, relative } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
-import {
-  counted,
-  findingToJson,
-  formatFindings,
-} from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { findingToJson, formatFindings } from "@glomers/checkers/findings";
 import { formatMaelstromVerdict, worst } from "@glomers/checkers/history";
 import { pathArgument, quoted } from "@glomers/flags";
 import { allStages } from "@glomers/maelstrom/exercises";

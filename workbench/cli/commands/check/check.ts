@@ -40,7 +40,7 @@ import {
   startActivityLine,
   StatusLine,
 } from "@glomers/terminal/streams";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { Store } from "@glomers/store";
 import { dryRun } from "./dry_run.ts";
 import {

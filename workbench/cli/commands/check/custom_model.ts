@@ -8,7 +8,7 @@
 import { pathToFileURL } from "node:url";
 import { type Checker, looksKeyed } from "@glomers/checkers/pipeline";
 import { checkLinearizability, type Model } from "@glomers/checkers/workloads";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { Choices, objectsWith } from "@glomers/cluster/options";
 
 /** The models that `--model` has loaded from files. */

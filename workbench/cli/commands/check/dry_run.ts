@@ -5,7 +5,7 @@
  * @module
  */
 import { dryRunOf, formatDryRun } from "@glomers/checkers/pipeline";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { print, say } from "@glomers/terminal";
 import { findModel } from "./choose_model.ts";
 import { type CheckOptions } from "./options.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type TestResult } from "@glomers/cluster";
-import { RunError } from "@glomers/cluster/errors";
+import { counted, parseJson, RunError } from "@glomers/common";
 import {
   type Chunks,
   type Contents,
@@ -23,8 +23,6 @@ import { HistoryError } from "@glomers/checkers/encoding";
 import { quoted } from "@glomers/flags";
 import { calledAs } from "@glomers/flags/command";
 import { loadConverter } from "./converter.ts";
-import { counted } from "@glomers/checkers/findings";
-import { parseJson } from "@glomers/checkers/util";
 import { type JepsenSetup } from "@glomers/store/jepsen";
 import { fileChunks } from "./file_chunks.ts";
 import {

@@ -6,7 +6,8 @@
  */
 import { toggle, UsageError } from "@glomers/flags";
 import { jobsFlags } from "@glomers/search/pool";
-import { RunError, UnsupportedError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
+import { UnsupportedError } from "@glomers/cluster/errors";
 import { calledAs } from "@glomers/flags/command";
 import { type Stage } from "@glomers/maelstrom/exercises";
 import {

@@ -7,7 +7,7 @@ import { readdirSync, statSync } from "node:fs";
 import { normalize, relative, resolve } from "node:path";
 import { didYouMean, pathArgument, quoted, UsageError } from "@glomers/flags";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { say, warn } from "@glomers/terminal";
 import {
   Arguments,

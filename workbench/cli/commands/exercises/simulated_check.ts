@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { counted, formatFindings } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { formatFindings } from "@glomers/checkers/findings";
 import { type Stage } from "@glomers/maelstrom/exercises";
 import { say } from "@glomers/terminal";
 import {

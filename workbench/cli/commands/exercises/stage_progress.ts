@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type StageResult } from "@glomers/search/exercises";
 import { formatBar, ProgressLine } from "@glomers/terminal/streams";
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { toggle, UsageError } from "@glomers/flags";
 import { type Stage } from "@glomers/maelstrom/exercises";
 import { flyIoFlags } from "@glomers/search/exercises";

@@ -5,7 +5,7 @@
  * @module
  */
 import { UsageError } from "@glomers/flags";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { say, warn } from "@glomers/terminal";
 import {
   Arguments,

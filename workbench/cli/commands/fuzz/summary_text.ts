@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { counted, plain } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { plain } from "@glomers/checkers/findings";
 import { type Level, type Range, type Totals } from "@glomers/search/fuzz";
 import { type Bounds } from "@glomers/cluster/faults";
 import { type Verdict } from "@glomers/search";

@@ -4,11 +4,8 @@
  * @module
  */
 import { relative } from "node:path";
-import {
-  counted,
-  type Finding,
-  findingToJson,
-} from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { type Finding, findingToJson } from "@glomers/checkers/findings";
 import { type SimulatedRun, withStoredNames } from "@glomers/cluster/options";
 import { say } from "@glomers/terminal";
 import { describeSeed, isRepeatable } from "@glomers/search/pool";

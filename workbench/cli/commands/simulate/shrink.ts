@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { counted, findingToJson } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
+import { findingToJson } from "@glomers/checkers/findings";
 import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import {

@@ -1,7 +1,7 @@
 /** `check --model FILE`, with the model that docs/extending.md shows. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import {
   CheckFolder,

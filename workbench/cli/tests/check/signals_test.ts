@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { CheckFolder } from "@glomers/test-support/system";
 import { history, op } from "@glomers/test-support/histories";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 
 /** A model that prints a marker and then blocks the search. */
 const ENDLESS = `export default { name: "endless", init: 0, step() {

@@ -12,7 +12,7 @@ import {
 import { stagesToRecheck } from "../../commands/exercises/status.ts";
 import { languages } from "../../project/languages.ts";
 import { Project } from "../../project/project.ts";
-import { RunError } from "@glomers/cluster/errors";
+import { RunError } from "@glomers/common";
 import { folderWith, Learner, shell } from "@glomers/test-support/system";
 
 /** Removes line breaks, so that a wrapped paragraph can be searched. */

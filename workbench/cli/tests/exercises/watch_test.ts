@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { repeatOnChange } from "../../commands/exercises/watch.ts";
 import { fingerprintSources } from "../../project/source_watcher.ts";
-import { linesOf } from "@glomers/checkers/util";
+import { linesOf } from "@glomers/common";
 import { TRIES_ALL } from "@glomers/test-support";
 import { ENVIRONMENT, Learner, RUN_SH } from "@glomers/test-support/system";
 

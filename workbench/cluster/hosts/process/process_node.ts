@@ -14,7 +14,8 @@ import {
 } from "../../executables/executable.ts";
 import { type Packet } from "../../network/journal.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
-import { RunError, UnusableError } from "../../errors.ts";
+import { RunError } from "@glomers/common";
+import { UnusableError } from "../../errors.ts";
 import { NodeStdout } from "../../output/node_stdout.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
 import { type LogBudget } from "../../output/log_limit.ts";

@@ -5,7 +5,7 @@
  */
 import { Node, type Program, type Runtime } from "@glomers/maelstrom";
 import { formatStartupError } from "@glomers/maelstrom/basics";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { hostFeatures } from "./globals/host_features.ts";
 import { NodeScope } from "./globals/node_scope.ts";
 import { type LoadedProgram } from "./loader/loaded_program.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { type Packet } from "../../network/journal.ts";
 import { type KillKind } from "../../nemeses/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";

@@ -5,7 +5,8 @@
  */
 import { type Draft, say, textDraft, token } from "@glomers/checkers/findings";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
-import { NodeExited, type RunError } from "../../errors.ts";
+import { NodeExited } from "../../errors.ts";
+import { type RunError } from "@glomers/common";
 import { AssertionFailed } from "../../output/assertions.ts";
 import { assertionDraft } from "./assertion.ts";
 

@@ -10,7 +10,7 @@ import {
   token,
 } from "@glomers/checkers/findings";
 import { type LoggedProblem } from "@glomers/checkers/run";
-import { type RunError } from "../../errors.ts";
+import { type RunError } from "@glomers/common";
 import { AssertionFailed } from "../../output/assertions.ts";
 
 /** Matches quoted text and the text from a bracket to the last closing one. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type Outcome } from "../lifecycle.ts";
 import { type Hazards } from "../test_result.ts";
 

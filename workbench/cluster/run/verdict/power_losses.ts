@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type History } from "@glomers/checkers/history";
 import { describeLoss, type PowerLoss } from "../../disk/data_loss.ts";
 

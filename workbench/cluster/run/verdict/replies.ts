@@ -3,15 +3,10 @@
  *
  * @module
  */
-import {
-  capital,
-  type Draft,
-  eventStep,
-  say,
-} from "@glomers/checkers/findings";
+import { capital, truncate } from "@glomers/common";
+import { type Draft, eventStep, say } from "@glomers/checkers/findings";
 import { type History, type Op, who } from "@glomers/checkers/history";
 import { isMalformedReply } from "@glomers/checkers/run";
-import { truncate } from "@glomers/checkers/util";
 import {
   type MalformedReplies,
   type UnmatchedReason,

@@ -18,7 +18,7 @@ import {
   parseTestOptions,
   simulateCommand,
 } from "@glomers/cli/commands";
-import { RunError } from "../../errors.ts";
+import { RunError } from "@glomers/common";
 import { codeOf } from "@glomers/test-support/system";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
 import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";

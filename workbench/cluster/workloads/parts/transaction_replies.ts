@@ -4,8 +4,8 @@
  *
  * @module
  */
+import { capital, sameJson, stringifyJson } from "@glomers/common";
 import {
-  capital,
   describedDraft,
   type Description,
   eventFact,
@@ -25,7 +25,6 @@ import {
   withoutPassedLevels,
 } from "@glomers/checkers/history";
 import { anomalyFields } from "@glomers/checkers/workloads";
-import { sameJson, stringifyJson } from "@glomers/checkers/util";
 
 /**
  * The prefix that identifies a `MalformedReply` in an event's `error` field.

@@ -6,7 +6,7 @@
  */
 import { basename, relative } from "pathe";
 import { useMemo, useRef } from "preact/hooks";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type Catalog, runnablePaths } from "../../run/catalog.ts";
 import { findStep } from "../../run/routes.ts";
 import { type Plan, programOf, unedited } from "../../run/plan.ts";

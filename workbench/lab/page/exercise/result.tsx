@@ -5,7 +5,7 @@
  */
 import { FLY_IO_CREDIT, type Level } from "@glomers/search/exercises";
 import { type Stage } from "@glomers/maelstrom/exercises";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { SentenceText, type Stepping } from "@glomers/viewer";
 import { headlineOf } from "../../run/check/headline.ts";
 import { type CheckState } from "../../run/check/stage_check.ts";

@@ -5,7 +5,7 @@
  */
 import { render } from "preact";
 import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type ListedRun, type Listing } from "@glomers/analysis";
 import { createPoller, SentenceText } from "@glomers/viewer";
 import { headlineWithoutFindings } from "@glomers/viewer/text";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type Level } from "@glomers/search/exercises";
 import { type CheckState } from "./stage_check.ts";
 

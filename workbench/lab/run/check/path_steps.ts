@@ -6,7 +6,7 @@
  */
 import { isClient } from "@glomers/analysis";
 import { type TimelineEntry } from "@glomers/analysis/explanation";
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { stateAt, type VariableChange } from "@glomers/cluster";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { MessageIndex, type Moment, type RunEvents } from "@glomers/search";

@@ -1,7 +1,7 @@
 /** Tests of the `lab` command. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { linesOf } from "@glomers/checkers/util";
+import { linesOf } from "@glomers/common";
 import { makePages } from "../../server/lab.ts";
 import { withStore, workbenchRunFiles } from "@glomers/test-support/system";
 import { loadWording, TRIES_ALL } from "@glomers/test-support";

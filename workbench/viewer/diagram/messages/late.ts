@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import {
   ARRIVED,
   isClient,

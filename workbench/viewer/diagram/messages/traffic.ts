@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { ARRIVED, type Messages } from "@glomers/analysis";
 
 /** A run's messages, mapped to lanes. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { type View } from "../view.ts";
 
 /**

@@ -1,5 +1,5 @@
 /** The contents of the key-value stores in a counter's run. @module */
-import { sameJson } from "@glomers/checkers/util";
+import { sameJson } from "@glomers/common";
 import {
   JournalView,
   StoreLog,

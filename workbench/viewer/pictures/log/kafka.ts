@@ -1,6 +1,6 @@
 /** Compares the nodes' copies of one Kafka key. @module */
 import { type Finding } from "@glomers/checkers/findings";
-import { truncate } from "@glomers/checkers/util";
+import { truncate } from "@glomers/common";
 import { type RunDocument } from "@glomers/analysis";
 import { type LogChange } from "@glomers/cluster";
 import { type KeyLog, logsOf } from "../../workloads/kafka.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { stringifyJson, truncateWithLength } from "@glomers/checkers/util";
+import { stringifyJson, truncateWithLength } from "@glomers/common";
 import {
   abbreviate,
   type LogChange,

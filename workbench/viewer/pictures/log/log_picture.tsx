@@ -4,7 +4,7 @@
  * @module
  */
 import { useCallback, useRef } from "preact/hooks";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { type Player } from "../../playback/player.ts";
 import { usePlayhead } from "../../playback/playhead_now.ts";
 import { clamp } from "../../ring/layout.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { type LogChange, type LogEntry } from "@glomers/cluster";
 
 /** An entry and the change that wrote it. */

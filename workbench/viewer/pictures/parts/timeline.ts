@@ -1,5 +1,5 @@
 /** Looks up events in a list that is sorted by time. @module */
-import { countLeading } from "@glomers/checkers/util";
+import { countLeading } from "@glomers/common";
 import { ROUNDING } from "@glomers/analysis";
 
 export interface Timed {

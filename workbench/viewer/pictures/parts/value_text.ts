@@ -1,5 +1,5 @@
 /** Formats keys and values for the limited space in a picture. @module */
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 
 /** The number of characters that fit in a token. */
 const MAX_LENGTH = 10;

@@ -3,7 +3,7 @@
  */
 import { type Finding, plain } from "@glomers/checkers/findings";
 import { type CycleStep, type Evidence } from "@glomers/checkers/history";
-import { sameJson } from "@glomers/checkers/util";
+import { sameJson } from "@glomers/common";
 import {
   type Operation,
   operationPosition,

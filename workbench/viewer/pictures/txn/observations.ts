@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { stringifyJson } from "@glomers/checkers/util";
+import { stringifyJson } from "@glomers/common";
 import { type Operation, type RunDocument } from "@glomers/analysis";
 import { byTime, countUntil, latestAt, type Timed } from "../parts/timeline.ts";
 

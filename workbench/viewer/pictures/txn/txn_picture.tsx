@@ -6,7 +6,7 @@
  */
 import { type ComponentChildren } from "preact";
 import { useCallback, useMemo, useRef } from "preact/hooks";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { JournalView } from "@glomers/analysis/queries";
 import { playheadTime, usePlayhead } from "../../playback/playhead_now.ts";
 import { type Moment } from "../../ring/moment.ts";

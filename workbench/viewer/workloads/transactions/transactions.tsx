@@ -6,7 +6,7 @@
  * @module
  */
 import { useMemo, useRef, useState } from "preact/hooks";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { columnsOf, ringOf } from "./cycle_layout.ts";
 import { moment } from "../../ui/scale.ts";
 import {

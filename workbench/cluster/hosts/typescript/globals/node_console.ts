@@ -6,7 +6,7 @@
  */
 import { type Message, type Runtime } from "@glomers/maelstrom";
 import { printedMessages } from "@glomers/maelstrom/basics";
-import { parseJson, stringifyJson } from "@glomers/checkers/util";
+import { parseJson, stringifyJson } from "@glomers/common";
 import { reportsAssertion } from "../../../output/assertions.ts";
 import { hostFeatures } from "./host_features.ts";
 

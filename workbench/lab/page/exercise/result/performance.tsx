@@ -4,7 +4,7 @@
  * @module
  */
 import { type Figures, type Stage } from "@glomers/maelstrom/exercises";
-import { counted } from "@glomers/checkers/findings";
+import { counted } from "@glomers/common";
 import { count } from "@glomers/viewer/text";
 import { benchmarkRun, latencyDefinition } from "../benchmark.ts";
 

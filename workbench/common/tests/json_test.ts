@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { toEdn } from "@glomers/store";
 import { Packet } from "@glomers/cluster";
-import { compare, max, successor } from "../../util/integers.ts";
+import { compare, max, successor } from "../integers.ts";
 import {
   canonicalJson,
   copyJson,
@@ -9,7 +9,7 @@ import {
   parseJson,
   sameJson,
   stringifyJson,
-} from "../../util/json.ts";
+} from "../json.ts";
 
 const parsed = (text: string) => {
   const value = parseJson(text);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { truncate, truncateWithLength } from "../../util/truncate.ts";
+import { truncate, truncateWithLength } from "../truncate.ts";
 
 Deno.test("truncate: a text that fits is unchanged", () => {
   assert.equal(truncate("abc", 3), "abc");

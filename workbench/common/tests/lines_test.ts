@@ -1,7 +1,7 @@
 /** Tests the splitting of streams into lines. */
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
-import { Lines, linesOf } from "../../util/lines.ts";
+import { Lines, linesOf } from "../lines.ts";
 import { eachLineIn } from "@glomers/store";
 
 // cspell:ignore dreizehn eins nzwölf zwölf

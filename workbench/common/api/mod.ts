@@ -1,0 +1,31 @@
+/**
+ * The helpers that many packages share: JSON and integers with exact values,
+ * text, binary search, and the error that ends a command.
+ *
+ * @module
+ */
+export { countLeading } from "../count_leading.ts";
+export {
+  compare,
+  type Integer,
+  integerOf,
+  isInteger,
+  max,
+  successor,
+} from "../integers.ts";
+export {
+  canonicalJson,
+  copyJson,
+  floatText,
+  MAX_DEPTH,
+  NestingError,
+  parseJson,
+  parseNumbers,
+  parseShallow,
+  sameJson,
+  stringifyJson,
+} from "../json.ts";
+export { Lines, linesOf } from "../lines.ts";
+export { RunError } from "../run_error.ts";
+export { truncate, truncateWithLength } from "../truncate.ts";
+export { capital, counted, times, withArticle } from "../words.ts";

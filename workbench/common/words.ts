@@ -1,0 +1,27 @@
+/**
+ * English plurals, articles and capitals for messages.
+ *
+ * @module
+ */
+
+// cspell:ignore aeiou
+
+/** Formats a count with its noun: `1 seed`, `2 seeds`. */
+export const counted = (
+  count: number,
+  noun: string,
+  digits: string = `${count}`,
+): string => `${digits} ${noun}${count === 1 ? "" : "s"}`;
+
+/** Formats a frequency: `once`, `twice`, `3 times`. */
+export function times(count: number): string {
+  if (count === 1) return "once";
+  return count === 2 ? "twice" : `${count} times`;
+}
+
+/** Adds the indefinite article: `a read`, `an add`. */
+export const withArticle = (noun: string): string =>
+  `${/^[aeiou]/i.test(noun) ? "an" : "a"} ${noun}`;
+
+export const capital = (text: string): string =>
+  text.charAt(0).toUpperCase() + text.slice(1);
