@@ -1,17 +1,8 @@
 /**
- * The solutions and the lessons' programs that other packages run.
+ * The lessons' programs that other packages run.
  *
  * @module
  */
-export { default as broadcast } from "../broadcast.ts";
-export { default as counter } from "../counter.ts";
-export { default as echo } from "../echo.ts";
-export { default as kafka } from "../kafka.ts";
-export { default as txn } from "../txn.ts";
-export { default as uniqueIds } from "../unique_ids.ts";
-export { default as gSet } from "../beyond/g_set.ts";
-export { default as linKv } from "../beyond/lin_kv.ts";
-export { default as listAppend } from "../beyond/list_append.ts";
 export { default as tellAll } from "./broadcast/1_tell_all.ts";
 export { default as untilHeard } from "./broadcast/2_until_heard.ts";
 export { default as compareNotes } from "./broadcast/3_compare_notes.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { broadcast } from "@glomers/maelstrom/programs";
+import { broadcast } from "@glomers/solutions";
 import { type Program } from "@glomers/maelstrom";
 // Sends each value directly to every node, which gives the lowest possible
 // latency.

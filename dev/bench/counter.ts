@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { counter } from "@glomers/maelstrom/programs";
+import { counter } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { atMost, noTarget, type Row } from "./row.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { median, type Op, pairs } from "@glomers/checkers/history";
-import { kafka } from "@glomers/maelstrom/programs";
+import { kafka } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { type TestResult } from "@glomers/cluster";
 import { runTest } from "@glomers/store/run";

@@ -5,7 +5,7 @@
  * @module
  */
 import { type Browser, type Page } from "playwright-core";
-import { broadcast } from "@glomers/maelstrom/programs";
+import { broadcast } from "@glomers/solutions";
 import { catalog, type Job, type Outcome } from "@glomers/lab/site";
 import { CHROMIUM, launch, Site, skipped } from "@glomers/test-support/browser";
 import { median } from "@glomers/checkers/history";

@@ -14,7 +14,7 @@ import {
   simulateAndStore,
   skipped,
 } from "@glomers/test-support/browser";
-import { echo } from "@glomers/maelstrom/programs";
+import { echo } from "@glomers/solutions";
 import flood from "./nodes/flood.ts";
 import { openPage, pollPage } from "./page.ts";
 import { atLeast, atMost, noTarget, type Row } from "./row.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { counter, kafka } from "@glomers/maelstrom/programs";
+import { counter, kafka } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { atMost, noTarget, type Row } from "./row.ts";

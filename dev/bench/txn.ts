@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { txn } from "@glomers/maelstrom/programs";
+import { txn } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { runTest } from "@glomers/store/run";
 import { simulate } from "@glomers/cluster/run";

@@ -11,7 +11,7 @@ import {
   lessons,
   type LessonStep,
   seedOf,
-} from "@glomers/maelstrom/lessons";
+} from "@glomers/lessons";
 import { type Program } from "@glomers/maelstrom";
 import { parseSimulateOptions } from "@glomers/cli/commands";
 import { formatFaultScript } from "@glomers/cluster/faults";

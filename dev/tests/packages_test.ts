@@ -37,12 +37,19 @@ const known: ReadonlySet<string> = new Set(modules);
 
 const isTest = (path: string): boolean => /(^|\/)tests\//.test(path);
 
+/** The paths of node programs, and of the modules that they share. */
+const PROGRAMS: readonly RegExp[] = [
+  /^(beyond\/)?\w+\.ts$/,
+  /^lessons\/\w+\/(\d_|your_own|shared\/)/,
+  /\/(nodes|programs|starters)\//,
+];
+
 /**
  * Returns whether an import is the one exception to the rule. A node program
  * runs without configuration, so it must import the library by its path.
  */
 const isProgramImport = (importer: string, target: string): boolean =>
-  /\/(nodes|programs)\//.test(importer) &&
+  PROGRAMS.some((pattern) => pattern.test(importer)) &&
   /^(lib\/maelstrom|beyond\/\w+|\w+)\.ts$/.test(target);
 
 /** Returns a message for each import that uses a path into another package. */
@@ -109,14 +116,10 @@ Deno.test("packages: a path into another package is reported", () => {
 });
 
 Deno.test("packages: they depend on each other in one direction", () => {
-  // The root package also has the command and the documented import paths,
-  // which are above all other packages.
-  const isFacade = (path: string): boolean =>
-    packageOf(path) === "" && /^(glomers\.ts|workbench\/)/.test(path);
   const graph = new Map(packages.map((folder) => [
     folder,
     [...sources]
-      .filter(([path]) => packageOf(path) === folder && !isFacade(path))
+      .filter(([path]) => packageOf(path) === folder)
       .flatMap(([, targets]) => targets.map(packageOf))
       .filter((target) => target !== folder),
   ]));

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { pairs } from "@glomers/checkers/history";
-import { claimArguments, raft, seedOf } from "@glomers/maelstrom/lessons";
+import { claimArguments, raft, seedOf } from "@glomers/lessons";
 import { type LogChange } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";
 import { parseRun } from "@glomers/cluster/options";

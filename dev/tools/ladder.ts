@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { listAppend } from "@glomers/maelstrom/programs";
+import { listAppend } from "@glomers/solutions";
 import { number } from "@glomers/flags";
 import { runCommand } from "@glomers/cli";
 import { Arguments, type Command, usage } from "@glomers/flags/command";

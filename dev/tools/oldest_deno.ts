@@ -9,7 +9,7 @@
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { lessons } from "@glomers/lessons";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { runTest } from "@glomers/store/run";
 import { kindsOf } from "@glomers/cluster";

@@ -16,7 +16,7 @@ import {
   write,
   wrongAnswer,
 } from "@glomers/test-support/browser";
-import { listAppend } from "@glomers/maelstrom/programs";
+import { listAppend } from "@glomers/solutions";
 import { forgetful } from "@glomers/test-support/nodes";
 
 interface Picture {

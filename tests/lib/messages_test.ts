@@ -9,7 +9,7 @@ import {
   optional,
   record,
   string,
-} from "../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 const gossip = message("gossip", {
   sums: record(integer),

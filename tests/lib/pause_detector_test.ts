@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { type Body, message, Node } from "../../lib/maelstrom.ts";
-import { PauseDetector } from "../../lib/pause_detector.ts";
+import { type Body, message, Node } from "@glomers/maelstrom";
+import { PauseDetector } from "@glomers/maelstrom/pause-detector";
 
 /** Creates a detector with a manual clock. */
 function detector() {

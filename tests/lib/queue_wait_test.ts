@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { QueueWait } from "../../lib/queue_wait.ts";
+import { QueueWait } from "@glomers/maelstrom/queue-wait";
 
 /** Creates an estimator that has seen one call to a service, ending at time 0. */
 function afterRoundTrip(ms: number) {

@@ -18,7 +18,7 @@ import {
   type RequestType,
   type Shape,
   string,
-} from "../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";

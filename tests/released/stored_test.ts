@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
-import { ErrorCode } from "../../lib/maelstrom.ts";
+import { ErrorCode } from "@glomers/maelstrom";
 import { type CheckResult } from "@glomers/checkers/history";
 import { linesOf } from "@glomers/common";
 import { type TestResult } from "@glomers/cluster";

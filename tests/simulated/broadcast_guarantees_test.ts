@@ -1,7 +1,7 @@
 /** The documented bounds of broadcast.ts: reach, cost of repair, and waiting. */
 import assert from "node:assert/strict";
 import broadcast from "../../broadcast.ts";
-import { type Run, type VersionVector } from "../../lib/maelstrom.ts";
+import { type Run, type VersionVector } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 
 /** The time within which all nodes converge after the last fault, in ms. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import broadcast from "../../broadcast.ts";
-import { canonicalJson, type Node } from "../../lib/maelstrom.ts";
+import { canonicalJson, type Node } from "@glomers/maelstrom";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { type Answer, TestCluster } from "@glomers/cluster/testing";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import kafka from "../../kafka.ts";
-import { type Body } from "../../lib/maelstrom.ts";
+import { type Body } from "@glomers/maelstrom";
 import { stringifyJson } from "@glomers/common";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";

@@ -22,7 +22,7 @@ import {
   type Shape,
   type Workload,
   workloads,
-} from "../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import txn from "../../txn.ts";
 import uniqueIds from "../../unique_ids.ts";
 import { copyJson, stringifyJson } from "@glomers/common";

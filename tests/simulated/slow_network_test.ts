@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import counter from "../../counter.ts";
 import kafka from "../../kafka.ts";
-import { type Node, type Program } from "../../lib/maelstrom.ts";
+import { type Node, type Program } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 

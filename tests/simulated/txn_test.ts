@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type RegisterOp } from "../../lib/maelstrom.ts";
+import { type RegisterOp } from "@glomers/maelstrom";
 import txn from "../../txn.ts";
 import { faultCycles, type Victim } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Timer } from "../../lib/maelstrom.ts";
+import { type Timer } from "@glomers/maelstrom";
 
 /** The number of promise continuations that may follow one timer in a row. */
 const CONTINUATIONS = 100;

@@ -11,7 +11,7 @@ import {
   type Message,
   Node,
   type Program,
-} from "../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { Clock } from "./clock.ts";
 import { KeyValueStore, type Service, TimestampOracle } from "./services.ts";
 

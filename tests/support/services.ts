@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Body, canonicalJson, ErrorCode } from "../../lib/maelstrom.ts";
+import { type Body, canonicalJson, ErrorCode } from "@glomers/maelstrom";
 
 export interface Service {
   /** Applies a request, and returns the reply. */

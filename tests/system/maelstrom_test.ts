@@ -16,7 +16,7 @@ import {
   type Program,
   RpcError,
   string,
-} from "../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";

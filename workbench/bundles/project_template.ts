@@ -6,8 +6,8 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { exercises } from "@glomers/maelstrom/exercises";
-import { type LanguageId } from "@glomers/maelstrom/service-calls";
+import { exercises } from "@glomers/exercises";
+import { type LanguageId } from "@glomers/exercises/service-calls";
 import { INSTALLATION } from "./installation.ts";
 
 /** The text of each file, keyed by the file's relative path. */
@@ -25,6 +25,8 @@ export function projectTemplate(language: LanguageId): Files {
   files.set(".gitattributes", GIT_ATTRIBUTES);
   if (language !== "typescript") return files;
   for (const [name, text] of readFolder("lib")) files.set(`lib/${name}`, text);
+  // In a project, the library is a plain folder instead of a package.
+  files.delete("lib/deno.json");
   for (const { id, starter } of exercises) {
     const text = readFileSync(join(INSTALLATION, starter), "utf8");
     files.set(`${id}.ts`, text.replaceAll('"../../lib/', '"./lib/'));

@@ -3,7 +3,7 @@ import { type History, NEMESIS, type Op } from "../../history.ts";
 import { checkRecovery } from "../../run/recovery.ts";
 import { anomalyTypes } from "../../result.ts";
 import { plain } from "../../findings/sentence.ts";
-import { uniqueIds } from "@glomers/maelstrom/programs";
+import { uniqueIds } from "@glomers/solutions";
 import { ErrorCode, type Program, RpcError } from "@glomers/maelstrom";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { broadcast, counter } from "@glomers/maelstrom/programs";
+import { broadcast, counter } from "@glomers/solutions";
 import {
   integer,
   json,

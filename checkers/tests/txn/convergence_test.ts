@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Node, type RegisterOp } from "@glomers/maelstrom";
-import { txn } from "@glomers/maelstrom/programs";
+import { txn } from "@glomers/solutions";
 import {
   checkConvergence,
   needsSecondRound,

@@ -3,12 +3,7 @@
  *
  * @module
  */
-import {
-  broadcast,
-  counter,
-  echo,
-  uniqueIds,
-} from "@glomers/maelstrom/programs";
+import { broadcast, counter, echo, uniqueIds } from "@glomers/solutions";
 import {
   array,
   integer,

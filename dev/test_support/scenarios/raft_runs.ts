@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { linKv } from "@glomers/maelstrom/programs";
+import { linKv } from "@glomers/solutions";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { type Simulation } from "@glomers/cluster/simulation";

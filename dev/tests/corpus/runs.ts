@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { claimArguments, lessons } from "@glomers/maelstrom/lessons";
+import { claimArguments, lessons } from "@glomers/lessons";
 import { ErrorCode, type Program, RpcError } from "@glomers/maelstrom";
 import {
   brokenBasicNodes,

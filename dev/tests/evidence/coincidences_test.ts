@@ -3,7 +3,7 @@
  * detect those, because it checks the facts and not the inference.
  */
 import assert from "node:assert/strict";
-import { oneLogOfAll as oneLog, oneRoot } from "@glomers/maelstrom/programs";
+import { oneLogOfAll as oneLog, oneRoot } from "@glomers/lessons/programs";
 import { runCase } from "@glomers/test-support/runs";
 
 for (const seed of ["3", "5"]) {

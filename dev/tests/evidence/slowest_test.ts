@@ -2,7 +2,7 @@
  * Verifies the timeline of the slowest value, which reports of valid runs show.
  */
 import assert from "node:assert/strict";
-import { broadcast } from "@glomers/maelstrom/programs";
+import { broadcast } from "@glomers/solutions";
 import { runCase } from "@glomers/test-support/runs";
 import { findingsIn, verifyOutcome } from "./outcome.ts";
 

@@ -3,7 +3,7 @@
  * generates that page from a thousand seeds per claim.
  */
 import assert from "node:assert/strict";
-import { listAppend } from "@glomers/maelstrom/programs";
+import { listAppend } from "@glomers/solutions";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { answered, claims, runOf } from "../../tools/ladder.ts";

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { linKv } from "@glomers/maelstrom/programs";
+import { linKv } from "@glomers/solutions";
 import { TestCluster } from "@glomers/cluster/testing";
 import { type Bug } from "../../tools/mutants/bug.ts";
 import { mutate } from "../../tools/mutants/planting.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { lessons } from "@glomers/maelstrom/lessons";
+import { lessons } from "@glomers/lessons";
 import { caseName } from "../../tests/corpus/case_name.ts";
 import { type RunCase, runCase } from "@glomers/test-support/runs";
 import { brokenNodeCases } from "../../tests/corpus/runs.ts";

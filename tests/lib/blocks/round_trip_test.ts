@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { RoundTrip } from "../../../lib/maelstrom.ts";
+import { RoundTrip } from "@glomers/maelstrom";
 
 Deno.test("round trip: the initial timeout applies until the first reply", () => {
   assert.equal(new RoundTrip().timeout, 1000);

@@ -8,7 +8,7 @@ import {
   type Node,
   type Program,
   workloads,
-} from "../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";

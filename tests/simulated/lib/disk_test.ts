@@ -7,7 +7,7 @@ import {
   type Found,
   json,
   string,
-} from "../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);

@@ -2,8 +2,8 @@
 import fc from "@glomers/test-support/fast-check";
 import assert from "node:assert/strict";
 import echo from "../../../echo.ts";
-import { mayBeInexact, parse, stringify } from "../../../lib/json.ts";
-import { ErrorCode, json, parseMessage } from "../../../lib/maelstrom.ts";
+import { mayBeInexact, parse, stringify } from "@glomers/maelstrom/basics";
+import { ErrorCode, json, parseMessage } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 
 const accepted = [

@@ -7,7 +7,7 @@ import {
   type KV,
   message,
   type Node,
-} from "../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 import { assertMentions, loadWording } from "@glomers/test-support";
 

@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { parseJson } from "@glomers/common";
-import { parseExact, rawJSON, stringify } from "../../../lib/json.ts";
-import { plainCopy } from "../../../lib/plain_copy.ts";
+import {
+  parseExact,
+  plainCopy,
+  rawJSON,
+  stringify,
+} from "@glomers/maelstrom/basics";
 
 /** Returns every object and array in a value, including the value itself. */
 function objectsIn(value: unknown): object[] {

@@ -3,7 +3,7 @@
  * harmless or produce a clear message.
  */
 import assert from "node:assert/strict";
-import { json, message } from "../../../lib/maelstrom.ts";
+import { json, message } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 import { loadWording } from "@glomers/test-support";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Finding, say } from "@glomers/checkers/findings";
-import { lessonFor } from "@glomers/maelstrom/lesson-links";
+import { lessonFor } from "@glomers/lessons/links";
 import { type RunDocument } from "../run/document.ts";
 import { neverCommunicated } from "./absence.ts";
 import { operationsOf } from "./steps.ts";

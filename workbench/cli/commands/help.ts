@@ -13,7 +13,7 @@ import {
   type CommandModule,
   usage,
 } from "@glomers/flags/command";
-import { allStages } from "@glomers/maelstrom/exercises";
+import { allStages } from "@glomers/exercises";
 import {
   type CommandEntry,
   type CommandTable,

@@ -5,7 +5,7 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { projectFileMode } from "@glomers/maelstrom/exercises";
+import { projectFileMode } from "@glomers/exercises";
 import { projectTemplate } from "@glomers/bundles/project-template";
 import { type Language } from "./languages.ts";
 import { Project } from "./project.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type LanguageId } from "@glomers/maelstrom/service-calls";
+import { type LanguageId } from "@glomers/exercises/service-calls";
 
 /** The layout and tools of one language. Paths are relative to the project. */
 export interface Language {

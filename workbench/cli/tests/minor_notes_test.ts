@@ -1,6 +1,6 @@
 /** Tests which notes the output of a single run includes. */
 import assert from "node:assert/strict";
-import { untilHeard } from "@glomers/maelstrom/programs";
+import { untilHeard } from "@glomers/lessons/programs";
 import { runCase } from "@glomers/test-support/runs";
 import { formatRun } from "../terminal/run_text.ts";
 

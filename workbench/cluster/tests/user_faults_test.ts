@@ -3,7 +3,7 @@
  * docs/extending.md.
  */
 import assert from "node:assert/strict";
-import { broadcast } from "@glomers/maelstrom/programs";
+import { broadcast } from "@glomers/solutions";
 import { parseRun } from "../flags/parse.ts";
 import { commandFor } from "../flags/replay_command.ts";
 import { faultPeriods } from "@glomers/checkers/run";

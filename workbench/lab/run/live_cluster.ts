@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { compareNotes } from "@glomers/maelstrom/programs";
+import { compareNotes } from "@glomers/lessons/programs";
 import { type Body, workloads } from "@glomers/maelstrom";
 import { isClient } from "@glomers/analysis";
 import {

@@ -6,11 +6,7 @@
  * @module
  */
 import { relative } from "pathe";
-import {
-  type Claim,
-  claimArguments,
-  type LessonStep,
-} from "@glomers/maelstrom/lessons";
+import { type Claim, claimArguments, type LessonStep } from "@glomers/lessons";
 import {
   parseRun,
   type SimulatedRun,

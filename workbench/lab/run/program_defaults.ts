@@ -6,7 +6,7 @@
  */
 import { resolve } from "pathe";
 import { camel } from "@glomers/flags";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { lessons } from "@glomers/lessons";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import {
   type Challenge,

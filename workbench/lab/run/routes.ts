@@ -12,13 +12,13 @@ import {
   exercises,
   findStage,
   type Stage,
-} from "@glomers/maelstrom/exercises";
+} from "@glomers/exercises";
 import {
   type Claim,
   type Lesson,
   lessons,
   type LessonStep,
-} from "@glomers/maelstrom/lessons";
+} from "@glomers/lessons";
 import { type Catalog } from "./catalog.ts";
 import { firstMentionedTime } from "./lesson_text.ts";
 import {

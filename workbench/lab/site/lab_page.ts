@@ -6,8 +6,8 @@
  */
 import { VIEWER_STYLE_SHEETS } from "@glomers/viewer/text";
 import { readdirSync, readFileSync } from "node:fs";
-import { lessons } from "@glomers/maelstrom/lessons";
-import { exercises } from "@glomers/maelstrom/exercises";
+import { lessons } from "@glomers/lessons";
+import { exercises } from "@glomers/exercises";
 import { type Catalog } from "../run/catalog.ts";
 import { calledAs } from "@glomers/flags/command";
 import { bundle, escapeInlineScript } from "@glomers/bundles";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { MAX_HOLD, runWith, stageJob } from "./stage_jobs.ts";
 
 /** Describes the runs of a stage's search in one paragraph. */

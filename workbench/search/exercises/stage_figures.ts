@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Figures } from "@glomers/maelstrom/exercises";
+import { type Figures } from "@glomers/exercises";
 import { type RunFigures } from "../run_figures.ts";
 
 const FIGURE_NAMES = ["msgsPerOp", "median", "max"] as const;

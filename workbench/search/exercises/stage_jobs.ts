@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { Random } from "@glomers/cluster";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import {

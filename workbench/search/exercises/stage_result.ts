@@ -5,7 +5,7 @@
  * @module
  */
 import { type Explanation } from "@glomers/analysis/explanation";
-import { type Figures } from "@glomers/maelstrom/exercises";
+import { type Figures } from "@glomers/exercises";
 import { type FailingRun } from "../shrink/failing_run.ts";
 
 /** A level of passing: the stage's own check, or fly.io's easier test. */

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { pack, unpack } from "@glomers/analysis";
 import { type Explanation } from "@glomers/analysis/explanation";
 import { parseTestOptions } from "@glomers/cli/commands";
-import { tellAll } from "@glomers/maelstrom/programs";
+import { tellAll } from "@glomers/lessons/programs";
 import { assertMentions } from "@glomers/test-support";
 import { stringifyExplanation, withExplanation } from "../explanation.ts";
 import { replay } from "../run.ts";

@@ -3,7 +3,7 @@
  * read from a folder.
  */
 import assert from "node:assert/strict";
-import { kafka, txn } from "@glomers/maelstrom/programs";
+import { kafka, txn } from "@glomers/solutions";
 import { type Program } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { DROPPED_BY_HAND } from "@glomers/analysis";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { echo } from "@glomers/maelstrom/programs";
+import { echo } from "@glomers/solutions";
 import { ARRIVED } from "@glomers/analysis";
 import { bundle } from "@glomers/bundles";
 import { RunError } from "@glomers/common";

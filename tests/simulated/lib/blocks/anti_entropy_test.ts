@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { AntiEntropy, integer, Sequences } from "../../../../lib/maelstrom.ts";
+import { AntiEntropy, integer, Sequences } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 
 /**

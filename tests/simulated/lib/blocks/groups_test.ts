@@ -5,7 +5,7 @@ import {
   isCode,
   Node,
   type Program,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 import { loadWording } from "@glomers/test-support";
 

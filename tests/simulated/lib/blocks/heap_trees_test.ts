@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { HeapTrees } from "../../../../lib/maelstrom.ts";
+import { HeapTrees } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 
 /**

@@ -1,8 +1,8 @@
 /** Tests how a Raft server recovers from the files on its disk. */
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { type Disk, integer } from "../../../../lib/maelstrom.ts";
-import { RaftLog } from "../../../../lib/blocks/raft_log.ts";
+import { type Disk, integer } from "@glomers/maelstrom";
+import { RaftLog } from "@glomers/maelstrom/raft-log";
 import { Random } from "@glomers/cluster";
 import { SimulatedDisk } from "@glomers/cluster/simulation";
 import { assertMentions, loadWording } from "@glomers/test-support";

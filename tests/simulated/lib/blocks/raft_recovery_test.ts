@@ -9,7 +9,7 @@ import {
   integer,
   type Node,
   Raft,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { TestCluster, type TestClusterOptions } from "@glomers/cluster/testing";
 
 type Server = Pick<Raft<unknown, unknown>, "isLeader" | "log">;

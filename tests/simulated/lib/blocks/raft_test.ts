@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import linKv from "../../../../beyond/lin_kv.ts";
-import { type Body, type Raft } from "../../../../lib/maelstrom.ts";
+import { type Body, type Raft } from "@glomers/maelstrom";
 import {
   type Answer,
   TestCluster,

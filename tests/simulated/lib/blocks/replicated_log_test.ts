@@ -7,7 +7,7 @@ import {
   type Node,
   ReplicatedLog,
   string,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 
 const LATENCY = 10;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   SelectiveRepeat,
   type SelectiveRepeatOptions,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 
 /** Creates a sender and records the time and items of each transmission. */

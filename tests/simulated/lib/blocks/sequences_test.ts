@@ -7,7 +7,7 @@ import {
   runsOf,
   Sequences,
   versionVector,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 
 const sequences = (...runs: Run<string>[]) => {
   const replica = new Sequences<string>();

@@ -1,11 +1,5 @@
 import assert from "node:assert/strict";
-import {
-  json,
-  message,
-  type Node,
-  SlotLog,
-  string,
-} from "../../../../lib/maelstrom.ts";
+import { json, message, type Node, SlotLog, string } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 import { assertMentions } from "@glomers/test-support";
 

@@ -5,7 +5,7 @@ import {
   type Node,
   StateMachine,
   string,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 
 const say = message("say", { word: string }, { place: json });

@@ -5,7 +5,7 @@ import {
   type Node,
   string,
   WriteAheadLog,
-} from "../../../../lib/maelstrom.ts";
+} from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 
 const append = message("append", { value: string }, {});

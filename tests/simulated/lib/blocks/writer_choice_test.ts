@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { integer, message, StateMachine } from "../../../../lib/maelstrom.ts";
+import { integer, message, StateMachine } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
 
 const submit = message("submit", {}, {});

@@ -9,7 +9,7 @@ import {
   type Sentence,
   token,
 } from "@glomers/checkers/findings";
-import { lessonFor } from "@glomers/maelstrom/lesson-links";
+import { lessonFor } from "@glomers/lessons/links";
 import { type RunDocument } from "../../run/document.ts";
 import { lostValueOf } from "../protocol/lost_value.ts";
 import { formatNodes } from "../node_lists.ts";

@@ -1,7 +1,7 @@
 /** Tests that the right cause, or no cause, is reported for each buggy node. */
 import assert from "node:assert/strict";
 import { formatFindings } from "@glomers/checkers/findings";
-import { tellAll } from "@glomers/maelstrom/programs";
+import { tellAll } from "@glomers/lessons/programs";
 import { type Program } from "@glomers/maelstrom";
 import { durableSet } from "@glomers/test-support/nodes";
 import { loadWording } from "@glomers/test-support";

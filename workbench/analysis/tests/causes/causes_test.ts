@@ -3,7 +3,7 @@
  * teaches.
  */
 import assert from "node:assert/strict";
-import { claimArguments, lessons } from "@glomers/maelstrom/lessons";
+import { claimArguments, lessons } from "@glomers/lessons";
 import { diagnosed } from "@glomers/test-support/runs";
 
 /** The first cause of each failing claim. */

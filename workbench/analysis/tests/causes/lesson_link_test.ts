@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { links } from "@glomers/maelstrom/lesson-links";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { links } from "@glomers/lessons/links";
+import { lessons } from "@glomers/lessons";
 
 Deno.test("lesson links: every link names a step of a lesson", () => {
   const steps = lessons.flatMap(({ id, steps }) =>

@@ -1,6 +1,7 @@
 /** Tests the timelines and causes of lost values and of the slowest value. */
 import assert from "node:assert/strict";
-import { broadcast, tellAll, untilHeard } from "@glomers/maelstrom/programs";
+import { broadcast } from "@glomers/solutions";
+import { tellAll, untilHeard } from "@glomers/lessons/programs";
 import { type Finding, formatFindings } from "@glomers/checkers/findings";
 import { json, message, type Program, workloads } from "@glomers/maelstrom";
 import { findingAbout, lostValues } from "../../causes/value_findings.ts";

@@ -2,11 +2,8 @@
  * Tests the detection of requests that are retried before their reply arrives.
  */
 import assert from "node:assert/strict";
-import {
-  broadcast,
-  compareAndSet,
-  untilHeard,
-} from "@glomers/maelstrom/programs";
+import { broadcast } from "@glomers/solutions";
+import { compareAndSet, untilHeard } from "@glomers/lessons/programs";
 import { type Program } from "@glomers/maelstrom";
 import {
   describeEarlyRetries,

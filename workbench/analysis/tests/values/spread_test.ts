@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { broadcast } from "@glomers/maelstrom/programs";
+import { broadcast } from "@glomers/solutions";
 import {
   array,
   integer,

@@ -10,7 +10,7 @@ import { counted } from "@glomers/common";
 import { findingToJson, formatFindings } from "@glomers/checkers/findings";
 import { formatMaelstromVerdict, worst } from "@glomers/checkers/history";
 import { pathArgument, quoted } from "@glomers/flags";
-import { allStages } from "@glomers/maelstrom/exercises";
+import { allStages } from "@glomers/exercises";
 import { divert, indent, printTrusted, say } from "@glomers/terminal";
 import { calledAs, type CommandModule } from "@glomers/flags/command";
 import { runTest } from "@glomers/store/run";

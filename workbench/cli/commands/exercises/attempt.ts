@@ -9,7 +9,7 @@ import { jobsFlags } from "@glomers/search/pool";
 import { RunError } from "@glomers/common";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { calledAs } from "@glomers/flags/command";
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import {
   describeStrictness,
   FLY_IO_CREDIT,

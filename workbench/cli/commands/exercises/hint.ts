@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { say } from "@glomers/terminal";
 import {
   Arguments,

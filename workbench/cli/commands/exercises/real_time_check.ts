@@ -6,7 +6,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { type Figures, type Stage } from "@glomers/maelstrom/exercises";
+import { type Figures, type Stage } from "@glomers/exercises";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import { say } from "@glomers/terminal";
 import {

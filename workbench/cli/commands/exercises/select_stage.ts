@@ -4,11 +4,7 @@
  * @module
  */
 import { UsageError } from "@glomers/flags";
-import {
-  type Exercise,
-  exercises,
-  type Stage,
-} from "@glomers/maelstrom/exercises";
+import { type Exercise, exercises, type Stage } from "@glomers/exercises";
 import { type Project } from "../../project/project.ts";
 
 /** A stage and the exercise that it belongs to. */

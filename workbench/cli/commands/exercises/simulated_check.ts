@@ -5,7 +5,7 @@
  */
 import { counted } from "@glomers/common";
 import { formatFindings } from "@glomers/checkers/findings";
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { say } from "@glomers/terminal";
 import {
   checkStage,

@@ -7,8 +7,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { toggle } from "@glomers/flags";
-import { type Exercise } from "@glomers/maelstrom/exercises";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { type Exercise } from "@glomers/exercises";
+import { lessons } from "@glomers/lessons";
 import { say } from "@glomers/terminal";
 import {
   Arguments,

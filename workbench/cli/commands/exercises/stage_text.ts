@@ -4,12 +4,8 @@
  * @module
  */
 import { counted } from "@glomers/common";
-import {
-  type Figures,
-  type Request,
-  type Stage,
-} from "@glomers/maelstrom/exercises";
-import { libraryCall, messagingCalls } from "@glomers/maelstrom/service-calls";
+import { type Figures, type Request, type Stage } from "@glomers/exercises";
+import { libraryCall, messagingCalls } from "@glomers/exercises/service-calls";
 import {
   describeSearch,
   describeStrictness,

@@ -6,7 +6,7 @@
  */
 import { counted } from "@glomers/common";
 import { toggle, UsageError } from "@glomers/flags";
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { flyIoFlags } from "@glomers/search/exercises";
 import { aligned, say } from "@glomers/terminal";
 import {

@@ -1,6 +1,6 @@
 /** End-to-end tests of the `check` command. */
 import assert from "node:assert/strict";
-import { counter, kafka, linKv, txn } from "@glomers/maelstrom/programs";
+import { counter, kafka, linKv, txn } from "@glomers/solutions";
 import { type Program } from "@glomers/maelstrom";
 import {
   CheckFolder,

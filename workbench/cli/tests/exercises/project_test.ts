@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { exercises } from "@glomers/maelstrom/exercises";
+import { exercises } from "@glomers/exercises";
 import {
   allStages,
   currentStage,

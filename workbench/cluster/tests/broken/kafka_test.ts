@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { kafka } from "@glomers/maelstrom/programs";
+import { kafka } from "@glomers/solutions";
 import { type Program } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";

@@ -1,7 +1,7 @@
 /** Tests the limits on the log output and the memory of a run's nodes. */
 import assert from "node:assert/strict";
 import { type Program } from "@glomers/maelstrom";
-import { echo } from "@glomers/maelstrom/programs";
+import { echo } from "@glomers/solutions";
 import { simulate } from "../../run/run.ts";
 import { parseRun } from "../../flags/parse.ts";
 import { type Behavior, wasmNode } from "@glomers/test-support/nodes";

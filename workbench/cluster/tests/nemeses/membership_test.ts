@@ -1,7 +1,7 @@
 /** Tests the nemesis that changes the cluster's membership. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { broadcast } from "@glomers/maelstrom/programs";
+import { broadcast } from "@glomers/solutions";
 import { type Program, RpcError } from "@glomers/maelstrom";
 import { faultPeriods, meanwhile } from "@glomers/checkers/run";
 import { parseTestOptions } from "@glomers/cli/commands";

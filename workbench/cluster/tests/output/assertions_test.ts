@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { plain } from "@glomers/checkers/findings";
 import { parseSimulateOptions, parseTestOptions } from "@glomers/cli/commands";
 import { type Node, type Program } from "@glomers/maelstrom";
-import { echo } from "@glomers/maelstrom/programs";
+import { echo } from "@glomers/solutions";
 import { Shrinker } from "@glomers/search";
 import { runTest } from "@glomers/store/run";
 import { assertMentions, loadWording } from "@glomers/test-support";

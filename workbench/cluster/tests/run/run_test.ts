@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { message, type Node, type Program } from "@glomers/maelstrom";
-import { txn } from "@glomers/maelstrom/programs";
+import { txn } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
 

@@ -9,7 +9,7 @@ import {
   kafka,
   txn,
   uniqueIds,
-} from "@glomers/maelstrom/programs";
+} from "@glomers/solutions";
 import { type Node, type Program } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";

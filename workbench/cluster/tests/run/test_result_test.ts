@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { notesOf } from "../../run/test_result.ts";
 import { simulated } from "@glomers/test-support/runs";
-import { kafka } from "@glomers/maelstrom/programs";
+import { kafka } from "@glomers/solutions";
 
 Deno.test("results: the checkers' notes are omitted for an unfinished run", async () => {
   const { result } = await simulated(

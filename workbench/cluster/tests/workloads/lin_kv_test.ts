@@ -1,6 +1,6 @@
 /** Tests of the operations that `lin-kv` generates. */
 import assert from "node:assert/strict";
-import { linKv } from "@glomers/maelstrom/programs";
+import { linKv } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 
 /** Returns the settings of a stage's benchmark, with a placeholder program. */

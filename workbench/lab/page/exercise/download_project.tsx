@@ -5,7 +5,7 @@
  */
 import { useState } from "preact/hooks";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { allStages, exercises } from "@glomers/maelstrom/exercises";
+import { allStages, exercises } from "@glomers/exercises";
 import { type archive, type Files } from "../../run/project/archive.ts";
 import { asExecutable } from "../../run/project/executable.ts";
 import { save } from "../download.ts";

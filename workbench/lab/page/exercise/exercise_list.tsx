@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { allStages, exercises } from "@glomers/maelstrom/exercises";
+import { allStages, exercises } from "@glomers/exercises";
 import { addressOfStage } from "../../run/routes.ts";
 import { useSavedValues } from "../storage/use_saved_values.ts";
 import { DownloadProject } from "./download_project.tsx";

@@ -11,11 +11,7 @@ import {
   useRef,
   useState,
 } from "preact/hooks";
-import {
-  type Exercise,
-  nextStage,
-  type Stage,
-} from "@glomers/maelstrom/exercises";
+import { type Exercise, nextStage, type Stage } from "@glomers/exercises";
 import { levelOf } from "@glomers/search/exercises";
 import { type Catalog } from "../../run/catalog.ts";
 import { withPortableImports } from "../../run/portable_imports.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { FLY_IO_CREDIT, type Level } from "@glomers/search/exercises";
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { counted } from "@glomers/common";
 import { SentenceText, type Stepping } from "@glomers/viewer";
 import { headlineOf } from "../../run/check/headline.ts";

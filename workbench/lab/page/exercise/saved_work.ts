@@ -3,11 +3,7 @@
  *
  * @module
  */
-import {
-  allStages,
-  type Exercise,
-  type Stage,
-} from "@glomers/maelstrom/exercises";
+import { allStages, type Exercise, type Stage } from "@glomers/exercises";
 import type { Level } from "@glomers/search/exercises";
 import { type SavedValues } from "../storage/saved_values.ts";
 

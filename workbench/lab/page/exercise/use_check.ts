@@ -4,7 +4,7 @@
  * @module
  */
 import { useEffect, useMemo } from "preact/hooks";
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { Player } from "@glomers/viewer";
 import { type CheckState, StageCheck } from "../../run/check/stage_check.ts";
 import { type ProgramSource } from "../../run/protocol.ts";

@@ -6,7 +6,7 @@
  * @module
  */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { type Claim, lessons } from "@glomers/maelstrom/lessons";
+import { type Claim, lessons } from "@glomers/lessons";
 import { type Catalog } from "../../run/catalog.ts";
 import { parseRoundedTime, splitAtRunList } from "../../run/lesson_text.ts";
 import { addressOfStep, type FoundStep } from "../../run/routes.ts";

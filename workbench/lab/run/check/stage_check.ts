@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import {

@@ -5,7 +5,7 @@
  * @module
  */
 import { strToU8, type Zippable, zipSync } from "fflate";
-import { projectFileMode } from "@glomers/maelstrom/exercises";
+import { projectFileMode } from "@glomers/exercises";
 
 /** The text of each file, keyed by the file's relative path. */
 export type Files = Readonly<Record<string, string>>;

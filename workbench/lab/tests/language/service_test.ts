@@ -1,6 +1,6 @@
 /** Tests of the problems that the editor underlines. */
 import assert from "node:assert/strict";
-import { messagingCalls } from "@glomers/maelstrom/service-calls";
+import { messagingCalls } from "@glomers/exercises/service-calls";
 import { TRIES_ALL } from "@glomers/test-support";
 import { type Language, type Option } from "../../language/protocol.ts";
 import { catalog } from "../../site/lab_page.ts";

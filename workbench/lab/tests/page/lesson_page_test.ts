@@ -1,6 +1,6 @@
 /** Follows a learner through a lesson in the browser. */
 import assert from "node:assert/strict";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { lessons } from "@glomers/lessons";
 import {
   findLowContrastText,
   seeLost,

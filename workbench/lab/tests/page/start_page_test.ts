@@ -8,7 +8,7 @@ import {
   testPage,
 } from "@glomers/test-support/browser";
 import { type LiveCaption } from "../../run/live_caption.ts";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { lessons } from "@glomers/lessons";
 
 testPage(
   "start: the live cluster can be broken and repaired, and the screen links to the lessons",

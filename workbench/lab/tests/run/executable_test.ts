@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { projectTemplate } from "@glomers/bundles/project-template";
-import { exercises } from "@glomers/maelstrom/exercises";
+import { exercises } from "@glomers/exercises";
 import { withPortableImports } from "../../run/portable_imports.ts";
 import { asExecutable } from "../../run/project/executable.ts";
 

@@ -16,7 +16,7 @@ import {
   UNKNOWN_IS_NOT_SHRUNK,
   type Verdict,
 } from "@glomers/search";
-import { tellAll } from "@glomers/maelstrom/programs";
+import { tellAll } from "@glomers/lessons/programs";
 import { sequentialRunner } from "@glomers/test-support/runs";
 import { loadWording } from "@glomers/test-support";
 

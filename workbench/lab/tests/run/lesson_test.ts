@@ -1,6 +1,6 @@
 /** Tests the rendering of lesson pages for the lab. */
 import assert from "node:assert/strict";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { lessons } from "@glomers/lessons";
 import { firstMentionedTime, splitAtRunList } from "../../run/lesson_text.ts";
 import {
   formatCodeBlocks,

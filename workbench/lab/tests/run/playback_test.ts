@@ -5,7 +5,7 @@ import { findStep, momentOfLesson, planOfClaim } from "../../run/routes.ts";
 import { catalog } from "../../site/lab_page.ts";
 import { type Fault } from "@glomers/analysis";
 import { operationOf, runOf, simulated } from "@glomers/test-support/runs";
-import { noAnswer } from "@glomers/maelstrom/programs";
+import { noAnswer } from "@glomers/lessons/programs";
 import { Recorded } from "@glomers/viewer/playback";
 
 Deno.test("playback: a run opens just before an operation starts", () => {

@@ -10,8 +10,8 @@ import {
   planForEditing,
 } from "../../run/routes.ts";
 import { programOf } from "../../run/plan.ts";
-import { exercises } from "@glomers/maelstrom/exercises";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { exercises } from "@glomers/exercises";
+import { lessons } from "@glomers/lessons";
 import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);

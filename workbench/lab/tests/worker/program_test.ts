@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { lessons } from "@glomers/lessons";
 import { type Program } from "@glomers/maelstrom";
 import { currentPrograms } from "../../site/lab_page.ts";
 import { loadSource, placeIn } from "../../worker/program.ts";

@@ -1,6 +1,6 @@
 /** Tests the procedure that checks a stage. */
 import assert from "node:assert/strict";
-import { type Stage } from "@glomers/maelstrom/exercises";
+import { type Stage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import {
   type CheckOptions,

@@ -1,12 +1,7 @@
 /** Tests that the exercises agree with fly.io's challenges and the lessons. */
 import assert from "node:assert/strict";
-import {
-  allStages,
-  exercises,
-  findStage,
-  nextStage,
-} from "@glomers/maelstrom/exercises";
-import { lessons } from "@glomers/maelstrom/lessons";
+import { allStages, exercises, findStage, nextStage } from "@glomers/exercises";
+import { lessons } from "@glomers/lessons";
 import { workloads } from "@glomers/maelstrom";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import {

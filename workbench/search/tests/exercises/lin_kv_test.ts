@@ -1,6 +1,6 @@
 /** Checks the lin-kv exercise against the programs of the Raft lesson. */
 import assert from "node:assert/strict";
-import { linKv, type Stage } from "@glomers/maelstrom/exercises";
+import { linKv, type Stage } from "@glomers/exercises";
 import { firstFailure, programAt } from "./runner.ts";
 import { tries } from "@glomers/test-support";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { findStage, type Stage } from "@glomers/maelstrom/exercises";
+import { findStage, type Stage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import { simulate } from "@glomers/cluster/run";
 import { figuresOfRun } from "../../run_figures.ts";

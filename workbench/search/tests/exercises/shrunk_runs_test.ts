@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { type Program } from "@glomers/maelstrom";
-import { findStage } from "@glomers/maelstrom/exercises";
+import { findStage } from "@glomers/exercises";
 import { TRIES_ALL } from "@glomers/test-support";
 import { checkStage, failsStage } from "../../exercises/check_stage.ts";
 import { EXTREMES } from "../../exercises/stage_jobs.ts";

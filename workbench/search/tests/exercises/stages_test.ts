@@ -3,11 +3,7 @@
  * Correct programs run all seeds only with `TRIES=all`.
  */
 import assert from "node:assert/strict";
-import {
-  allStages,
-  type Figures,
-  type Stage,
-} from "@glomers/maelstrom/exercises";
+import { allStages, type Figures, type Stage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import { checkStage } from "../../exercises/check_stage.ts";
 import { EXTREMES } from "../../exercises/stage_jobs.ts";

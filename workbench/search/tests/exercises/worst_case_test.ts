@@ -1,6 +1,6 @@
 /** Simulates the runs with which stages are checked in real time. */
 import assert from "node:assert/strict";
-import { allStages, type Stage } from "@glomers/maelstrom/exercises";
+import { allStages, type Stage } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import { EXTREMES, stageJob } from "../../exercises/stage_jobs.ts";
 import { simulate } from "@glomers/cluster/run";

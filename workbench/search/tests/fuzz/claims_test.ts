@@ -1,6 +1,6 @@
 /** Checks that the fuzzer stays within the claims and the fixed settings. */
 import assert from "node:assert/strict";
-import { counter, linKv } from "@glomers/maelstrom/programs";
+import { counter, linKv } from "@glomers/solutions";
 import { message, type Node, type Program } from "@glomers/maelstrom";
 import { MAX_HOLD, type Simulation } from "@glomers/cluster/simulation";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";

@@ -2,12 +2,8 @@
  * Tests the exhaustive search, and compares its reduction with a full search.
  */
 import assert from "node:assert/strict";
-import {
-  counter,
-  readThenWrite,
-  tellAll,
-  untilHeard,
-} from "@glomers/maelstrom/programs";
+import { counter } from "@glomers/solutions";
+import { readThenWrite, tellAll, untilHeard } from "@glomers/lessons/programs";
 import { message, type Node, type Program } from "@glomers/maelstrom";
 import {
   type Bounds,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { median } from "@glomers/checkers/history";
-import { kafka, linKv } from "@glomers/maelstrom/programs";
+import { kafka, linKv } from "@glomers/solutions";
 import { integer, message, type Node, type Program } from "@glomers/maelstrom";
 import { afterPromiseJobs, type Simulation } from "@glomers/cluster/simulation";
 import { formatFaultScript, parseFaultScript } from "@glomers/cluster/faults";

@@ -1,6 +1,6 @@
 /** Runs in which fuzzing the solutions revealed a mistake of the simulator. */
 import assert from "node:assert/strict";
-import { gSet } from "@glomers/maelstrom/programs";
+import { gSet } from "@glomers/solutions";
 import { type Node } from "@glomers/maelstrom";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { simulate } from "@glomers/cluster/run";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import {
   compareAndSet,
-  counter as solution,
   oneKeyEach,
   readThenWrite,
-} from "@glomers/maelstrom/programs";
+} from "@glomers/lessons/programs";
+import { counter as solution } from "@glomers/solutions";
 import { type Node } from "@glomers/maelstrom";
 import { arrange, densityOf } from "../../pictures/counter/arrangement.ts";
 import { CounterRun } from "../../pictures/counter/counter_now.ts";

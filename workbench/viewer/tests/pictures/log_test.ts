@@ -2,11 +2,10 @@
 import assert from "node:assert/strict";
 import {
   eachItsOwn as ownLogs,
-  kafka,
-  linKv,
   oneLogOfAll as sharedLog,
   oneNodeForAll as oneLeader,
-} from "@glomers/maelstrom/programs";
+} from "@glomers/lessons/programs";
+import { kafka, linKv } from "@glomers/solutions";
 import { type Program } from "@glomers/maelstrom";
 import { type Frame, frameOf } from "../../pictures/log/frame.ts";
 import { findClashes } from "../../pictures/log/kafka_callout.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { txn as solution } from "@glomers/maelstrom/programs";
+import { txn as solution } from "@glomers/solutions";
 import { anomalyOf, progressAt } from "../../pictures/txn/anomaly.ts";
 import { Replicas } from "../../pictures/txn/replicas.ts";
 import { type Operation, type RunDocument } from "@glomers/analysis";

@@ -1,7 +1,7 @@
 /** Tests that damaged, hostile or huge input never produces a blank report. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { echo } from "@glomers/maelstrom/programs";
+import { echo } from "@glomers/solutions";
 import { json, message, type Node, RpcError } from "@glomers/maelstrom";
 import { forgetful } from "@glomers/test-support/nodes";
 import {

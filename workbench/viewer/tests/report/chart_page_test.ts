@@ -1,6 +1,6 @@
 /** Tests the workloads' own charts in headless Chromium. */
 import assert from "node:assert/strict";
-import { counter } from "@glomers/maelstrom/programs";
+import { counter } from "@glomers/solutions";
 import {
   seeReport,
   show,

@@ -8,7 +8,7 @@ import {
   kafka,
   txn,
   uniqueIds,
-} from "@glomers/maelstrom/programs";
+} from "@glomers/solutions";
 import { json, message, type Node, type Program } from "@glomers/maelstrom";
 import {
   forgetful,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { counter } from "@glomers/maelstrom/programs";
+import { counter } from "@glomers/solutions";
 import { integer, message, type Node } from "@glomers/maelstrom";
 import { describeRead, readsOfSums } from "../../workloads/counters.ts";
 import { type Operation, type RunDocument } from "@glomers/analysis";

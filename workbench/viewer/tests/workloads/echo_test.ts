@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { echo } from "@glomers/maelstrom/programs";
+import { echo } from "@glomers/solutions";
 import { type Node } from "@glomers/maelstrom";
 import { echoesOf, wrongFirst } from "../../workloads/echo.ts";
 import { simulated } from "@glomers/test-support/runs";

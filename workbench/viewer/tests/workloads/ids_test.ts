@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Node } from "@glomers/maelstrom";
-import { uniqueIds } from "@glomers/maelstrom/programs";
+import { uniqueIds } from "@glomers/solutions";
 import { idsOf } from "../../workloads/ids.ts";
 import { simulated } from "@glomers/test-support/runs";
 

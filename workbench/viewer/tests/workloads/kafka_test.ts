@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { kafka } from "@glomers/maelstrom/programs";
+import { kafka } from "@glomers/solutions";
 import { logsOf } from "../../workloads/kafka.ts";
 import { compose } from "@glomers/analysis/diagnose";
 import { checkKafka } from "@glomers/checkers/workloads";

@@ -1,7 +1,7 @@
 /** Checks that a task's calls of a service exist in each node library. */
 import assert from "node:assert/strict";
-import { allStages, findStage } from "@glomers/maelstrom/exercises";
-import { type LanguageId, libraryCall } from "@glomers/maelstrom/service-calls";
+import { allStages, findStage } from "@glomers/exercises";
+import { type LanguageId, libraryCall } from "@glomers/exercises/service-calls";
 import { TRIES_ALL } from "@glomers/test-support";
 import { Learner, onPath, testUnless } from "@glomers/test-support/system";
 import { formatTask } from "../../../commands/exercises/stage_text.ts";

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { basename, extname } from "node:path";
-import { exercises, findStage, type Stage } from "@glomers/maelstrom/exercises";
+import { exercises, findStage, type Stage } from "@glomers/exercises";
 import { languages } from "../../../project/languages.ts";
 import { stageJob } from "@glomers/search/exercises";
 import { type Verdict } from "@glomers/search";

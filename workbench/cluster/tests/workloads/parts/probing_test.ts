@@ -5,7 +5,7 @@ import {
   type Program,
   RpcError,
 } from "@glomers/maelstrom";
-import { counter, linKv, txn } from "@glomers/maelstrom/programs";
+import { counter, linKv, txn } from "@glomers/solutions";
 import { type Op } from "@glomers/checkers/history";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";

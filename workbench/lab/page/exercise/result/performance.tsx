@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Figures, type Stage } from "@glomers/maelstrom/exercises";
+import { type Figures, type Stage } from "@glomers/exercises";
 import { counted } from "@glomers/common";
 import { count } from "@glomers/viewer/text";
 import { benchmarkRun, latencyDefinition } from "../benchmark.ts";

@@ -5,16 +5,12 @@
  */
 import { describeSearch, describeStrictness } from "@glomers/search/exercises";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import {
-  type Exercise,
-  type Request,
-  type Stage,
-} from "@glomers/maelstrom/exercises";
+import { type Exercise, type Request, type Stage } from "@glomers/exercises";
 import {
   type LibraryCall,
   libraryCall,
   messagingCalls,
-} from "@glomers/maelstrom/service-calls";
+} from "@glomers/exercises/service-calls";
 import { addressOfStage } from "../../../run/routes.ts";
 import { renderInlineCode } from "../../inline_code.tsx";
 import { latencyDefinition } from "../benchmark.ts";

@@ -6,7 +6,7 @@
  * @module
  */
 import { useState } from "preact/hooks";
-import { type Exercise } from "@glomers/maelstrom/exercises";
+import { type Exercise } from "@glomers/exercises";
 import { Editor } from "../../editor/editor.tsx";
 import { Confirmation, Dialog } from "../dialog.tsx";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Figures } from "@glomers/maelstrom/exercises";
+import { type Figures } from "@glomers/exercises";
 import { type Program } from "@glomers/maelstrom";
 import { programAt } from "../runner.ts";
 
