@@ -7,7 +7,7 @@
 import { fileURLToPath } from "node:url";
 import { type Browser, type Page } from "playwright-core";
 import { median } from "@glomers/checkers/history";
-import { readStoredRun } from "@glomers/store/report";
+import { readStoredRun } from "@glomers/store/stored-run";
 import {
   CHROMIUM,
   launch,

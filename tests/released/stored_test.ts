@@ -10,7 +10,7 @@ import { linesOf } from "@glomers/common";
 import { type TestResult } from "@glomers/cluster";
 import { CheckFolder } from "@glomers/test-support/system";
 import { storedOptions } from "@glomers/store";
-import { readStoredRun } from "@glomers/store/report";
+import { readStoredRun } from "@glomers/store/stored-run";
 
 const root = new URL("../../", import.meta.url).pathname;
 const linKv = `${root}tests/released/9ad586c/lin-kv`;

@@ -95,7 +95,7 @@ export class ReportQueue {
         const save = await withoutSignalHandlers(async () => {
           // Imported on demand, because most commands write no report.
           const { renderFolder, saveReport } = await import(
-            "@glomers/store/report"
+            "@glomers/viewer/html"
           );
           const text = await renderFolder(folder, { command });
           return () => saveReport(folder, text);

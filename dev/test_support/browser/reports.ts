@@ -5,7 +5,7 @@
  */
 import { type Program } from "@glomers/maelstrom";
 import { parseRun } from "@glomers/cluster/options";
-import { writeReport } from "@glomers/store/report";
+import { writeReport } from "@glomers/viewer/html";
 import { type TestResult } from "@glomers/cluster";
 import { replay } from "@glomers/store/run";
 

@@ -27,7 +27,7 @@ export const command: CommandModule = {
     const { words: folders } = new Arguments(args, syntax);
     // Import the renderer lazily, so that printing help or a usage error does
     // not load the renderer's dependencies.
-    const { writeReport } = await import("@glomers/store/report");
+    const { writeReport } = await import("@glomers/viewer/html");
     for (const folder of folders.length > 0 ? folders : ["store/latest"]) {
       say(relative("", await writeReport(folder)));
     }

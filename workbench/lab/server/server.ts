@@ -18,7 +18,8 @@ import { messageOf } from "@glomers/maelstrom/basics";
 import { type Listing } from "@glomers/analysis";
 import { removeRun, REPORT } from "@glomers/store";
 import { bundle } from "@glomers/bundles";
-import { readStoredRun, render, saveReport } from "@glomers/store/report";
+import { readStoredRun } from "@glomers/store/stored-run";
+import { render, saveReport } from "@glomers/viewer/html";
 import {
   currentPrograms,
   playgroundPage,

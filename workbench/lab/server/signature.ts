@@ -7,7 +7,7 @@
 import { lstat } from "node:fs/promises";
 import { type Signature } from "@glomers/analysis";
 import { scaleOf, shapeOf } from "@glomers/viewer/playback";
-import { readStoredRun } from "@glomers/store/report";
+import { readStoredRun } from "@glomers/store/stored-run";
 
 /** The number of samples in a sparkline. */
 const SAMPLES = 40;

@@ -1,7 +1,7 @@
 /** Checks that the terminal, the report and the lab explain a failure alike. */
 import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
-import { writeReport } from "@glomers/store/report";
+import { writeReport } from "@glomers/viewer/html";
 import { assertMentions } from "@glomers/test-support";
 import { show, Site, testPage, write } from "@glomers/test-support/browser";
 import { Learner } from "@glomers/test-support/system";

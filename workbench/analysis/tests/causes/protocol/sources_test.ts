@@ -7,7 +7,7 @@ import { replay } from "@glomers/store/run";
 import { parseRun } from "@glomers/cluster/options";
 import { describeSeed } from "@glomers/search/pool";
 import { verdictOf } from "@glomers/search";
-import { readStoredRun } from "@glomers/store/report";
+import { readStoredRun } from "@glomers/store/stored-run";
 import { noHandler } from "./buggy_nodes.ts";
 
 const FLAGS = "--program - -w broadcast --node-count 2 --time-limit 2 --seed a";

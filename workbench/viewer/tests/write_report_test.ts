@@ -8,7 +8,7 @@ import { echo } from "@glomers/solutions";
 import { ARRIVED } from "@glomers/analysis";
 import { bundle } from "@glomers/bundles";
 import { RunError } from "@glomers/common";
-import { readStoredRun } from "../stored_run.ts";
+import { readStoredRun } from "@glomers/store/stored-run";
 import { writeReport } from "../write_report.ts";
 import { forgetful } from "@glomers/test-support/nodes";
 import { simulateAndStore } from "@glomers/test-support/browser";

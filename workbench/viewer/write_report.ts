@@ -11,14 +11,11 @@ import { messageOf } from "@glomers/maelstrom/basics";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { RunError } from "@glomers/common";
 import { pack, type RunDocument } from "@glomers/analysis";
-import {
-  verdictLabel,
-  verdictOf,
-  VIEWER_STYLE_SHEETS,
-} from "@glomers/viewer/text";
+import { verdictLabel, verdictOf } from "./report/summary.ts";
+import { VIEWER_STYLE_SHEETS } from "./report/style_sheets.ts";
 import { bundle, escapeInlineScript } from "@glomers/bundles";
-import { REPORT } from "./run_folder.ts";
-import { readStoredRun, type ReportContext } from "./stored_run.ts";
+import { REPORT } from "@glomers/store";
+import { readStoredRun, type ReportContext } from "@glomers/store/stored-run";
 
 /**
  * Writes a run's report into its folder, and returns the report's path.
