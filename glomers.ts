@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { loadOrExit, tryQuickStart } from "@glomers/cli/quick-start";
+import { loadOrExit, tryRunBundled } from "@glomers/cli/bundled";
 
-await tryQuickStart(Deno.args);
+await tryRunBundled(Deno.args);
 
 const { main } = await loadOrExit<typeof import("@glomers/cli")>(
   import.meta.resolve("@glomers/cli"),

@@ -6,7 +6,7 @@
  */
 import { type Browser, type Page } from "playwright-core";
 import { broadcast } from "@glomers/solutions";
-import { catalog, type Job, type Outcome } from "@glomers/lab/site";
+import { catalog, type Job, type JobResult } from "@glomers/lab/site";
 import { CHROMIUM, launch, Site, skipped } from "@glomers/test-support/browser";
 import { median } from "@glomers/checkers/history";
 import { parseRun } from "@glomers/cluster/options";
@@ -68,7 +68,7 @@ async function timeInWorker(page: Page): Promise<number> {
     });
   }`);
   for (let i = 0; i < WARM + TIMES; i++) {
-    const { took } = await page.evaluate<Outcome>(`
+    const { took } = await page.evaluate<JobResult>(`
       new Promise((resolve, reject) => {
         bench.onmessage = ({ data }) => {
           if (data.kind === "done") resolve(data.outcome);

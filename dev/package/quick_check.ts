@@ -6,6 +6,6 @@
  * @module
  */
 import process from "node:process";
-import { tryCheck } from "@glomers/cli/quick-check";
+import { tryCheck } from "@glomers/cli/bundled-check";
 
 await tryCheck(process.argv.slice(3));

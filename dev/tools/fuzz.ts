@@ -7,7 +7,7 @@
 import { UsageError } from "@glomers/flags";
 import { runCommand } from "@glomers/cli";
 import { fuzzCommand as fuzz, fuzzFlags } from "@glomers/cli/commands";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   Arguments,
   argumentsFor,
@@ -50,11 +50,11 @@ async function main(signal: AbortSignal): Promise<number> {
   }
   let failed = 0;
   for (const [name, target] of chosen) {
-    say(`== ${name}`);
+    inform(`== ${name}`);
     if (await fuzz.run(fuzzArguments(target, limits), signal) !== 0) failed++;
-    say("");
+    inform("");
   }
-  say(`${chosen.length - failed} passed, ${failed} failed`);
+  inform(`${chosen.length - failed} passed, ${failed} failed`);
   return failed === 0 ? 0 : 1;
 }
 

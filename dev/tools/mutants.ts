@@ -21,7 +21,7 @@ import {
   type SeedPoolOptions,
 } from "@glomers/search/pool";
 import { type Verdict } from "@glomers/search";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 
 const commandFlags = {
   "seeds": number("count", {
@@ -231,13 +231,13 @@ async function main(signal: AbortSignal): Promise<number> {
       ? await huntWithTests(mutant, signal)
       : await hunt(mutant, seeds, copy, { size: jobs, signal });
     results.push(result);
-    say(describe(result));
+    inform(describe(result));
   }
   if (update) {
     const page = await Deno.readTextFile(PAGE);
     await Deno.writeTextFile(PAGE, updatePage(page, results));
   }
-  say(`\n${results.filter(isCaught).length} of ${chosen.length} caught`);
+  inform(`\n${results.filter(isCaught).length} of ${chosen.length} caught`);
   const isGood = (result: Catch | TestCatch) =>
     isCaught(result) && result.falseAlarms === 0;
   return results.every(isGood) ? 0 : 1;

@@ -18,7 +18,7 @@ import { type SeedJob, type SeedRunner } from "@glomers/search";
 import { inShard, type Shard, sizeOf, Tally } from "@glomers/search/shards";
 import { named } from "./subjects.ts";
 import { argumentsOf, type Claims, type SoakRow, targets } from "./targets.ts";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 
 const commandFlags = {
   ...shardFlags,
@@ -161,7 +161,7 @@ export async function soak(
   const cells = cellsOf(chosen);
   const runs = cells.map(runOf);
   const size = sizeOf(seeds, share);
-  say(
+  inform(
     `seed base ${base}: ${
       counted(seeds, "seed")
     } over ${cells.length} combinations of solutions ` +
@@ -205,10 +205,10 @@ export async function soak(
         (await describeSeed(job, verdict, pool)).text,
       [subject.name, mix.name],
     );
-    if (text !== undefined) progress.say(text);
+    if (text !== undefined) progress.inform(text);
   }
   progress.stop();
-  say(tally.summary((performance.now() - start) / 1000));
+  inform(tally.summary((performance.now() - start) / 1000));
   if (results !== undefined) tally.write(results);
   return tally.exitCode;
 }

@@ -19,7 +19,7 @@ import {
   sizeOfFailure,
 } from "@glomers/search/explain";
 import { ignoringLimits } from "@glomers/search/pool";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import { ProgressLine } from "@glomers/terminal/streams";
 import {
   type PoolOpener,
@@ -56,10 +56,10 @@ export async function secureFailure(
   const original = replayable(found);
   const first = await replayIntoStore(original, openPool);
   const [finding] = (first.result ?? found.verdict).findings;
-  say(finding ? `${occasion}: ${plain(finding.headline)}` : `${occasion}.`);
+  inform(finding ? `${occasion}: ${plain(finding.headline)}` : `${occasion}.`);
   // A script that could not be stored is printed only once it is short.
   if (first.advice === undefined) {
-    say(row("as found", commandFor(first.run)).join(""));
+    inform(row("as found", commandFor(first.run)).join(""));
   }
   return async () => {
     if (!isReducible(found, means)) {

@@ -75,13 +75,13 @@ export function print(stream: Stream, text: string): void {
 
 let destination: Stream | "nowhere" = "stdout";
 
-/** Sets where {@linkcode say} prints. */
+/** Sets where {@linkcode inform} prints. */
 export function divert(to: Stream | "nowhere"): void {
   destination = to;
 }
 
 /** Prints human-readable text after escaping it and truncating long lines. */
-export function say(text: string): void {
+export function inform(text: string): void {
   if (destination !== "nowhere") print(destination, truncated(text));
 }
 

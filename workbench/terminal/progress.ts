@@ -6,7 +6,7 @@
  */
 import { counted } from "@glomers/common";
 import { StatusLine } from "./status_line.ts";
-import { say } from "./print.ts";
+import { inform } from "./print.ts";
 
 /** The interval between log lines, in ms. */
 const LINE_INTERVAL = 10_000;
@@ -44,7 +44,7 @@ export class ProgressLine implements Disposable {
     if (now - this.#shownAt < interval) return;
     this.#shownAt = now;
     if (this.line.isVisible) this.draw(status(), fraction);
-    else say(status());
+    else inform(status());
   }
 
   /** Shows a status immediately, but only on a terminal. */
@@ -55,9 +55,9 @@ export class ProgressLine implements Disposable {
   }
 
   /** Prints a permanent message in place of the status line. */
-  say(text: string): void {
+  inform(text: string): void {
     this.erase();
-    say(text);
+    inform(text);
   }
 
   /** Erases the status line, so that other output can follow. */
@@ -94,13 +94,13 @@ export class Progress extends ProgressLine {
   }
 
   /** Prints a permanent message above the status line. */
-  override say(text: string): void {
-    super.say(text);
+  override inform(text: string): void {
+    super.inform(text);
     this.draw(this.#text, this.#count / this.total);
   }
 
   /** Replaces the status line with the final counts. */
   stop(): void {
-    super.say(this.#text);
+    super.inform(this.#text);
   }
 }

@@ -25,12 +25,12 @@ export interface Workload {
 }
 
 type Request = Pick<Op, "f" | "value">;
-type Outcome = Pick<Op, "type" | "value" | "error">;
+type Completion = Pick<Op, "type" | "value" | "error">;
 
 interface SharedObject {
   /** Returns a request, which may use `fresh` as a new value. */
   request(fresh: number): Request;
-  apply(request: Request, isFaulty: boolean): Outcome;
+  apply(request: Request, isFaulty: boolean): Completion;
 }
 
 const PRECONDITION_FAILED = 22;
@@ -46,9 +46,9 @@ export function execute(
   const processes = Array.from({ length: clients }, (_, client) => client);
   const running = new Map<
     number,
-    { readonly number: number; readonly request: Request; outcome?: Outcome }
+    { readonly number: number; readonly request: Request; outcome?: Completion }
   >();
-  const record = (client: number, event: Request & Outcome): void => {
+  const record = (client: number, event: Request & Completion): void => {
     const index = history.length;
     history.push({ index, time: index, process: processes[client], ...event });
   };

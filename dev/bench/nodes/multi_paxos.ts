@@ -114,7 +114,7 @@ const recordShape = object({
 type Update = Of<typeof updateShape>;
 type Command = Of<typeof commandShape>;
 type Entry = Of<typeof entryShape>;
-type Outcome = Of<typeof outcomeShape>;
+type CommandResult = Of<typeof outcomeShape>;
 type Session = Of<typeof sessionShape>;
 type Snapshot = Of<typeof snapshotShape>;
 type DiskRecord = Of<typeof recordShape>;
@@ -177,7 +177,7 @@ interface Waiter {
   slot?: number;
   /** The number of ticks since the request arrived. */
   age: number;
-  readonly resolve: (outcome: Outcome) => void;
+  readonly resolve: (outcome: CommandResult) => void;
 }
 
 /** Checks whether two commands stem from the same request or are no-ops. */
@@ -480,7 +480,7 @@ export default function multiPaxos(node: Node): void {
     });
   }
 
-  function execute({ key, from, to }: Update): Outcome {
+  function execute({ key, from, to }: Update): CommandResult {
     if (from !== undefined) {
       if (!values.has(key)) return "missing";
       if (canonicalJson(values.get(key)) !== from) return "mismatch";
@@ -577,7 +577,7 @@ export default function multiPaxos(node: Node): void {
     const floor = Math.min(serial, ...waiters.keys());
     const update = change &&
       { ...change, session: ownSession(), serial, floor };
-    const outcome = await new Promise<Outcome>((resolve, fail) => {
+    const outcome = await new Promise<CommandResult>((resolve, fail) => {
       const waiter = { update, age: 0, resolve };
       waiters.set(serial, waiter);
       forward(serial, waiter);

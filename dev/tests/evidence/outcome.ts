@@ -9,12 +9,12 @@ import { slowestStory } from "@glomers/analysis/queries";
 import type { CheckedHistory, CompletedRun } from "../corpus/cases.ts";
 import { type Problem, verifyFindings } from "@glomers/test-support/evidence";
 
-export type Outcome = CompletedRun | CheckedHistory;
+export type CaseResult = CompletedRun | CheckedHistory;
 
 /**
  * Returns the findings that a user sees. A valid run shows its slowest value.
  */
-export function findingsIn(outcome: Outcome): readonly Finding[] {
+export function findingsIn(outcome: CaseResult): readonly Finding[] {
   const { findings = [] } = outcome.result;
   if (findings.length > 0 || !("document" in outcome)) return findings;
   const slowest = slowestStory(outcome.document);
@@ -22,7 +22,7 @@ export function findingsIn(outcome: Outcome): readonly Finding[] {
 }
 
 /** Returns the problems of an outcome's findings and results. */
-export function verifyOutcome(outcome: Outcome): Problem[] {
+export function verifyOutcome(outcome: CaseResult): Problem[] {
   const journal = "events" in outcome ? outcome.events : undefined;
   return [
     ...inconsistencies(outcome),
@@ -30,7 +30,7 @@ export function verifyOutcome(outcome: Outcome): Problem[] {
   ];
 }
 
-function inconsistencies({ result }: Outcome): Problem[] {
+function inconsistencies({ result }: CaseResult): Problem[] {
   const results = "seed" in result
     ? {
       run: result,

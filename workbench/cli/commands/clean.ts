@@ -7,7 +7,7 @@ import { lstatSync, readdirSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { counted } from "@glomers/common";
 import { number, type Values } from "@glomers/flags";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -35,7 +35,7 @@ const syntax: Command = {
 export const command: CommandModule = {
   syntax,
   run(args) {
-    say(clean(parseCleanOptions(args).keep));
+    inform(clean(parseCleanOptions(args).keep));
     return 0;
   },
 };

@@ -15,7 +15,7 @@ import {
   Tally,
   type TallyFile,
 } from "@glomers/search/shards";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -56,12 +56,12 @@ export function merge(paths: readonly string[]): number {
   checkShards(files);
   const tally = Tally.merge(files.map(([, file]) => withLocalReplays(file)));
   const { base, seeds } = tally.search;
-  say(
+  inform(
     `seed base ${base}: ${counted(seeds, "seed")} in ${
       counted(files.length, "shard")
     }`,
   );
-  for (const text of tally.examples) say(text);
+  for (const text of tally.examples) inform(text);
   printResult({ json: false }, {
     title: "merge",
     summary: {

@@ -4,7 +4,7 @@
  * @module
  */
 import { relative } from "node:path";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -29,7 +29,7 @@ export const command: CommandModule = {
     // not load the renderer's dependencies.
     const { writeReport } = await import("@glomers/viewer/html");
     for (const folder of folders.length > 0 ? folders : ["store/latest"]) {
-      say(relative("", await writeReport(folder)));
+      inform(relative("", await writeReport(folder)));
     }
     return 0;
   },

@@ -20,7 +20,7 @@ import {
   workload,
   workloadOf,
 } from "@glomers/cluster/options";
-import { say, warn } from "@glomers/terminal";
+import { inform, warn } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -163,7 +163,7 @@ async function run(
   for (let number = 1;; number++) {
     const seed = number === 1 ? options.seed : `${options.seed}/${number}`;
     const result = await runWithProgress({ ...options, seed }, signal);
-    if (options.testCount > 1) say(`run ${number}:`);
+    if (options.testCount > 1) inform(`run ${number}:`);
     const advice = adviseWorkload(syntax.name, args, options.bin, {
       ...result,
       succeeded: succeededIn(result),
@@ -175,7 +175,7 @@ async function run(
     ).writeAll();
     if (signal.aborted || result.valid !== true) return exitCode(result);
     if (number === options.testCount) return 0;
-    say("");
+    inform("");
   }
 }
 

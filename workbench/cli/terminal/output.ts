@@ -12,9 +12,9 @@ import { type Validity } from "@glomers/checkers/history";
 import {
   divert,
   escapeControls,
+  inform,
   print,
   printTrusted,
-  say,
   truncated,
 } from "@glomers/terminal";
 
@@ -85,7 +85,7 @@ export function printResult(
   if (json) print("stdout", stringifyJson(summary));
   else {
     if (summary.valid !== true) divert("stdout");
-    if (text !== "") say(text);
+    if (text !== "") inform(text);
   }
   if (summary.valid === true || !process.env.GITHUB_ACTIONS) return;
   const level = summary.valid === false ? "error" : "warning";

@@ -45,7 +45,7 @@ const unsupported = (type: string): Body =>
   error(ErrorCode.notSupported, `this service does not know ${type}`);
 
 /** The reply to a request and its effect on the key. */
-interface Outcome {
+interface ServiceResult {
   readonly reply: Body;
   /** The new value, if the request writes one. */
   readonly write?: { readonly value: unknown };
@@ -54,7 +54,11 @@ interface Outcome {
 /**
  * Applies a request to a key. `current` is undefined if the key does not exist.
  */
-function apply(request: Body, current: unknown, canCreate: boolean): Outcome {
+function apply(
+  request: Body,
+  current: unknown,
+  canCreate: boolean,
+): ServiceResult {
   switch (request.type) {
     case "read":
       return current === undefined

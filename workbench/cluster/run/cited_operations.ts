@@ -4,12 +4,12 @@
  * @module
  */
 import { type Finding, operationsIn } from "@glomers/checkers/findings";
-import { type Outcome } from "./lifecycle.ts";
+import { type RunRecord } from "./lifecycle.ts";
 
 /** Returns the numbers of the main operations that a finding cites. */
 export function citedOperations(
   finding: Finding,
-  { history, operationStarts }: Outcome,
+  { history, operationStarts }: RunRecord,
 ): number[] {
   // A skipped operation has the same start as the next one.
   return operationsIn(history, finding.operations)

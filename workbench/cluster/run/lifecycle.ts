@@ -33,7 +33,7 @@ import { load, type RunSize } from "./load.ts";
 import { NodeMonitor, type Stop } from "./node_monitor.ts";
 
 /** Everything that was recorded during a run, before it is checked. */
-export interface Outcome extends RunSize {
+export interface RunRecord extends RunSize {
   readonly history: History;
   /** The length of the history when each of the first main operations was due. */
   readonly operationStarts: readonly number[];
@@ -87,7 +87,7 @@ export async function executeRun(
   options: RunOptions,
   world: RunEnvironment,
   signal?: AbortSignal,
-): Promise<Outcome> {
+): Promise<RunRecord> {
   const { scheduler, launcher } = world;
   const random = new Random(options.seed);
   const spec = workload.create({

@@ -10,7 +10,7 @@ import { type History } from "@glomers/checkers/history";
 import { type Journal, type JournalSink } from "../network/journal.ts";
 import { Random } from "../clock/random.ts";
 import { VirtualScheduler } from "../clock/scheduler.ts";
-import { executeRun, type Outcome } from "./lifecycle.ts";
+import { executeRun, type RunRecord } from "./lifecycle.ts";
 import { type RunSize } from "./load.ts";
 import { Invariants } from "../invariants/invariants.ts";
 import {
@@ -40,7 +40,7 @@ import {
 
 /** The result of a simulated run, with its journal and history. */
 export interface Simulation
-  extends TestResult, RunSize, Pick<Outcome, "skippedFaultNotes" | "script"> {
+  extends TestResult, RunSize, Pick<RunRecord, "skippedFaultNotes" | "script"> {
   readonly journal: Journal;
   readonly history: History;
   /** The types of operation that are not expected to succeed. */
@@ -55,7 +55,7 @@ export interface Simulation
 
 /** The outcome of a run, with the reports of its optional parts. */
 type SimulatedOutcome =
-  & Outcome
+  & RunRecord
   & Pick<Simulation, "adversary" | "exploration">
   & Pick<Launcher, "review">;
 

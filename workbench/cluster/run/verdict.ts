@@ -29,7 +29,7 @@ import { type Broken } from "../invariants/invariants.ts";
 import { AssertionFailed } from "../output/assertions.ts";
 import { type RunOptions } from "../run_options.ts";
 import { INVARIANT, isViolation, type TestResult } from "./test_result.ts";
-import { Interrupted, type Outcome } from "./lifecycle.ts";
+import { Interrupted, type RunRecord } from "./lifecycle.ts";
 import {
   abortDraft,
   fatalProblem,
@@ -52,7 +52,7 @@ import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
  */
 export function evaluateRun(
   options: RunOptions,
-  outcome: Outcome,
+  outcome: RunRecord,
   storePath: string,
   citesFaults: boolean = false,
 ): TestResult {
@@ -222,7 +222,7 @@ interface ReplyFindings {
  * failed.
  */
 function classifyReplies(
-  { history, unexpected, unheard, error }: Outcome,
+  { history, unexpected, unheard, error }: RunRecord,
   valid: Validity,
   combined: CheckResult,
 ): ReplyFindings {

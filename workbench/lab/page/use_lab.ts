@@ -24,7 +24,7 @@ import { justAfter, opensAt } from "../run/playback.ts";
 import {
   type ErrorReport,
   JobFailed,
-  type Outcome,
+  type JobResult,
   type ProgramSource,
 } from "../run/protocol.ts";
 import { withProgram } from "../run/program_defaults.ts";
@@ -57,7 +57,7 @@ export interface Shown {
    * the previous run only in the faults that the user injected.
    */
   readonly series: number;
-  readonly outcome?: Outcome;
+  readonly outcome?: JobResult;
   readonly failure?: ErrorReport;
 }
 

@@ -8,7 +8,7 @@ import {
   type Answer,
   type Job,
   JobFailed,
-  type Outcome,
+  type JobResult,
   type Request,
 } from "../run/protocol.ts";
 
@@ -43,7 +43,7 @@ let address: string | undefined;
 
 interface RunningJob {
   readonly job: Job;
-  readonly resolve: (outcome: Outcome) => void;
+  readonly resolve: (outcome: JobResult) => void;
   readonly reject: (error: Error) => void;
   readonly options: WorkerOptions;
   /** The virtual time in the worker's most recent progress report, in ms. */
@@ -73,7 +73,7 @@ export class Runner {
    * @throws {JobFailed} if the job fails or times out
    * @throws {JobCancelled} if the job is canceled
    */
-  run(job: Job, options: WorkerOptions = {}): Promise<Outcome> {
+  run(job: Job, options: WorkerOptions = {}): Promise<JobResult> {
     if (this.#current !== undefined) this.cancel();
     return new Promise((resolve, reject) => {
       this.#current = { job, resolve, reject, options, time: 0 };

@@ -112,7 +112,7 @@ export class JobFailed extends Error {
 }
 
 /** The result of a job. */
-export interface Outcome {
+export interface JobResult {
   readonly verdict: Verdict;
   /**
    * The data that the page needs to display the run, if the job requested it.
@@ -166,7 +166,7 @@ export type Answer =
     readonly node: string;
     readonly what: string;
   }
-  | { readonly id: number; readonly kind: "done"; readonly outcome: Outcome }
+  | { readonly id: number; readonly kind: "done"; readonly outcome: JobResult }
   | {
     readonly id: number;
     readonly kind: "failed";

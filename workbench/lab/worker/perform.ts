@@ -28,8 +28,8 @@ import { type Workload, workloadSpecs } from "@glomers/cluster/workloads";
 import {
   type ErrorReport,
   type Job,
+  type JobResult,
   MAX_LOG,
-  type Outcome,
 } from "../run/protocol.ts";
 import { compiledIn } from "./compiled.ts";
 import * as guard from "./guard.ts";
@@ -66,7 +66,10 @@ const PROGRESS = 100;
  * or sends more messages than the job allows
  * @throws {RunError} if the lab does not support the run's settings
  */
-export async function perform(job: Job, listener: Listener): Promise<Outcome> {
+export async function perform(
+  job: Job,
+  listener: Listener,
+): Promise<JobResult> {
   const isDisplayed = job.want === "document" || job.wantsOrigins;
   const log = new RunLog({ ignoresConsole: !isDisplayed });
   const outcome = await performOnce(job, listener, log);
@@ -83,7 +86,7 @@ async function performOnce(
   job: Job,
   listener: Listener,
   log: RunLog,
-): Promise<Outcome> {
+): Promise<JobResult> {
   const {
     run,
     source,

@@ -8,9 +8,9 @@ export {
   divert,
   escapeControls,
   indent,
+  inform,
   print,
   printTrusted,
-  say,
   truncated,
   warn,
 } from "../print.ts";

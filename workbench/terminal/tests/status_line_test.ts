@@ -62,7 +62,7 @@ Deno.test("progress: long messages wrap and are never overwritten by the status 
     const progress = new Progress(3, new StatusLine(screen));
     for (let seed = 1; seed <= 3; seed++) {
       progress.ended(true);
-      progress.say(`\ninvalid: lost\n${REPLAY}`);
+      progress.inform(`\ninvalid: lost\n${REPLAY}`);
     }
     progress.stop();
   });

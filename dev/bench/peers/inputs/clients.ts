@@ -8,7 +8,7 @@ import { type Op } from "@glomers/checkers/history";
 import { type Random } from "@glomers/cluster";
 
 /** The outcome of a request that has reached the object. */
-export interface Outcome {
+export interface Completion {
   readonly type: "ok" | "fail";
   readonly value: unknown;
 }
@@ -20,7 +20,7 @@ export interface Request {
   /** Whether the request never times out. */
   readonly isReliable?: boolean;
   /** Applies the request to the object atomically. */
-  apply(): Outcome;
+  apply(): Completion;
 }
 
 /** A simulated object, as a function that creates a client's next request. */
@@ -41,7 +41,7 @@ export interface Load {
 interface Client {
   process: number;
   request?: Request;
-  outcome?: Outcome;
+  outcome?: Completion;
 }
 
 /** The maximum time between two events, in ns. */

@@ -5,9 +5,9 @@
  * @module
  */
 import { type Random } from "@glomers/cluster";
-import { type Outcome, type Request, type Requests } from "./clients.ts";
+import { type Completion, type Request, type Requests } from "./clients.ts";
 
-const ok = (value: unknown): Outcome => ({ type: "ok", value });
+const ok = (value: unknown): Completion => ({ type: "ok", value });
 
 /**
  * Returns a source of positive integers.
@@ -50,7 +50,7 @@ export function registers(
     const from = state.get(key) ?? nextValue();
     const to = nextValue();
     const value = [key, [from, to]];
-    const apply = (): Outcome => {
+    const apply = (): Completion => {
       if (state.get(key) !== from) return { type: "fail", value };
       state.set(key, to);
       return ok(value);

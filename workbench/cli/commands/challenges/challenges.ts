@@ -11,7 +11,7 @@ import { findingToJson, formatFindings } from "@glomers/checkers/findings";
 import { formatMaelstromVerdict, worst } from "@glomers/checkers/history";
 import { pathArgument, quoted } from "@glomers/flags";
 import { allStages } from "@glomers/exercises";
-import { divert, indent, printTrusted, say } from "@glomers/terminal";
+import { divert, indent, inform, printTrusted } from "@glomers/terminal";
 import { calledAs, type CommandModule } from "@glomers/flags/command";
 import { runTest } from "@glomers/store/run";
 import { runMaelstrom } from "@glomers/store/maelstrom";
@@ -270,7 +270,7 @@ async function main(
   const request = parse(args);
   const { output } = request;
   prepareOutput(output);
-  say(announce(request));
+  inform(announce(request));
   const lines = await runAll(request, signal);
   const failed = lines.filter((line) => !line.passed);
   if (output.quiet && failed.length > 0) divert("stdout");
@@ -293,7 +293,7 @@ async function main(
       faults(lines),
     ]
   ) {
-    if (section.length > 0) say(`\n${section.join("\n")}`);
+    if (section.length > 0) inform(`\n${section.join("\n")}`);
   }
   const pages = new ReportQueue();
   for (const line of lines) {
@@ -301,10 +301,10 @@ async function main(
       ? undefined
       : pages.enqueue(line.storePath, line.command);
     const text = explain(line, output.verbose, report);
-    if (text !== "") say(`\n${text}`);
+    if (text !== "") inform(`\n${text}`);
   }
   if (signal.aborted) {
-    say("\nInterrupted. All nodes have been stopped.");
+    inform("\nInterrupted. All nodes have been stopped.");
     await pages.writeAll();
     return 2;
   }
@@ -331,7 +331,7 @@ async function main(
   });
   const next = lines.length > 0 &&
     suggestNextStep(request, failed[0] ?? lines[0]);
-  if (next) say(`\n${next}`);
+  if (next) inform(`\n${next}`);
   await pages.writeAll();
   return exitCode({ valid });
 }

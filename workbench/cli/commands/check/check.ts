@@ -52,7 +52,7 @@ import {
 import { check, type Checked } from "./pipeline.ts";
 import { historiesOf, parsing } from "./source.ts";
 import { formatOutcomes } from "./verdict.ts";
-import { indent, print, say } from "@glomers/terminal";
+import { indent, inform, print } from "@glomers/terminal";
 import { formatIsolation } from "../../terminal/isolation_table.ts";
 
 export const command: CommandModule = {
@@ -76,7 +76,7 @@ export async function checkCommand(
 export async function runCheck(options: CheckOptions): Promise<number> {
   prepareOutput(options);
   if (options.printConverter) return await printConverter(options);
-  for (const note of formatNotes(options.notes)) say(`${note}\n`);
+  for (const note of formatNotes(options.notes)) inform(`${note}\n`);
   if (options.dryRun) return await dryRun(options);
   const pages = new ReportQueue();
   const verdict = await checkWithProgress(options, pages);
@@ -192,12 +192,12 @@ async function checkAll(
         ? undefined
         : storeChecked(checked, options, pages);
       histories.push(summaryOf(checked, path));
-      say(formatLine(checked, path));
+      inform(formatLine(checked, path));
       if (options.verbose) {
         const { findings, notes } = checked.verdict;
         const paragraphs = formatFindings(findings, options);
         for (const text of [...paragraphs, ...formatNotes(notes)]) {
-          say(indent(text));
+          inform(indent(text));
         }
       }
     } catch (error) {
@@ -208,11 +208,11 @@ async function checkAll(
       const [problem] = error.message.split("\n\n");
       const findings = [problem];
       histories.push({ valid: "unknown", history: name, findings });
-      say(`${"unreadable".padEnd(11)} ${problem}`);
+      inform(`${"unreadable".padEnd(11)} ${problem}`);
     }
   }
   if (counts.invalid + counts.unknown > 0) {
-    say(
+    inform(
       "\nEach file was checked as a separate history. If the files are parts " +
         "of one history, such as one log per client, add --merge.",
     );

@@ -6,7 +6,7 @@
  */
 import { dryRunOf, formatDryRun } from "@glomers/checkers/pipeline";
 import { stringifyJson } from "@glomers/common";
-import { print, say } from "@glomers/terminal";
+import { inform, print } from "@glomers/terminal";
 import { findModel } from "./choose_model.ts";
 import { type CheckOptions } from "./options.ts";
 import { historiesOf, readSource } from "./source.ts";
@@ -26,7 +26,7 @@ export async function dryRun(options: CheckOptions): Promise<number> {
       dryRunOf(source.name, contents, checker, notes)
     );
     if (options.json) print("stdout", stringifyJson(report));
-    else say(formatDryRun(report));
+    else inform(formatDryRun(report));
   }
   return 0;
 }

@@ -17,7 +17,7 @@ import {
   type Level,
   seedCount,
 } from "@glomers/search/exercises";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import { buildModule } from "../../project/build_module.ts";
 import { buildCommand, buildNode } from "../../project/build_node.ts";
 import { type Project } from "../../project/project.ts";
@@ -42,7 +42,7 @@ export interface AttemptOptions extends CheckSettings {
 }
 
 /** The result of a check. */
-export interface Outcome {
+export interface AttemptResult {
   /** The highest level that passed, if any. */
   readonly level?: Level;
   /** Whether the check ran in real time. */
@@ -53,7 +53,7 @@ export interface Outcome {
 
 /** Returns whether a check reached the level that the learner asked for. */
 export function hasPassed(
-  { level }: Outcome,
+  { level }: AttemptResult,
   { asMaelstrom }: CheckSettings,
 ): boolean {
   return level === (asMaelstrom ? "fly.io" : "strict");
@@ -84,7 +84,7 @@ export async function attemptStage(
   const next = nextUnsolved(project, stage)?.stage;
   if (passed) {
     project.current = (next ?? stage).id;
-    say(formatNext(next));
+    inform(formatNext(next));
     return 0;
   }
   const suggestions = formatSuggestions([
@@ -93,7 +93,7 @@ export async function attemptStage(
       : [`task ${stage.id}`, "Read the task"],
     suggestHelp(project, stage),
   ]);
-  say(`\n${suggestions}`);
+  inform(`\n${suggestions}`);
   return 1;
 }
 
@@ -101,7 +101,7 @@ export async function attemptStage(
 function saveOutcome(
   project: Project,
   { id }: Stage,
-  { level, realTime }: Outcome,
+  { level, realTime }: AttemptResult,
   passed: boolean,
 ): void {
   if (level === "strict") {
@@ -129,10 +129,10 @@ export async function buildAndCheck(
   project: Project,
   selection: Selection,
   options: AttemptOptions,
-): Promise<Outcome> {
+): Promise<AttemptResult> {
   const { exercise, stage } = selection;
   const source = project.sourceOf(exercise.id);
-  say(`${formatTitle(stage)} (${source})`);
+  inform(`${formatTitle(stage)} (${source})`);
   const program = await buildNode(project, exercise.id, options.signal);
   const outcome = program === undefined
     ? { isBroken: true }
@@ -140,7 +140,7 @@ export async function buildAndCheck(
       ...options,
       rebuild: buildCommand(project, exercise.id),
     });
-  say(`\n${formatOutcome(stage, outcome, options)}`);
+  inform(`\n${formatOutcome(stage, outcome, options)}`);
   return outcome;
 }
 
@@ -149,7 +149,7 @@ async function check(
   selection: Selection,
   program: string,
   options: AttemptOptions,
-): Promise<Outcome> {
+): Promise<AttemptResult> {
   try {
     const outcome = options.realTime
       ? undefined
@@ -157,7 +157,7 @@ async function check(
     if (outcome !== undefined) return outcome;
   } catch (error) {
     if (!(error instanceof RunError)) throw error;
-    say(`\n${error.message}`);
+    inform(`\n${error.message}`);
     return { isBroken: true };
   }
   const level = await checkInRealTime(selection.stage, program, options);
@@ -175,7 +175,7 @@ async function simulate(
   { exercise, stage }: Selection,
   program: string,
   settings: CheckSettings,
-): Promise<Outcome | undefined> {
+): Promise<AttemptResult | undefined> {
   const { isTraced } = project.language;
   try {
     const level = await checkBySimulation(stage, program, isTraced, settings);
@@ -186,7 +186,7 @@ async function simulate(
   try {
     const module = buildModule(project, exercise.id);
     if (module !== undefined) {
-      say("The node will be simulated as WebAssembly instead.");
+      inform("The node will be simulated as WebAssembly instead.");
       // The task states one number of runs, whichever host performs them.
       const seeds = seedCount(stage, isTraced);
       const level = await checkBySimulation(
@@ -201,7 +201,7 @@ async function simulate(
   } catch (error) {
     printLimit(error);
   }
-  say("The stage will run in real time instead, which finds fewer bugs.");
+  inform("The stage will run in real time instead, which finds fewer bugs.");
   return undefined;
 }
 
@@ -211,12 +211,12 @@ async function simulate(
  */
 function printLimit(error: unknown): void {
   if (!(error instanceof UnsupportedError)) throw error;
-  say(wrap(error.message.split(/(?<=\.)\s/)[0]));
+  inform(wrap(error.message.split(/(?<=\.)\s/)[0]));
 }
 
 function formatOutcome(
   stage: Stage,
-  outcome: Outcome,
+  outcome: AttemptResult,
   settings: CheckSettings,
 ): string {
   if (outcome.isBroken) {

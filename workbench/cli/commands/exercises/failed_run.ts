@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { formatFindings } from "@glomers/checkers/findings";
-import { indent, say } from "@glomers/terminal";
+import { indent, inform } from "@glomers/terminal";
 import { notesOf, notesToPrint, type TestResult } from "@glomers/cluster";
 import { ReportQueue } from "../../report_queue.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
@@ -69,7 +69,7 @@ export async function printFailedRun(
       ...row("replay", replay),
     ].join("\n"),
   ];
-  say(`\n${sections.filter(Boolean).join("\n\n")}`);
+  inform(`\n${sections.filter(Boolean).join("\n\n")}`);
   await reports.writeAll();
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Stage } from "@glomers/exercises";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -43,7 +43,7 @@ export const command: CommandModule = {
       `Hint ${index + 1} of ${stage.hints.length}:\n${wrap(hint, "  ")}`
     );
     const next = formatSuggestions([suggestHelp(project, stage)]);
-    say([formatTitle(stage), ...hints, next].join("\n\n"));
+    inform([formatTitle(stage), ...hints, next].join("\n\n"));
     return 0;
   },
 };

@@ -8,7 +8,7 @@ import { normalize, relative, resolve } from "node:path";
 import { didYouMean, pathArgument, quoted, UsageError } from "@glomers/flags";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { RunError } from "@glomers/common";
-import { say, warn } from "@glomers/terminal";
+import { inform, warn } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -63,7 +63,7 @@ function run(args: readonly string[]): number {
   } catch (error) {
     warn(`${messageOf(error)}\nOnly the CI workflow needs that file.`);
   }
-  say(formatWelcome(language, folder));
+  inform(formatWelcome(language, folder));
   return 0;
 }
 

@@ -8,7 +8,7 @@ import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Figures, type Stage } from "@glomers/exercises";
 import { formatFaultScript } from "@glomers/cluster/faults";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   exceededLimits,
   extremeFlags,
@@ -64,7 +64,7 @@ async function runFlyIoTest(
   if (flags === undefined) return undefined;
   const args = `${flags} --as-maelstrom --seed fly-1`.split(" ");
   const options = parseTestOptions([...args, "--bin", program]);
-  say(`\nRunning fly.io's test in real time for ${options.timeLimit} s`);
+  inform(`\nRunning fly.io's test in real time for ${options.timeLimit} s`);
   const result = await runWithProgress(options, settings.signal);
   settings.signal.throwIfAborted();
   if (result.asMaelstrom?.valid === true) {
@@ -72,7 +72,7 @@ async function runFlyIoTest(
   }
   if (settings.asMaelstrom) {
     await printFailedRun(result, testCommandFor(options), settings);
-  } else say("That test failed too.");
+  } else inform("That test failed too.");
   return undefined;
 }
 
@@ -82,7 +82,7 @@ function meetsLimits(stage: Stage, measured: TestResult): boolean {
   if (limits === undefined) return true;
   const figures = figuresOf(measured);
   const exceeded = exceededLimits(figures, limits);
-  say(`\n${formatFigures(stage, figures, exceeded)}`);
+  inform(`\n${formatFigures(stage, figures, exceeded)}`);
   return exceeded.length === 0;
 }
 
@@ -96,13 +96,13 @@ async function runOnce(
     parseTestOptions([...flags.split(" "), "--bin", program]),
   );
   const faults = options.faultScript ? "long partitions" : "no faults";
-  say(
+  inform(
     `Running in real time for ${options.timeLimit} s, with ${options.rate} ` +
       `requests per second and ${faults}`,
   );
   const result = await runWithProgress(options, settings.signal);
   settings.signal.throwIfAborted();
-  if (result.valid === true) say("The run was valid.");
+  if (result.valid === true) inform("The run was valid.");
   else {
     const replay = testCommandFor(withSavedScript(options, result.storePath));
     await printFailedRun(result, replay, settings);

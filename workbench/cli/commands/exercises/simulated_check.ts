@@ -6,7 +6,7 @@
 import { counted } from "@glomers/common";
 import { formatFindings } from "@glomers/checkers/findings";
 import { type Stage } from "@glomers/exercises";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   checkStage,
   type Level,
@@ -81,10 +81,12 @@ export async function checkBySimulation(
   const { figures, exceeded } = result;
   if (figures !== undefined) {
     const { length } = result.seeds;
-    say(length === 1 ? "The run was valid." : `All ${length} runs were valid.`);
-    say(`\n${formatFigures(stage, figures, exceeded)}`);
+    inform(
+      length === 1 ? "The run was valid." : `All ${length} runs were valid.`,
+    );
+    inform(`\n${formatFigures(stage, figures, exceeded)}`);
   }
-  for (const note of result.notes ?? []) say(`\nNote: ${note}`);
+  for (const note of result.notes ?? []) inform(`\nNote: ${note}`);
   return levelOf(result);
 }
 
@@ -148,7 +150,7 @@ async function printFailure(
   failure: Investigated,
   settings: CheckSettings,
 ): Promise<void> {
-  if (failure.runs > 0) say(describeSize(failure));
+  if (failure.runs > 0) inform(describeSize(failure));
   const { run, result, advice } = failure.stored;
   const replay = commandFor({ ...run, logStderr: true });
   if (result !== undefined) {
@@ -164,5 +166,5 @@ async function printFailure(
     ...row("rebuild", settings.rebuild),
     ...row("replay", replay),
   ];
-  say(`\n${sections.join("\n\n")}`);
+  inform(`\n${sections.join("\n\n")}`);
 }

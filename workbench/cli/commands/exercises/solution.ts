@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { toggle } from "@glomers/flags";
 import { type Exercise } from "@glomers/exercises";
 import { lessons } from "@glomers/lessons";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -42,13 +42,13 @@ export const command: CommandModule = {
     const given = new Arguments(args, syntax);
     const selection = selectStage(given.words, Project.open);
     if (!given.values(flags).spoil) {
-      say(formatWarning(selection));
+      inform(formatWarning(selection));
       return 0;
     }
     const path = join(INSTALLATION, selection.exercise.solution);
-    say(readFileSync(path, "utf8"));
-    say(`This solution is in ${path}.`);
-    say(formatLesson(selection.exercise));
+    inform(readFileSync(path, "utf8"));
+    inform(`This solution is in ${path}.`);
+    inform(formatLesson(selection.exercise));
     return 0;
   },
 };

@@ -8,7 +8,7 @@ import { counted } from "@glomers/common";
 import { toggle, UsageError } from "@glomers/flags";
 import { type Stage } from "@glomers/exercises";
 import { flyIoFlags } from "@glomers/search/exercises";
-import { aligned, say } from "@glomers/terminal";
+import { aligned, inform } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -57,7 +57,7 @@ export const command: CommandModule = {
     }
     const project = Project.open();
     if (check) return await recheck(project, { ...options, signal });
-    say(formatStatus(project));
+    inform(formatStatus(project));
     return 0;
   },
 };
@@ -136,7 +136,7 @@ async function recheck(
 ): Promise<number> {
   const selections = stagesToRecheck(project);
   if (selections.length === 0) {
-    say("No stage has been passed yet, so there is nothing to check.");
+    inform("No stage has been passed yet, so there is nothing to check.");
     return 0;
   }
   const failed: string[] = [];
@@ -150,7 +150,7 @@ async function recheck(
     const passed = hasPassed(outcome, settings);
     if (!passed) failed.push(stage.id);
     isInvalid ||= !passed && !outcome.isBroken;
-    say("");
+    inform("");
   }
   const findings = failed.map((id) => `Stage ${id} no longer passes.`);
   const total = `${selections.length - failed.length} passed, ` +

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -32,7 +32,7 @@ export const command: CommandModule = {
     const selection = selectStage(words, Project.open);
     const root = findProjectRoot();
     const project = root === undefined ? undefined : new Project(root);
-    say(formatTask(selection, project));
+    inform(formatTask(selection, project));
     return 0;
   },
 };

@@ -6,7 +6,7 @@
  */
 import { UsageError } from "@glomers/flags";
 import { RunError } from "@glomers/common";
-import { say, warn } from "@glomers/terminal";
+import { inform, warn } from "@glomers/terminal";
 import {
   Arguments,
   type Command,
@@ -78,12 +78,12 @@ async function checkCurrentStage(
   project: Project,
   options: AttemptOptions,
 ): Promise<void> {
-  say(RULE);
+  inform(RULE);
   try {
     await attemptStage(project, currentStage(project), options);
   } catch (error) {
     if (options.signal.aborted) {
-      say("The check was canceled.");
+      inform("The check was canceled.");
       return;
     }
     // The learner can fix these errors without restarting the command.
@@ -93,7 +93,7 @@ async function checkCurrentStage(
     warn(error.message);
   }
   const { exercise, stage } = currentStage(project);
-  say(
+  inform(
     `\nSave ${project.sourceOf(exercise.id)} to check stage ${stage.id}, ` +
       "or press Ctrl-C to stop.",
   );

@@ -63,7 +63,7 @@ export async function searchExhaustively(
   const scope = `on ${countOf(run.nodeIds.length, "node")}, with ${
     formatBounds(bounds)
   }`;
-  progress.say(
+  progress.inform(
     `seed ${run.seed}: trying every schedule of up to ${
       countOf(bounds.requests, "request")
     } ${scope}`,

@@ -36,7 +36,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
   const { options } = context;
   await using pool = context.openPool();
   using progress = new SearchProgress(options);
-  progress.say(describeSearch(options, pool.size));
+  progress.inform(describeSearch(options, pool.size));
   const statistics = new Statistics();
   const { totals } = statistics;
   const groups = new Map<string, FailureGroup>();
@@ -125,11 +125,11 @@ async function reportFailures(
 ): Promise<void> {
   const { keepGoing, json, space } = context.options;
   const reports = [];
-  if (keepGoing) progress.say(summary.text);
+  if (keepGoing) progress.inform(summary.text);
   for (const { first, seconds, shrink, count } of groups) {
     const [kind] = first.verdict.kinds;
     if (keepGoing) {
-      progress.say(
+      progress.inform(
         `\n== ${kind}: ${
           countOf(count, "run")
         }, the first being run ${first.number}`,
@@ -168,7 +168,7 @@ async function reportFailures(
     const counts = failureGroups.map(({ kind, count }) =>
       `${kind} (${countOf(count, "run")})`
     );
-    progress.say(
+    progress.inform(
       `\nFound ${countOf(counts.length, "kind")} of failure: ${
         counts.join(", ")
       }.`,

@@ -6,7 +6,7 @@
 import { type FailingRun, type SeedRunner } from "@glomers/search";
 import { replayable, sizeOfFailure } from "@glomers/search/explain";
 import { type FuzzResult } from "@glomers/search/fuzz";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   explanationText,
   formatSize,
@@ -42,7 +42,7 @@ export async function announceFailure(
     seconds.toFixed(1)
   } s`;
   if (verdict.adversary === undefined) {
-    say(`${occasion}: ${verdict.kinds.join(", ")}`);
+    inform(`${occasion}: ${verdict.kinds.join(", ")}`);
     const stored = abortedFailure(context, verdict);
     const text = "\nThe run was aborted, so it cannot be shrunk.";
     return () => Promise.resolve({ stored, text, fields: {} });

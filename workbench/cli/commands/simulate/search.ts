@@ -7,7 +7,7 @@ import { relative } from "node:path";
 import { counted } from "@glomers/common";
 import { type Finding, findingToJson } from "@glomers/checkers/findings";
 import { type SimulatedRun, withStoredNames } from "@glomers/cluster/options";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import { describeSeed, isRepeatable } from "@glomers/search/pool";
 import { type SeedJob, type SeedRunner, type Verdict } from "@glomers/search";
 import { originOf, type Shard, sizeOf, Tally } from "@glomers/search/shards";
@@ -47,7 +47,7 @@ export async function search(
   const shardText = options.shard === undefined
     ? ""
     : `, ${size} of them in shard ${shard.index} of ${shard.count},`;
-  say(
+  inform(
     `seed base ${base}: ${counted(seeds, "seed")}${shardText} on ${
       counted(pool.size, "core")
     }`,
@@ -73,14 +73,16 @@ export async function search(
     if (job.number === shard.index) {
       advice = advise(verdict);
       if (advice) {
-        progress.say([advice.hint, advice.next].filter(Boolean).join("\n  "));
+        progress.inform(
+          [advice.hint, advice.next].filter(Boolean).join("\n  "),
+        );
       }
     }
     const { skippedFaultNotes = [] } = verdict;
     // Print the notes about skipped faults only once, because they are usually
     // the same for every seed.
     if (skippedFaultNotes.length > 0 && !hasPrintedNotes) {
-      progress.say(formatNotes(skippedFaultNotes).join("\n"));
+      progress.inform(formatNotes(skippedFaultNotes).join("\n"));
       hasPrintedNotes = true;
     }
     progress.ended(verdict.valid === false);
@@ -97,7 +99,7 @@ export async function search(
       examples.push({ seed: job.run.seed, findings });
       return text;
     });
-    if (example !== undefined) progress.say(example);
+    if (example !== undefined) progress.inform(example);
     // A failure that is only counted must be confirmed as well.
     const isUnconfirmed = run.isExecutable && verdict.valid === false &&
       example === undefined;
@@ -108,7 +110,7 @@ export async function search(
   }
   progress.stop();
   // `merge` must not mistake a part of a shard for the whole.
-  if (signal.aborted) say("The search was interrupted.");
+  if (signal.aborted) inform("The search was interrupted.");
   else if (results !== undefined) tally.write(results, origin);
   // With --quiet, the example failures were not printed during the search, so
   // include them in the result.

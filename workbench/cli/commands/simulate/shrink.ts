@@ -26,7 +26,7 @@ import {
   secureFailure,
 } from "../../investigate.ts";
 import { type PoolOpener } from "../../store_failure.ts";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";
 import { adviseSaving } from "../../terminal/script_advice.ts";
 
@@ -55,7 +55,9 @@ export async function shrink(
   );
   // The result is printed even after an interruption, which closes `pool`.
   await using spare = openPool({ size: 1, signal: undefined });
-  if (run.verbose) say((await describeSeed({ run }, verdict, spare, run)).text);
+  if (run.verbose) {
+    inform((await describeSeed({ run }, verdict, spare, run)).text);
+  }
   const isOriginalRepeatable = !run.isExecutable ||
     await isRepeatable(run, verdict, spare);
   const isolated = await investigate();

@@ -12,7 +12,7 @@ import {
   simulateCommandFor,
   type SimulatedRun,
 } from "@glomers/cluster/options";
-import { say } from "@glomers/terminal";
+import { inform } from "@glomers/terminal";
 import {
   explainHashMismatch,
   explainTracedMismatch,
@@ -206,7 +206,7 @@ async function runSeeds(
     const mismatch = reproduced === undefined
       ? explainHashMismatch(path)
       : explainTracedMismatch(reproduced);
-    say(`\n${mismatch}`);
+    inform(`\n${mismatch}`);
     return exitCode(verdict) || 1;
   } catch (error) {
     if (!signal.aborted) store?.discard();

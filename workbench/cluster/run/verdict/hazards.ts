@@ -4,12 +4,12 @@
  * @module
  */
 import { counted } from "@glomers/common";
-import { type Outcome } from "../lifecycle.ts";
+import { type RunRecord } from "../lifecycle.ts";
 import { type Hazards } from "../test_result.ts";
 
 /** Counts the hazards of a run. Returns undefined if it has none. */
 export function countHazards(
-  { unexpected, serviceRequestsAtEnd }: Outcome,
+  { unexpected, serviceRequestsAtEnd }: RunRecord,
 ): Hazards | undefined {
   const lateReplies = unexpected.unmatched("late").at(0)?.count ?? 0;
   return lateReplies + serviceRequestsAtEnd === 0

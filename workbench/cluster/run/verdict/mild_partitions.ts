@@ -11,7 +11,7 @@ import {
 } from "@glomers/checkers/run";
 import { type History, NEMESIS } from "@glomers/checkers/history";
 import { type RunOptions } from "../../run_options.ts";
-import { type Outcome } from "../lifecycle.ts";
+import { type RunRecord } from "../lifecycle.ts";
 
 /**
  * The workloads in which nodes can relay values, so that an indirect path
@@ -21,7 +21,7 @@ const spreading: ReadonlySet<string> = new Set(["broadcast", "g-set"]);
 
 /** Returns a note if the partitions were mild or affected no message. */
 export function weakPartitionNotes(
-  { history, journal }: Outcome,
+  { history, journal }: RunRecord,
   options: RunOptions,
 ): string[] {
   const mild = mildPartitionNotes(history, options);

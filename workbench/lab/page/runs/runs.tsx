@@ -200,7 +200,7 @@ function Row({ run, isDoomed, doom, remove }: {
 }) {
   const { id, workload, nodes, date, program, faults = [], seed, state } = run;
   const address = id.split("/").map(encodeURIComponent).join("/");
-  const outcome = <Outcome run={run} />;
+  const outcome = <RunStatus run={run} />;
   const faultSummary = describeFaultKinds(faults);
   const details = [
     program ?? workload,
@@ -264,7 +264,7 @@ function Row({ run, isDoomed, doom, remove }: {
 }
 
 /** Renders a run's verdict as one sentence. */
-function Outcome({ run }: { readonly run: ListedRun }) {
+function RunStatus({ run }: { readonly run: ListedRun }) {
   const { state, valid, headline, told } = run;
   if (state === "unread") return "…";
   if (valid === true) return headlineWithoutFindings(run);

@@ -60,7 +60,7 @@ export function FoundRun({ document }: { readonly document: RunDocument }) {
 }
 
 /** Renders the headline and the cause of a run's first finding. */
-export function Outcome({ document }: { readonly document: RunDocument }) {
+export function RunVerdict({ document }: { readonly document: RunDocument }) {
   const [finding] = document.findings;
   if (finding === undefined) {
     return document.forgiven

@@ -33,7 +33,7 @@ import {
   Search,
   verdictLabel,
 } from "../../run/search.ts";
-import { FoundRun, Outcome, useRun } from "./found_run.tsx";
+import { FoundRun, RunVerdict, useRun } from "./found_run.tsx";
 import { ShrinkPanel } from "./shrink_panel.tsx";
 import { SeedGrid } from "./seed_grid.tsx";
 import { useWatched } from "./use_failure_search.ts";
@@ -368,7 +368,7 @@ function SelectedRun(
             {explanation && " (shrunk)"}
           </h2>
           <div class="outcome" data-findings={verdict?.kinds.join(" ")}>
-            {document ? <Outcome document={document} /> : (
+            {document ? <RunVerdict document={document} /> : (
               <p>
                 {verdict && (firstHeadline(verdict) ?? verdictLabel(verdict))}
               </p>

@@ -13,7 +13,7 @@ import {
 import { type SeedRunnerPool } from "../../run/failure_search.ts";
 import {
   JobFailed,
-  type Outcome,
+  type JobResult,
   type ProgramSource,
   workerJob,
 } from "../../run/protocol.ts";
@@ -24,8 +24,8 @@ import { RunnerQueue } from "./runner_queue.ts";
  * measurements.
  */
 export type SeedOutcome =
-  & Pick<Outcome, "verdict">
-  & Partial<Pick<Outcome, "measured">>;
+  & Pick<JobResult, "verdict">
+  & Partial<Pick<JobResult, "measured">>;
 
 /**
  * The inactivity timeout of a run, in ms. It is longer than the timeout for a

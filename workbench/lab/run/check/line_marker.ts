@@ -6,7 +6,7 @@
 import { type Finding } from "@glomers/checkers/findings";
 import { JournalView, operationsOf } from "@glomers/analysis/queries";
 import { type RunDocument } from "@glomers/analysis";
-import { type ErrorReport, type Outcome } from "../protocol.ts";
+import { type ErrorReport, type JobResult } from "../protocol.ts";
 
 /** A line of the learner's program that a failure points to. */
 export interface LineMarker {
@@ -32,7 +32,7 @@ const REPLY_LABELS: ReadonlyMap<string, string> = new Map([
  * @param main the path of the learner's program
  */
 export function markerOf(
-  { document, sendLines = new Map(), thrown }: Outcome,
+  { document, sendLines = new Map(), thrown }: JobResult,
   main: string,
 ): LineMarker | undefined {
   const finding = document?.findings.at(0);

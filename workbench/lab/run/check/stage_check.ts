@@ -20,7 +20,7 @@ import {
   type ErrorReport,
   type Job,
   JobFailed,
-  type Outcome,
+  type JobResult,
   type ProgramSource,
   workerJob,
 } from "../protocol.ts";
@@ -31,7 +31,7 @@ export interface Workers {
   /** The number of jobs that run in parallel. */
   readonly size: number;
   /** Runs a job. `signal` cancels the job unless it has already started. */
-  run(job: Job, signal?: AbortSignal): Promise<Outcome>;
+  run(job: Job, signal?: AbortSignal): Promise<JobResult>;
   /** Cancels all running and queued jobs. */
   cancel(): void;
 }
@@ -43,7 +43,7 @@ export interface ShownRun {
   /** The stage's seed from which the run derives. */
   readonly seed: string;
   readonly run: SimulatedRun;
-  readonly outcome: Outcome;
+  readonly outcome: JobResult;
   /** The explanation, if this run is the result of shrinking. */
   readonly explanation?: Explanation;
 }

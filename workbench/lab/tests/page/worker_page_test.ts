@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type Page } from "playwright-core";
 import {
   type ErrorReport,
-  type Outcome,
+  type JobResult,
   type ProgramSource,
 } from "../../run/protocol.ts";
 import { parseRun } from "@glomers/cluster/options";
@@ -26,7 +26,7 @@ async function run(page: Page, files: ProgramSource["files"]) {
   });
 }
 
-async function done(page: Page, text: string): Promise<Outcome> {
+async function done(page: Page, text: string): Promise<JobResult> {
   const answer = await run(page, { "mine/x.ts": text });
   assert.ok(answer.kind === "done", JSON.stringify(answer));
   return answer.outcome;

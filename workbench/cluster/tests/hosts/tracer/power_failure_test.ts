@@ -26,7 +26,7 @@ const SLOW_DISK = "--disk-latency 1000000000";
 /** The operations of `files.c` that one incarnation executes, and its end. */
 type Incarnation = readonly [operations: string, kill?: KillKind];
 
-interface Outcome {
+interface Aftermath {
   /** The node's files, as in `a=xy d/ d/b=512x`. */
   readonly files: string;
   readonly losses: readonly DataLoss[];
@@ -50,7 +50,7 @@ function describeFolder(folder: string): string {
 async function run(
   incarnations: readonly Incarnation[],
   flags = "",
-): Promise<Outcome[]> {
+): Promise<Aftermath[]> {
   using store = folderWith({});
   const options = parseSimulateOptions([
     ...`-w echo --disk --seed 1 ${flags}`.trim().split(" "),

@@ -32,7 +32,7 @@ type Command = Of<typeof command>;
 
 /** A key's value after a command, or null, and the command's error code. */
 const outcome = object({ value: json, error: optional(integer) });
-type Outcome = Of<typeof outcome>;
+type CommandResult = Of<typeof outcome>;
 
 type RegisterMistake =
   | "treat 0 as missing"
@@ -50,7 +50,7 @@ function apply(
   value: unknown,
   { type, from, to }: Command,
   mistake?: RegisterMistake,
-): Outcome {
+): CommandResult {
   const { keyDoesNotExist: missing, preconditionFailed: mismatch } = ErrorCode;
   if (type === "write") {
     return { value: mistake === "never overwrite a key" ? value ?? to : to };
@@ -80,7 +80,7 @@ function apply(
 
 function serve(
   node: Node,
-  execute: (command: Command) => Promise<Outcome>,
+  execute: (command: Command) => Promise<CommandResult>,
 ): void {
   async function submit(command: Command): Promise<unknown> {
     const { value, error } = await execute(command);
@@ -116,7 +116,7 @@ export const localMap = (mistake?: MapMistake): Program => (node) => {
   const values = new Map<unknown, unknown>();
   const withLock = createLock();
 
-  async function execute(command: Command): Promise<Outcome> {
+  async function execute(command: Command): Promise<CommandResult> {
     const key = mistake === "one value for all keys" ? 0 : command.key;
     const result = apply(values.get(key) ?? null, command);
     if (command.type === "read" || result.error !== undefined) return result;
@@ -207,7 +207,7 @@ export const paxosPerKey = (mistake?: RegisterMistake): Program => (node) => {
     });
   }
 
-  async function execute(command: Command): Promise<Outcome> {
+  async function execute(command: Command): Promise<CommandResult> {
     const { key } = command;
     const { ids } = node;
     for (let attempt = 0; attempt < 2; attempt++) {
@@ -329,7 +329,7 @@ export const raft = (mistake?: RaftMistake): Program => (node) => {
   }
 
   /** Returns the outcome of a command that follows `length` entries. */
-  function outcomeAfter(length: number, command: Command): Outcome {
+  function outcomeAfter(length: number, command: Command): CommandResult {
     let value: unknown = null;
     for (const { command: earlier } of log.slice(0, length)) {
       if (earlier.key === command.key) value = apply(value, earlier).value;
@@ -337,7 +337,7 @@ export const raft = (mistake?: RaftMistake): Program => (node) => {
     return apply(value, command);
   }
 
-  function lead(command: Command): Promise<Outcome> {
+  function lead(command: Command): Promise<CommandResult> {
     return new Promise((resolve, reject) => {
       if (leader !== node.id) return reject(unavailable("not the leader"));
       if (
@@ -355,7 +355,7 @@ export const raft = (mistake?: RaftMistake): Program => (node) => {
     });
   }
 
-  async function submit(command: Command): Promise<Outcome> {
+  async function submit(command: Command): Promise<CommandResult> {
     if (leader === node.id) return lead(command);
     if (
       command.type === "read" && mistake === "read from a follower's own log"

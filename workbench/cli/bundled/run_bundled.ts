@@ -36,7 +36,7 @@ const EXTENSION =
  * Runs the command and ends the process, if a bundle can run it. Otherwise it
  * returns, and the caller must run the command.
  */
-export async function tryQuickStart(
+export async function tryRunBundled(
   args: readonly string[],
 ): Promise<void> {
   const [name, ...rest] = args[0] === "workbench" ? args.slice(1) : args;
@@ -58,7 +58,7 @@ async function importBundle<Module>(
 ): Promise<Module | undefined> {
   const folder = import.meta.dirname;
   if (folder === undefined || Deno.env.get(FROM_SOURCE)) return undefined;
-  const root = folder.slice(0, -"workbench/cli/quick_start".length);
+  const root = folder.slice(0, -"workbench/cli/bundled".length);
   const folders = cacheFolders(root);
   const { script } = findBundle(key, folders) ?? await build(key, folders) ??
     {};

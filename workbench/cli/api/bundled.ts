@@ -4,5 +4,5 @@
  *
  * @module
  */
-export { loadOrExit } from "../quick_start/load.ts";
-export { tryQuickStart } from "../quick_start/quick_start.ts";
+export { loadOrExit } from "../bundled/load.ts";
+export { tryRunBundled } from "../bundled/run_bundled.ts";
