@@ -6,9 +6,9 @@
  */
 import { openTracer, simulate } from "@glomers/cluster/run";
 import {
+  isAvailable,
   type RuntimeName,
   RUNTIMES,
-  skipReason,
   tracedRun,
 } from "@glomers/test-support/system";
 import { type SimulatedRun } from "@glomers/cluster/options";
@@ -70,9 +70,9 @@ async function measureSpeed(run: SimulatedRun): Promise<number> {
 
 export async function* rows(): AsyncGenerator<Row> {
   for (const runtime of RUNTIMES) {
-    const reason = skipReason(runtime);
-    if (reason !== undefined) {
-      console.error(`tracer: skipped ${runtime.name}, because ${reason}`);
+    const missing = runtime.tools.find((tool) => !isAvailable(tool));
+    if (missing !== undefined) {
+      console.error(`tracer: skipped ${runtime.name}, which needs ${missing}`);
       continue;
     }
     const run = tracedRun(runtime, FLAGS);

@@ -1,7 +1,8 @@
 /** Completes command lines in the real shells. */
 import assert from "node:assert/strict";
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { needs } from "@glomers/test-support/system";
 
 // cspell:ignore simu broa parti pyth aecho zpty zmodload bindkey norc
 
@@ -56,13 +57,13 @@ const DRIVERS = {
     "-c",
     "source script; for line in $argv; complete -C $line | cut -f 1; end",
   ],
-};
+} as const;
 
 for (const [shell, [driver, ...args]] of Object.entries(DRIVERS)) {
   Deno.test({
     name:
       `completions: ${shell} completes commands, flags, values and files (requires ${driver})`,
-    ignore: spawnSync(driver, ["--version"]).error !== undefined,
+    ...needs(driver),
     fn() {
       const cwd = Deno.makeTempDirSync();
       try {

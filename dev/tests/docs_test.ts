@@ -4,7 +4,6 @@
 import assert from "node:assert/strict";
 import { formatFindings } from "@glomers/checkers/findings";
 import {
-  CAN_TRACE,
   challengeTable as table,
   languages,
   modelFlags,
@@ -33,12 +32,11 @@ import { parseMutantsOptions } from "../tools/mutants.ts";
 import { parseScenariosOptions } from "../tools/scenarios.ts";
 import { parseSoakOptions } from "../tools/soak.ts";
 import { acceptedNames, Arguments } from "@glomers/flags/command";
-import { TRIES_ALL } from "@glomers/test-support";
 import { allSyntaxes } from "./command_syntaxes.ts";
 import { workloadFlags } from "@glomers/cluster/options";
 import { createServices } from "@glomers/cluster/simulation";
 import { Random } from "@glomers/cluster";
-import { codeOf, filesBelow } from "@glomers/test-support/system";
+import { codeOf, filesBelow, needs } from "@glomers/test-support/system";
 import { check, readHistory } from "@glomers/checkers";
 import { challenges } from "@glomers/cluster/workloads";
 import { replay, runTest } from "@glomers/store/run";
@@ -157,18 +155,9 @@ Deno.test("docs: the generated lists of flags and workloads are up to date", asy
   }
 });
 
-const hasPython = await new Deno.Command("python3", {
-  args: ["--version"],
-  stdout: "null",
-  stderr: "null",
-}).output().then(({ success }) => success, () => false);
-if (!hasPython) {
-  console.log("skipped: the node in docs/protocol.md requires python3");
-}
-
 Deno.test({
   name: "docs: the protocol's node in Python solves 3b",
-  ignore: !hasPython || !TRIES_ALL,
+  ...needs("python3", "TRIES=all"),
 }, async () => {
   const [code, ...others] = blocks("docs/protocol.md", "python");
   assert.deepEqual(others, []);
@@ -294,7 +283,7 @@ for (const block of blocks("docs/testing.md", "console")) {
   const args = command.split(" ").slice(2);
   Deno.test({
     name: `docs: the testing guide quotes the output of ${args.join(" ")}`,
-    ignore: args.includes("--bin") && !(CAN_TRACE && hasPython && TRIES_ALL),
+    ...args.includes("--bin") && needs("linux-x64", "python3", "TRIES=all"),
   }, async () => {
     const cwd = await Deno.makeTempDir();
     await Deno.mkdir(`${cwd}/mine`);

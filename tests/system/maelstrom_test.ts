@@ -21,6 +21,7 @@ import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
 import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
+import { needs } from "@glomers/test-support/system";
 
 // cspell:ignore ehco wiat żółw
 
@@ -380,7 +381,7 @@ Deno.test("lib: a closed stdout does not end the node", async () => {
 
 Deno.test({
   name: "lib: full non-blocking pipes neither lose nor duplicate messages",
-  ignore: Deno.build.os !== "linux",
+  ...needs("linux"),
   async fn() {
     const child = new Deno.Command(Deno.execPath(), {
       args: [

@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { linesOf } from "@glomers/common";
-import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import { assertMentions } from "@glomers/test-support";
+import { needs } from "@glomers/test-support/system";
 
 const ECHO = fileURLToPath(new URL("../../echo.ts", import.meta.url));
 
 Deno.test({
   name: "lib: a stopped process drops its backlog, then serves new requests",
-  ignore: Deno.build.os === "windows" || !TRIES_ALL,
+  ...needs("unix", "TRIES=all"),
   async fn() {
     const child = new Deno.Command(Deno.execPath(), {
       args: ["run", "--no-config", "--cached-only", ECHO],

@@ -3,7 +3,12 @@ import assert from "node:assert/strict";
 import { checkSetFull } from "../../sets/set_full.ts";
 import { formats } from "../../formats/read.ts";
 import { type Op } from "../../history.ts";
-import { CheckFolder, codeOf, outputOf } from "@glomers/test-support/system";
+import {
+  CheckFolder,
+  codeOf,
+  needs,
+  outputOf,
+} from "@glomers/test-support/system";
 import {
   jsonLines,
   readErrorOf,
@@ -110,15 +115,9 @@ Deno.test("docs: the TypeScript recorder produces a history that can be checked"
   );
 });
 
-const hasPython = await new Deno.Command("python3", {
-  args: ["--version"],
-  stdout: "null",
-  stderr: "null",
-}).output().then(({ success }) => success, () => false);
-
 Deno.test({
   name: "docs: the Python recorder produces a history that can be checked",
-  ignore: !hasPython,
+  ...needs("python3"),
 }, async () => {
   await record(
     (file) => read(`examples/recorder/${file}`),

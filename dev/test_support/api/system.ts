@@ -12,7 +12,13 @@ export {
   rejections,
 } from "../system/command_output.ts";
 export { AWKWARD_NAMES, folderWith } from "../system/files.ts";
-export { ENVIRONMENT, Learner, RUN_SH, shell } from "../system/learner.ts";
+export {
+  ENVIRONMENT,
+  Learner,
+  RUN_SH,
+  shell,
+  TOOLS_BY_LANGUAGE,
+} from "../system/learner.ts";
 export {
   filesBelow,
   importsOf,
@@ -20,16 +26,15 @@ export {
   specifiersOf,
   transitiveImportsOf,
 } from "../system/modules.ts";
-export { onPath } from "../system/on_path.ts";
 export { codeOf, outputOf } from "../system/page_code.ts";
 export {
   childrenOf,
   isAlive,
   lineIn,
-  NEEDS_PROC,
   read,
   until,
 } from "../system/processes.ts";
+export { isAvailable, needs } from "../system/requirements.ts";
 export {
   maelstromRunFiles,
   MAELSTROMS,
@@ -41,11 +46,5 @@ export {
   pythonNode,
   type RuntimeName,
   RUNTIMES,
-  skipReason,
   tracedRun,
 } from "../system/traced.ts";
-export {
-  goSkipReason,
-  rustSkipReason,
-  testUnless,
-} from "../system/wasi_toolchains.ts";

@@ -5,17 +5,9 @@
  */
 import assert from "node:assert/strict";
 import { type Browser, type Page } from "playwright-core";
-import {
-  CHROMIUM,
-  type Opened,
-  type PageSettings,
-  skipped,
-  Tab,
-} from "./chromium.ts";
+import { type Opened, type PageSettings, Tab } from "./chromium.ts";
 import { connect } from "./shared_browser.ts";
-import { TRIES_ALL } from "../tries.ts";
-
-if (CHROMIUM === undefined) console.log(skipped("no page was opened"));
+import { needs, type Tool } from "../system/requirements.ts";
 
 let browser: Promise<Browser> | undefined;
 
@@ -48,17 +40,19 @@ export interface TestSettings {
    * @default false
    */
   readonly isForCi?: boolean;
+  /** The tools that the test needs besides Chromium. */
+  readonly tools?: readonly Tool[];
 }
 
 /** Defines a browser test, which is ignored if Chromium is missing. */
 export function testPage(
   name: string,
   perform: (t: Deno.TestContext) => Promise<void>,
-  { isForCi = false }: TestSettings = {},
+  { isForCi = false, tools = [] }: TestSettings = {},
 ): void {
   Deno.test({
     name,
-    ignore: CHROMIUM === undefined || isForCi && !TRIES_ALL,
+    ...needs("chromium", ...tools, ...isForCi ? ["TRIES=all" as const] : []),
     fn: perform,
     // The shared browser outlives the test.
     sanitizeOps: false,

@@ -8,8 +8,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { onPath } from "./on_path.ts";
-import { TRIES_ALL } from "../tries.ts";
+import { needs } from "./requirements.ts";
 
 let folder: string | undefined;
 
@@ -37,24 +36,12 @@ export function compiled(name: string): string {
   return executable;
 }
 
-function reasonToSkip(isSlow: boolean): string | undefined {
-  if (Deno.build.os !== "linux" || Deno.build.arch !== "x86_64") {
-    return "the tracer requires Linux on x86-64";
-  }
-  if (onPath("cc") === undefined) return "no C compiler is on PATH";
-  return isSlow && !TRIES_ALL ? "set TRIES=all to run it" : undefined;
-}
-
-/** Registers a test that traces a C program, or skips it with a reason. */
+/** Registers a test that traces a C program. */
 export function testWithC(
   name: string,
   fn: () => Promise<void>,
   { isSlow = false } = {},
 ): void {
-  const reason = reasonToSkip(isSlow);
-  Deno.test({
-    name: reason === undefined ? name : `${name} (skipped: ${reason})`,
-    ignore: reason !== undefined,
-    fn,
-  });
+  const tools = ["linux-x64", "cc"] as const;
+  Deno.test(name, isSlow ? needs(...tools, "TRIES=all") : needs(...tools), fn);
 }

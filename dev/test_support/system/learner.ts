@@ -8,6 +8,7 @@ import { delimiter, dirname, join } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { createProject, languages, type Project } from "@glomers/cli/commands";
 import { folderWith } from "./files.ts";
+import { type Tool } from "./requirements.ts";
 
 export const RUN_SH: string = join(INSTALLATION, "run.sh");
 
@@ -72,3 +73,13 @@ export class Learner implements Disposable {
     this.#folder[Symbol.dispose]();
   }
 }
+
+/** The tools that build and run a learner's project. */
+export const TOOLS_BY_LANGUAGE: Readonly<
+  Record<Project["language"]["id"], readonly Tool[]>
+> = {
+  typescript: [],
+  python: ["python3"],
+  go: ["go"],
+  rust: ["cargo"],
+};

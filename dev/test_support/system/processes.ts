@@ -1,16 +1,9 @@
 /**
- * Inspects and waits for operating system processes.
+ * Inspects and waits for operating system processes. A test that inspects them
+ * needs Linux, because of `/proc`.
  *
  * @module
  */
-
-/**
- * The options of a test that reads `/proc`, as {@linkcode isAlive} and
- * {@linkcode childrenOf} do.
- */
-export const NEEDS_PROC: { readonly ignore: boolean } = {
-  ignore: Deno.build.os !== "linux",
-};
 
 /** Returns whether a process exists and is not a zombie. */
 export function isAlive(pid: number): boolean {

@@ -4,20 +4,20 @@
  *
  * @module
  */
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { quoted } from "@glomers/flags";
 import { parseSimulateOptions } from "@glomers/cli/commands";
 import { type SimulatedRun } from "@glomers/cluster/options";
-import { onPath } from "./on_path.ts";
+import { type Tool } from "./requirements.ts";
 
 export type RuntimeName = "Python" | "Node.js" | "Rust" | "Go" | "Java";
 
 export interface Runtime {
   readonly name: RuntimeName;
-  /** The programs that must be on PATH. */
-  readonly tools: readonly string[];
+  /** The tools that build and trace the node. */
+  readonly tools: readonly Tool[];
   /** Creates the node's executable, and any other files in the same folder. */
   build(executable: string, folder: string): void;
 }
@@ -38,7 +38,7 @@ function writeWrapper(path: string, command: readonly string[]): void {
 // version manager's shim, which takes longer to start than a short run lasts.
 export const pythonNode = (script: string): Runtime => ({
   name: "Python",
-  tools: ["python3"],
+  tools: ["linux-x64", "python3"],
   build: (executable) =>
     writeWrapper(executable, [
       execute("python3", "-c", "import sys; print(sys.executable)"),
@@ -50,7 +50,7 @@ export const RUNTIMES: readonly Runtime[] = [
   pythonNode("node.py"),
   {
     name: "Node.js",
-    tools: ["node"],
+    tools: ["linux-x64", "node"],
     build: (executable) =>
       writeWrapper(executable, [
         execute("node", "--print", "process.execPath"),
@@ -59,40 +59,25 @@ export const RUNTIMES: readonly Runtime[] = [
   },
   {
     name: "Rust",
-    tools: ["rustc"],
+    tools: ["linux-x64", "rustc"],
     build: (executable) =>
       execute("rustc", "--edition=2021", "-o", executable, source("node.rs")),
   },
   {
     name: "Go",
-    tools: ["go"],
+    tools: ["linux-x64", "go"],
     build: (executable) =>
       execute("go", "build", "-o", executable, source("node.go")),
   },
   {
     name: "Java",
-    tools: ["javac", "java"],
+    tools: ["linux-x64", "java"],
     build(executable, folder) {
       execute("javac", "-d", folder, source("Node.java"));
       writeWrapper(executable, ["java", "-cp", folder, "Node"]);
     },
   },
 ];
-
-/** Returns why a runtime's node cannot be simulated here, or undefined. */
-export function skipReason(
-  { tools }: Pick<Runtime, "tools">,
-): string | undefined {
-  if (Deno.build.os !== "linux" || Deno.build.arch !== "x86_64") {
-    return "the tracer requires Linux on x86-64";
-  }
-  const missing = tools.find((tool) => onPath(tool) === undefined);
-  if (missing !== undefined) return `${missing} is not installed`;
-  // rustup's `rustc` is on PATH even if HOME has no toolchain.
-  const lacksToolchain = tools.includes("rustc") &&
-    spawnSync("rustc", ["--version"]).status !== 0;
-  return lacksToolchain ? "rustc has no toolchain" : undefined;
-}
 
 const executables = new Map<Runtime, string>();
 

@@ -1,15 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { CHROMIUM } from "../browser/chromium.ts";
-import {
-  isAlive,
-  lineIn,
-  NEEDS_PROC,
-  read,
-  until,
-} from "../system/processes.ts";
+import { isAlive, lineIn, read, until } from "../system/processes.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { needs } from "../system/requirements.ts";
 
 const module = new URL("../browser/shared_browser.ts", import.meta.url).href;
 const config = fileURLToPath(new URL("../../../deno.json", import.meta.url));
@@ -31,7 +25,7 @@ const program = (reportPath: string) => `
 Deno.test({
   name:
     "shared browser: the browser exits with its parent, even if the parent is killed",
-  ignore: CHROMIUM === undefined || NEEDS_PROC.ignore,
+  ...needs("chromium", "linux"),
   async fn() {
     const folder = Deno.makeTempDirSync();
     try {

@@ -7,18 +7,13 @@ import ts from "typescript";
 import * as library from "@glomers/checkers";
 import { type History } from "@glomers/checkers/history";
 import { toEdn } from "@glomers/store";
-import { modulesBelow } from "@glomers/test-support/system";
-import { HAS_NPM, Installed } from "./npm.ts";
+import { modulesBelow, needs } from "@glomers/test-support/system";
+import { Installed } from "./npm.ts";
 import { show, testPage } from "@glomers/test-support/browser";
 import { trial } from "./trial.js";
-import { TRIES_ALL } from "@glomers/test-support";
 import { runDatabase } from "@glomers/checkers/oracles";
 
 const root = new URL("../../../", import.meta.url);
-
-if (!HAS_NPM) {
-  console.log("skipped: the package tests require node and npm on PATH");
-}
 
 const jsonl = (history: History) =>
   history.map((op) => `${JSON.stringify(op)}\n`).join("");
@@ -100,7 +95,7 @@ Deno.test.afterAll(async () =>
 );
 
 function testPackage(name: string, perform: () => Promise<void>): void {
-  Deno.test({ name, ignore: !HAS_NPM || !TRIES_ALL, fn: perform });
+  Deno.test(name, needs("npm", "TRIES=all"), perform);
 }
 
 Deno.test("package: the trial covers valid and invalid histories of each model", async () => {
@@ -272,51 +267,50 @@ function serve(folder: string, html: string): Deno.HttpServer<Deno.NetAddr> {
   );
 }
 
-if (HAS_NPM && TRIES_ALL) {
-  testPage(
-    "package: a browser gives the same results as Deno",
-    async () => {
-      const { folder } = await installedOnce();
-      await using server = serve(
-        folder,
-        `<!DOCTYPE html><link rel="icon" href="data:,"><pre></pre><script type="module">
+testPage(
+  "package: a browser gives the same results as Deno",
+  async () => {
+    const { folder } = await installedOnce();
+    await using server = serve(
+      folder,
+      `<!DOCTYPE html><link rel="icon" href="data:,"><pre></pre><script type="module">
         import * as library from "./bundle.js";
         import { trial } from "./trial.js";
         const lines = await trial(library, async (name) => (await fetch(name)).body);
         document.querySelector("pre").textContent = lines.join("\\n");
       </script>`,
-      );
-      await using shown = await show(
-        new URL(`http://127.0.0.1:${server.addr.port}/`),
-      );
-      const { page, problems } = shown;
-      await page.waitForFunction('document.querySelector("pre").textContent');
-      const text = await page.textContent("pre");
-      assert.deepEqual(text?.split("\n"), await inDeno());
-      assert.deepEqual(problems, []);
-    },
-  );
+    );
+    await using shown = await show(
+      new URL(`http://127.0.0.1:${server.addr.port}/`),
+    );
+    const { page, problems } = shown;
+    await page.waitForFunction('document.querySelector("pre").textContent');
+    const text = await page.textContent("pre");
+    assert.deepEqual(text?.split("\n"), await inDeno());
+    assert.deepEqual(problems, []);
+  },
+);
 
-  testPage(
-    "package: the README's HTML example shows the verdict for a file",
-    async () => {
-      const { folder } = await installedOnce();
-      const [html] = examples("html");
-      const own = "./node_modules/gossip-glomers-checkers/bundle.js";
-      assert.ok(html.includes(own));
-      await using server = serve(folder, html.replace(own, "./bundle.js"));
-      await using shown = await show(
-        new URL(`http://127.0.0.1:${server.addr.port}/`),
-      );
-      const { page } = shown;
-      await page.setInputFiles("input", {
-        name: "history.jsonl",
-        mimeType: "text/plain",
-        // deno-lint-ignore no-node-globals
-        buffer: Buffer.from(files["stale_lists.jsonl"]),
-      });
-      await page.waitForFunction('document.querySelector("pre").textContent');
-      assert.match(`${await page.textContent("pre")}`, /^false\nG/);
-    },
-  );
-}
+testPage(
+  "package: the README's HTML example shows the verdict for a file",
+  async () => {
+    const { folder } = await installedOnce();
+    const [html] = examples("html");
+    const own = "./node_modules/gossip-glomers-checkers/bundle.js";
+    assert.ok(html.includes(own));
+    await using server = serve(folder, html.replace(own, "./bundle.js"));
+    await using shown = await show(
+      new URL(`http://127.0.0.1:${server.addr.port}/`),
+    );
+    const { page } = shown;
+    await page.setInputFiles("input", {
+      name: "history.jsonl",
+      mimeType: "text/plain",
+      // deno-lint-ignore no-node-globals
+      buffer: Buffer.from(files["stale_lists.jsonl"]),
+    });
+    await page.waitForFunction('document.querySelector("pre").textContent');
+    assert.match(`${await page.textContent("pre")}`, /^false\nG/);
+  },
+  { isForCi: true, tools: ["npm"] },
+);

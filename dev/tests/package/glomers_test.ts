@@ -7,15 +7,12 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { buildGlomers } from "../../package/build_glomers.ts";
 import { readManifest } from "../../package/manifest.ts";
-import { CAN_TRACE } from "@glomers/cli/commands";
 import { pythonNode } from "@glomers/test-support/nodes";
 import { seeVerdict, show, testPage } from "@glomers/test-support/browser";
-import { codeOf } from "@glomers/test-support/system";
+import { codeOf, isAvailable, needs } from "@glomers/test-support/system";
 import { escapeInlineScript, runDeno } from "@glomers/bundles";
 import { linesOf } from "@glomers/common";
 import manifest from "../../../package.json" with { type: "json" };
-import { HAS_NPM } from "./npm.ts";
-import { TRIES_ALL } from "@glomers/test-support";
 
 // cspell:ignore bnonlinearizable
 
@@ -173,8 +170,7 @@ function testPackage(
   name: string,
   perform: (test: Deno.TestContext) => Promise<void>,
 ): void {
-  const ignore = !HAS_NPM || !TRIES_ALL;
-  Deno.test({ name: `glomers: ${name}`, ignore, fn: perform });
+  Deno.test(`glomers: ${name}`, needs("npm", "TRIES=all"), perform);
 }
 
 testPackage(
@@ -240,21 +236,23 @@ testPackage("the documented CI commands test a node", async (test) => {
   await there.write("main.go", goNode);
   await there.write("go.mod", "module node\n\ngo 1.21\n");
   await there.write("my_node.py", pythonNode('body["echo"]'));
-  const hasGo = (await there.run("go version")).code === 0;
   for (
     const [name, lines] of [
       ["GitHub", page.matchAll(/^ +- run: (.*)$/gm)],
       ["GitLab", page.matchAll(/^ +- (n.*)$/gm)],
     ] as const
   ) {
-    if (name === "GitHub" && !(hasGo && CAN_TRACE)) continue;
-    await test.step(name, async () => {
-      const commands = [...lines].map(([, line]) => line);
-      assert.ok(commands.length >= 2);
-      for (const line of commands) {
-        const { code, out, err } = await there.run(line);
-        assert.equal(code, 0, `${line}\n${out}${err}`);
-      }
+    await test.step({
+      name,
+      ...name === "GitHub" ? needs("linux-x64", "go") : needs("python3"),
+      async fn() {
+        const commands = [...lines].map(([, line]) => line);
+        assert.ok(commands.length >= 2);
+        for (const line of commands) {
+          const { code, out, err } = await there.run(line);
+          assert.equal(code, 0, `${line}\n${out}${err}`);
+        }
+      },
     });
   }
 });
@@ -317,68 +315,66 @@ testPackage("the documented extensions need no clone", async (test) => {
   }
 });
 
-if (HAS_NPM && TRIES_ALL) {
-  testPage("glomers: the checkers can be bundled for a browser", async () => {
-    await using there = await installed();
-    await there.write("package.json", '{"dependencies":{"glomers":"*"}}');
-    await there.write(
-      "app.js",
-      `import { check, readHistory } from "glomers/checkers";
+testPage("glomers: the checkers can be bundled for a browser", async () => {
+  await using there = await installed();
+  await there.write("package.json", '{"dependencies":{"glomers":"*"}}');
+  await there.write(
+    "app.js",
+    `import { check, readHistory } from "glomers/checkers";
       readHistory(new Blob([${JSON.stringify(register)}]).stream())
         .then((read) => document.title = check(read, "register").valid);`,
-    );
-    runDeno(
-      [
-        "bundle",
-        "--platform=browser",
-        "--format=iife",
-        "--output=page.js",
-        "app.js",
-      ],
-      { root: there.folder },
-    );
-    const script = Deno.readTextFileSync(`${there.folder}/page.js`);
-    await there.write(
-      "index.html",
-      `<meta charset="utf-8"><script>${escapeInlineScript(script)}</script>`,
-    );
-    await using shown = await show(`${there.folder}/index.html`);
-    await shown.page.waitForFunction('document.title === "false"');
-    assert.deepEqual(shown.problems, []);
-  });
+  );
+  runDeno(
+    [
+      "bundle",
+      "--platform=browser",
+      "--format=iife",
+      "--output=page.js",
+      "app.js",
+    ],
+    { root: there.folder },
+  );
+  const script = Deno.readTextFileSync(`${there.folder}/page.js`);
+  await there.write(
+    "index.html",
+    `<meta charset="utf-8"><script>${escapeInlineScript(script)}</script>`,
+  );
+  await using shown = await show(`${there.folder}/index.html`);
+  await shown.page.waitForFunction('document.title === "false"');
+  assert.deepEqual(shown.problems, []);
+});
 
-  testPage("glomers: the archive's lab plays a run in a browser", async () => {
-    await using there = await installed();
-    await using lab = new Deno.Command("node", {
-      args: ["node_modules/.bin/glomers", "lab", "--no-open", "--port", "0"],
-      cwd: there.folder,
-      stdin: "null",
-      stdout: "piped",
-    }).spawn();
-    const { value: line = "" } = await linesOf(lab.stdout).next();
-    const [address] = /http:\S+/.exec(line) ?? assert.fail(line);
-    await using shown = await show(
-      new URL("#play/-w+echo+--program+echo.ts+--time-limit+2", address),
-    );
-    await seeVerdict(shown.page, "valid");
-    await shown.page.getByRole("textbox", { name: "Source code" })
-      .fill('import { run, missing } from "glomers";');
-    await shown.page.locator(".cm-lintRange-error", { hasText: /^missing$/ })
-      .waitFor();
-    await shown.page.getByRole("link", { name: "Exercises" }).click();
-    const [project] = await Promise.all([
-      shown.page.waitForEvent("download"),
-      shown.page.getByRole("button", { name: /^Download all/ }).click(),
-    ]);
-    await project.saveAs(`${there.folder}/project.zip`);
-    const { code, err } = await there.run(
-      "unzip project.zip && cd my-glomers && test -x echo.ts && " +
-        "test -f lib/maelstrom.ts && npx glomers status",
-    );
-    assert.equal(code, 0, err);
-    assert.deepEqual(shown.problems, []);
-  });
-}
+testPage("glomers: the archive's lab plays a run in a browser", async () => {
+  await using there = await installed();
+  await using lab = new Deno.Command("node", {
+    args: ["node_modules/.bin/glomers", "lab", "--no-open", "--port", "0"],
+    cwd: there.folder,
+    stdin: "null",
+    stdout: "piped",
+  }).spawn();
+  const { value: line = "" } = await linesOf(lab.stdout).next();
+  const [address] = /http:\S+/.exec(line) ?? assert.fail(line);
+  await using shown = await show(
+    new URL("#play/-w+echo+--program+echo.ts+--time-limit+2", address),
+  );
+  await seeVerdict(shown.page, "valid");
+  await shown.page.getByRole("textbox", { name: "Source code" })
+    .fill('import { run, missing } from "glomers";');
+  await shown.page.locator(".cm-lintRange-error", { hasText: /^missing$/ })
+    .waitFor();
+  await shown.page.getByRole("link", { name: "Exercises" }).click();
+  const [project] = await Promise.all([
+    shown.page.waitForEvent("download"),
+    shown.page.getByRole("button", { name: /^Download all/ }).click(),
+  ]);
+  await project.saveAs(`${there.folder}/project.zip`);
+  const { code, err } = await there.run(
+    "unzip project.zip && cd my-glomers && test -x echo.ts && " +
+      "test -f lib/maelstrom.ts && npx glomers status",
+  );
+  assert.equal(code, 0, err);
+  assert.deepEqual(shown.problems, []);
+}, { isForCi: true, tools: ["npm", "unzip"] });
 
 testPackage("a dry run of deno publish succeeds", async () => {
   await packedOnce();
@@ -435,7 +431,7 @@ testPackage("scripts for Deno and other executables run", async (test) => {
   for (const [bin, expected] of [["plain.ts", 0], ["wrong.py", 1]] as const) {
     await test.step({
       name: `simulate traces ${bin}`,
-      ignore: !CAN_TRACE,
+      ...needs("linux-x64", "python3"),
       async fn() {
         const line = `npx glomers simulate ${flags} --bin ${bin} --seeds 2`;
         const { code, out, err } = await there.run(line);
@@ -458,7 +454,11 @@ testPackage("an exercise project works with the package", async () => {
   await there.write("nodes/echo.py", pythonNode('body["echo"]'));
   const passed = await there.run("cd nodes && npx glomers 1");
   assert.equal(passed.code, 0, passed.out + passed.err);
-  assert.equal(passed.out.includes("in real time"), !CAN_TRACE, passed.out);
+  assert.equal(
+    passed.out.includes("in real time"),
+    !isAvailable("linux-x64"),
+    passed.out,
+  );
 });
 
 testPackage(

@@ -5,17 +5,6 @@
  */
 import { buildCheckers } from "../../package/build_checkers.ts";
 
-/** Whether the machine has Node.js and npm. */
-export const HAS_NPM: boolean = ["node", "npm"].every((name) =>
-  (Deno.env.get("PATH") ?? "").split(":").some((folder) => {
-    try {
-      return Deno.statSync(`${folder}/${name}`).isFile;
-    } catch {
-      return false;
-    }
-  })
-);
-
 /** A temporary project with the package installed. */
 export class Installed implements AsyncDisposable {
   private constructor(

@@ -1,14 +1,13 @@
 /** Tests that builds and printed commands work with unusual file names. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { quoted } from "@glomers/flags";
 import { buildProgram } from "../build/build_program.ts";
 import { asCommandWord } from "../dispatch/invocation.ts";
 import { commandFor, parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "@glomers/search/pool";
-import { AWKWARD_NAMES, folderWith } from "@glomers/test-support/system";
+import { AWKWARD_NAMES, folderWith, needs } from "@glomers/test-support/system";
 
 // cspell:ignore nöde
 
@@ -18,34 +17,37 @@ function assertBuilds(
 ): void {
   using folder = folderWith(files);
   using built = buildProgram(join(folder.path, program));
-  assert.ok(existsSync(built.path));
-}
-
-/** Returns whether a compiler for WASI is installed and builds this source. */
-function canBuild(name: string, source: string): boolean {
-  try {
-    assertBuilds({ [name]: source }, name);
-    return true;
-  } catch (error) {
-    if (error instanceof Error && error.name === "RunError") return false;
-    throw error;
-  }
+  assert.ok(WebAssembly.validate(Deno.readFileSync(built.path)));
 }
 
 const GO_MAIN = "package main\nfunc main() {}\n";
 const GO_MOD = "module example\ngo 1.21\n";
-const hasGo = canBuild("main.go", GO_MAIN);
 
 for (
-  const { extension, source, names } of [
-    { extension: "go", source: GO_MAIN, names: ["-x", ".hidden", "x_test"] },
-    { extension: "rs", source: "fn main() {}", names: ["-x", "my node.v2"] },
-    { extension: "c", source: "int main() {}", names: ["-x", "it's é"] },
-  ]
+  const { extension, tool, source, names } of [
+    {
+      extension: "go",
+      tool: "go",
+      source: GO_MAIN,
+      names: ["-x", ".hidden", "x_test"],
+    },
+    {
+      extension: "rs",
+      tool: "rustc-wasi",
+      source: "fn main() {}",
+      names: ["-x", "my node.v2"],
+    },
+    {
+      extension: "c",
+      tool: "clang-wasi",
+      source: "int main() {}",
+      names: ["-x", "it's é"],
+    },
+  ] as const
 ) {
   Deno.test({
     name: `file names: a .${extension} file builds under any name`,
-    ignore: !canBuild(`main.${extension}`, source),
+    ...needs(tool),
   }, () => {
     for (const name of names) {
       const file = `${name}.${extension}`;
@@ -56,7 +58,7 @@ for (
 
 Deno.test({
   name: "file names: a Go package builds with a file that Go rejects",
-  ignore: !hasGo,
+  ...needs("go"),
 }, () => {
   assertBuilds({ "go.mod": GO_MOD, "-x.go": GO_MAIN, "_skip.go": "?" }, ".");
 });
@@ -64,7 +66,7 @@ Deno.test({
 Deno.test({
   name:
     "file names: a Go package builds in a folder that is not a valid import path",
-  ignore: !hasGo,
+  ...needs("go"),
 }, () => {
   assertBuilds({
     "go.mod": GO_MOD,
@@ -81,7 +83,7 @@ Deno.test({
 
 Deno.test({
   name: "file names: a crate builds in any folder",
-  ignore: !canBuild("main.rs", "fn main() {}"),
+  ...needs("cargo", "rustc-wasi"),
 }, () => {
   for (const folder of ["-my 100%", "a:b"]) {
     assertBuilds({

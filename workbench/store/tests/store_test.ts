@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { isInProgress } from "../run_folder.ts";
 import { pointTo, StoredFile } from "../store.ts";
 import { noteOnSize } from "../store_size.ts";
-import { until } from "@glomers/test-support/system";
+import { needs, until } from "@glomers/test-support/system";
 import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
@@ -128,7 +128,7 @@ Deno.test("store: a large store is reported once an hour, and no run is deleted"
   }));
 
 Deno.test("store: a write error is reported only once", {
-  ignore: Deno.build.os !== "linux", // for /dev/full
+  ...needs("linux"), // for /dev/full
 }, () => {
   const errors: string[] = [];
   const file = new StoredFile("/dev/full", (path, error) => {

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import {
   CheckFolder,
   isAlive,
-  NEEDS_PROC,
+  needs,
   read,
 } from "@glomers/test-support/system";
 
@@ -140,7 +140,7 @@ Deno.test("output: a closed pipe ends a command quietly, with exit code 141", as
 
 Deno.test(
   "output: a closed pipe stops the nodes before the command exits",
-  NEEDS_PROC,
+  needs("linux"),
   async () => {
     using desk = new CheckFolder();
     writeScript(

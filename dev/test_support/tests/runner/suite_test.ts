@@ -3,7 +3,8 @@ import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { assertMentions } from "../../assertions/mentions.ts";
 import type { Suite } from "../../runner/suite.ts";
 import { folderWith } from "../../system/files.ts";
-import { isAlive, lineIn, NEEDS_PROC, until } from "../../system/processes.ts";
+import { isAlive, lineIn, until } from "../../system/processes.ts";
+import { needs } from "../../system/requirements.ts";
 
 /** Starts a suite in another process. */
 function start(suite: Partial<Suite>, jobs = 2): Deno.ChildProcess {
@@ -96,7 +97,7 @@ const pidsOf = async (module: string): Promise<number[]> =>
 
 Deno.test(
   "suite: a failed type check leaves nothing running",
-  NEEDS_PROC,
+  needs("linux"),
   async () => {
     using folder = folderWith({
       "a_test.ts": `Deno.test("waits", async () => { ${WAITING} });`,
@@ -123,7 +124,7 @@ Deno.test(
 
 Deno.test(
   "suite: Ctrl-C leaves nothing running, even if SIGTERM is ignored",
-  NEEDS_PROC,
+  needs("linux"),
   async () => {
     using folder = folderWith({
       "a_test.ts": `Deno.test("waits", async () => { ${WAITING} });`,

@@ -2,13 +2,9 @@
 import assert from "node:assert/strict";
 import { basename, join } from "node:path";
 import { buildProgram } from "../../build/build_program.ts";
-import {
-  folderWith,
-  rustSkipReason,
-  testUnless,
-} from "@glomers/test-support/system";
+import { folderWith, needs } from "@glomers/test-support/system";
 
-const skipReason = rustSkipReason();
+const NEEDS_RUST = needs("cargo", "rustc-wasi");
 
 const manifest = (name: string, rest = "") =>
   `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2021"\n${rest}`;
@@ -23,7 +19,7 @@ function moduleName(folder: string, program: string): string {
   return basename(built.path);
 }
 
-testUnless(skipReason, "cargo: a path selects one binary of a package", () => {
+Deno.test("cargo: a path selects one binary of a package", NEEDS_RUST, () => {
   using folder = folderWith({
     "Cargo.toml": manifest(
       "nodes",
@@ -55,32 +51,28 @@ testUnless(skipReason, "cargo: a path selects one binary of a package", () => {
   }
 });
 
-testUnless(
-  skipReason,
-  "cargo: a path selects one member of a workspace",
-  () => {
-    const dependency = '[dependencies]\nshared = { path = "../shared" }\n';
-    using folder = folderWith({
-      "Cargo.toml": '[workspace]\nmembers = ["shared", "echo", "txn"]\n',
-      "shared/Cargo.toml": manifest("shared"),
-      "shared/src/lib.rs": LIBRARY,
-      "echo/Cargo.toml": manifest("echo", dependency),
-      "echo/src/main.rs": linkedWith("shared"),
-      "txn/Cargo.toml": manifest("txn", `default-run = "b"\n${dependency}`),
-      "txn/src/bin/a.rs": linkedWith("shared"),
-      "txn/src/bin/b.rs": linkedWith("shared"),
-    });
-    assert.equal(moduleName(folder.path, "echo"), "echo.wasm");
-    assert.equal(moduleName(folder.path, "echo/src/main.rs"), "echo.wasm");
-    assert.equal(moduleName(folder.path, "txn"), "b.wasm");
-    assert.throws(
-      () => moduleName(folder.path, "."),
-      /Choose one of these: \S*echo\/src\/main\.rs, \S*a\.rs, \S*b\.rs$/,
-    );
-  },
-);
+Deno.test("cargo: a path selects one member of a workspace", NEEDS_RUST, () => {
+  const dependency = '[dependencies]\nshared = { path = "../shared" }\n';
+  using folder = folderWith({
+    "Cargo.toml": '[workspace]\nmembers = ["shared", "echo", "txn"]\n',
+    "shared/Cargo.toml": manifest("shared"),
+    "shared/src/lib.rs": LIBRARY,
+    "echo/Cargo.toml": manifest("echo", dependency),
+    "echo/src/main.rs": linkedWith("shared"),
+    "txn/Cargo.toml": manifest("txn", `default-run = "b"\n${dependency}`),
+    "txn/src/bin/a.rs": linkedWith("shared"),
+    "txn/src/bin/b.rs": linkedWith("shared"),
+  });
+  assert.equal(moduleName(folder.path, "echo"), "echo.wasm");
+  assert.equal(moduleName(folder.path, "echo/src/main.rs"), "echo.wasm");
+  assert.equal(moduleName(folder.path, "txn"), "b.wasm");
+  assert.throws(
+    () => moduleName(folder.path, "."),
+    /Choose one of these: \S*echo\/src\/main\.rs, \S*a\.rs, \S*b\.rs$/,
+  );
+});
 
-testUnless(skipReason, "cargo: a library alone is not a program", () => {
+Deno.test("cargo: a library alone is not a program", NEEDS_RUST, () => {
   using folder = folderWith({
     "Cargo.toml": manifest("nodes"),
     "src/lib.rs": LIBRARY,

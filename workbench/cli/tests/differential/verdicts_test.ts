@@ -5,9 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
-import { TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { needs } from "@glomers/test-support/system";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -71,9 +70,7 @@ for (const [file, flags, valid] of cases) {
   const common = `--seed a --no-report ${flags}`;
   Deno.test(
     `differential, simulated: ${title}`,
-    {
-      ignore: isPython && !(CAN_TRACE && TRIES_ALL),
-    },
+    isPython ? needs("linux-x64", "python3", "TRIES=all") : {},
     () =>
       assertVerdict(
         `simulate ${isPython ? "--bin" : "--program"} ${file} ${common}`,
@@ -83,7 +80,7 @@ for (const [file, flags, valid] of cases) {
   // Real runs take up to 20 s each.
   Deno.test(
     `differential, real: ${title}`,
-    { ignore: !TRIES_ALL },
+    isPython ? needs("python3", "TRIES=all") : needs("TRIES=all"),
     () => assertVerdict(`test --bin ${file} ${common}`, valid),
   );
 }

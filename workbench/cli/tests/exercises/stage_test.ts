@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { buildNode } from "../../project/build_node.ts";
 import { archiveInstallation } from "../../project/workflow.ts";
@@ -12,16 +11,9 @@ import {
   compiled,
   folderWith,
   Learner,
-  onPath,
+  needs,
   shell,
 } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
-
-const HAS_PYTHON = onPath("python3") !== undefined;
-
-function slowTest(name: string, canRun: boolean, fn: () => Promise<void>) {
-  Deno.test({ name, ignore: !TRIES_ALL || !canRun, fn });
-}
 
 Deno.test("stage: a pass is saved, and the next stage becomes current", async () => {
   using learner = new Learner("typescript");
@@ -67,21 +59,25 @@ Deno.test("stage: a missing toolchain is named", async () => {
   );
 });
 
-slowTest("stage: a failure has a report and a replay", true, async () => {
-  using learner = new Learner("typescript");
-  const { code, text } = await learner.glomers("1");
-  assert.equal(code, 1, text);
-  const [, report] = /^report +(.*)/m.exec(text) ?? assert.fail(text);
-  assert.ok(existsSync(join(learner.root, report)));
-  const [, replay] = /^replay +(.*)/m.exec(text) ?? assert.fail(text);
-  const replayed = await shell(replay, learner.root);
-  assert.notEqual(replayed.code, 0);
-  assert.match(replayed.text, /^seed /m);
-});
+Deno.test(
+  "stage: a failure has a report and a replay",
+  needs("TRIES=all"),
+  async () => {
+    using learner = new Learner("typescript");
+    const { code, text } = await learner.glomers("1");
+    assert.equal(code, 1, text);
+    const [, report] = /^report +(.*)/m.exec(text) ?? assert.fail(text);
+    assert.ok(existsSync(join(learner.root, report)));
+    const [, replay] = /^replay +(.*)/m.exec(text) ?? assert.fail(text);
+    const replayed = await shell(replay, learner.root);
+    assert.notEqual(replayed.code, 0);
+    assert.match(replayed.text, /^seed /m);
+  },
+);
 
-slowTest(
+Deno.test(
   "stage: the failure of a compiled node says how to rebuild it",
-  CAN_TRACE && onPath("go") !== undefined,
+  needs("linux-x64", "go", "TRIES=all"),
   async () => {
     using learner = new Learner("go");
     const { text } = await learner.glomers("1");
@@ -93,26 +89,34 @@ slowTest(
   },
 );
 
-slowTest("stage: --bin still runs the challenge", true, async () => {
-  using learner = new Learner("typescript");
-  learner.solve("echo.ts");
-  const args = "1 --bin ./echo.ts --time-limit 1";
-  const { code, text } = await learner.glomers(args);
-  assert.equal(code, 0, text);
-  assert.deepEqual(learner.project.progressOf("1"), {});
-});
+Deno.test(
+  "stage: --bin still runs the challenge",
+  needs("TRIES=all"),
+  async () => {
+    using learner = new Learner("typescript");
+    learner.solve("echo.ts");
+    const args = "1 --bin ./echo.ts --time-limit 1";
+    const { code, text } = await learner.glomers(args);
+    assert.equal(code, 0, text);
+    assert.deepEqual(learner.project.progressOf("1"), {});
+  },
+);
 
-slowTest("stage: a compiler's error is shown", HAS_PYTHON, async () => {
-  using learner = new Learner("python");
-  learner.write("echo.py", "#!/usr/bin/env python3\ndef (");
-  const { code, text } = await learner.glomers("1");
-  assert.equal(code, 2, text);
-  assert.match(text, /SyntaxError/);
-});
+Deno.test(
+  "stage: a compiler's error is shown",
+  needs("python3", "TRIES=all"),
+  async () => {
+    using learner = new Learner("python");
+    learner.write("echo.py", "#!/usr/bin/env python3\ndef (");
+    const { code, text } = await learner.glomers("1");
+    assert.equal(code, 2, text);
+    assert.match(text, /SyntaxError/);
+  },
+);
 
-slowTest(
+Deno.test(
   "stage: without ptrace, the node runs in real time",
-  CAN_TRACE && HAS_PYTHON && onPath("cc") !== undefined,
+  needs("linux-x64", "python3", "cc", "TRIES=all"),
   async () => {
     using learner = new Learner("python");
     learner.write("echo.py", pythonNode('body["echo"]'));
@@ -127,9 +131,9 @@ slowTest(
   },
 );
 
-slowTest(
+Deno.test(
   "stage: in real time, a node that never retries fails 3c, and the reference passes",
-  HAS_PYTHON,
+  needs("python3", "TRIES=all"),
   async () => {
     using wrong = new Learner("python");
     wrong.write(
@@ -151,19 +155,23 @@ slowTest(
   },
 );
 
-slowTest("workflow: its commands recheck the passed stages", true, async () => {
-  using learner = new Learner("typescript");
-  archiveInstallation(learner.root);
-  learner.project.record("1", { passed: true });
-  const workflow = Deno.readTextFileSync(
-    join(learner.root, ".github/workflows/glomers.yml"),
-  );
-  const commands = workflow.match(/^.*\$RUNNER_TEMP.*$/gm) ?? [];
-  for (const expected of [1, 0]) {
-    using temporary = folderWith({});
-    const script = [`RUNNER_TEMP=${temporary.path}`, ...commands].join("\n");
-    const { code, text } = await shell(script, learner.root);
-    assert.equal(code, expected, text);
-    learner.solve("echo.ts");
-  }
-});
+Deno.test(
+  "workflow: its commands recheck the passed stages",
+  needs("TRIES=all"),
+  async () => {
+    using learner = new Learner("typescript");
+    archiveInstallation(learner.root);
+    learner.project.record("1", { passed: true });
+    const workflow = Deno.readTextFileSync(
+      join(learner.root, ".github/workflows/glomers.yml"),
+    );
+    const commands = workflow.match(/^.*\$RUNNER_TEMP.*$/gm) ?? [];
+    for (const expected of [1, 0]) {
+      using temporary = folderWith({});
+      const script = [`RUNNER_TEMP=${temporary.path}`, ...commands].join("\n");
+      const { code, text } = await shell(script, learner.root);
+      assert.equal(code, expected, text);
+      learner.solve("echo.ts");
+    }
+  },
+);

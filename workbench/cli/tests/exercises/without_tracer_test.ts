@@ -1,16 +1,12 @@
 /** Checking a stage of a compiled language where the tracer is unavailable. */
 import assert from "node:assert/strict";
-import { TRIES_ALL } from "@glomers/test-support";
 import {
   compiled,
-  goSkipReason,
+  isAvailable,
   Learner,
-  onPath,
-  rustSkipReason,
+  needs,
   shell,
-  testUnless,
 } from "@glomers/test-support/system";
-import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
 import { fixture } from "./templates/project.ts";
 
 /** An echo node that does not use the project's library, and has no threads. */
@@ -29,26 +25,21 @@ fn main() {
     }
 }`;
 
-const needsCc = CAN_TRACE && onPath("cc") === undefined
-  ? "cc is not installed"
-  : undefined;
-const needsGo = needsCc ?? goSkipReason();
-const needsCargo = needsCc ??
-  (onPath("cargo") === undefined ? "Rust is not installed" : undefined) ??
-  (TRIES_ALL ? undefined : "set TRIES=all");
-
 /** Checks a stage in a process that may not use ptrace. */
 function checkWithoutTracer(
   learner: Learner,
   stage: string,
+  variables = "",
 ): ReturnType<typeof shell> {
-  const prefix = CAN_TRACE ? `${compiled("container")} no-ptrace` : "";
-  return shell(`${prefix} "$GLOMERS" ${stage}`, learner.root);
+  const prefix = isAvailable("linux-x64")
+    ? `${compiled("container")} no-ptrace`
+    : "";
+  return shell(`${variables} ${prefix} "$GLOMERS" ${stage}`, learner.root);
 }
 
-testUnless(
-  needsGo,
+Deno.test(
   "without the tracer, Go is simulated as WebAssembly",
+  needs("cc", "go", "TRIES=all"),
   async () => {
     using learner = new Learner("go");
     const failed = await checkWithoutTracer(learner, "4");
@@ -69,9 +60,9 @@ testUnless(
   },
 );
 
-testUnless(
-  needsCargo,
+Deno.test(
   "without the tracer, the Rust library runs in real time",
+  needs("cc", "cargo", "TRIES=all"),
   async () => {
     using learner = new Learner("rust");
     const { code, text } = await checkWithoutTracer(learner, "1");
@@ -81,19 +72,25 @@ testUnless(
   },
 );
 
-testUnless(
-  needsCargo,
+Deno.test(
   "without the tracer, Rust without threads is simulated if the WASI target is installed",
+  needs("cc", "cargo", "rustc-wasi", "TRIES=all"),
   async () => {
     using learner = new Learner("rust");
     learner.write("src/bin/echo.rs", RUST_WITHOUT_THREADS);
     const { code, text } = await checkWithoutTracer(learner, "1");
     assert.equal(code, 0, text);
-    const lacksTarget = rustSkipReason() !== undefined;
-    assert.equal(
-      learner.project.progressOf("1").realTime ?? false,
-      lacksTarget,
+    assert.deepEqual(learner.project.progressOf("1"), { passed: true });
+    assert.doesNotMatch(text, /rustup target add/);
+
+    // A system root without libraries hides the installed target.
+    const lacking = await checkWithoutTracer(
+      learner,
+      "1",
+      "CARGO_TARGET_WASM32_WASIP1_RUSTFLAGS=--sysroot=.",
     );
-    assert.equal(text.includes("rustup target add"), lacksTarget, text);
+    assert.equal(lacking.code, 0, lacking.text);
+    assert.match(lacking.text, /rustup target add/);
+    assert.equal(learner.project.progressOf("1").realTime, true);
   },
 );

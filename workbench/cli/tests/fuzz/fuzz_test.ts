@@ -4,10 +4,9 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { command } from "../../commands/fuzz/fuzz.ts";
 import { parseFuzzOptions } from "../../commands/fuzz/options.ts";
-import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
 import {
+  needs,
   normalized,
-  onPath,
   rejections,
   withStore,
 } from "@glomers/test-support/system";
@@ -226,25 +225,27 @@ Deno.test(
     }),
 );
 
-Deno.test("fuzz: an executable is fuzzed and replayed", {
-  ignore: !TRIES_ALL || !CAN_TRACE || onPath("python3") === undefined,
-}, () =>
-  withStore({}, async (folder) => {
-    const flags =
-      `-w broadcast --bin ${root}examples/broadcast.py --nemesis partition --node-count 2 --time-limit 2 --runs 50 --shrink-time 2`;
-    const { code, text } = await glomers(
-      folder,
-      `fuzz ${flags} --seed test --no-report --json`,
-    );
-    const { kinds, replay } = JSON.parse(text);
-    assert.equal(code, 1);
-    assert.ok(kinds.includes("lost") || kinds.includes("missing"));
-    assert.match(replay, / --bin /);
-    assert.equal(
-      (await glomers(folder, `${argumentsOf(replay)} --no-report`)).code,
-      1,
-    );
-  }));
+Deno.test(
+  "fuzz: an executable is fuzzed and replayed",
+  needs("linux-x64", "python3", "TRIES=all"),
+  () =>
+    withStore({}, async (folder) => {
+      const flags =
+        `-w broadcast --bin ${root}examples/broadcast.py --nemesis partition --node-count 2 --time-limit 2 --runs 50 --shrink-time 2`;
+      const { code, text } = await glomers(
+        folder,
+        `fuzz ${flags} --seed test --no-report --json`,
+      );
+      const { kinds, replay } = JSON.parse(text);
+      assert.equal(code, 1);
+      assert.ok(kinds.includes("lost") || kinds.includes("missing"));
+      assert.match(replay, / --bin /);
+      assert.equal(
+        (await glomers(folder, `${argumentsOf(replay)} --no-report`)).code,
+        1,
+      );
+    }),
+);
 
 Deno.test("fuzz: invalid command lines are rejected", async () => {
   const lines = [

@@ -4,13 +4,12 @@ import { execSync } from "node:child_process";
 import { join } from "node:path";
 import { checkExecutable } from "../../commands/simulate/check_executable.ts";
 import {
-  CAN_TRACE,
   checkFlags,
   chooseHost,
   type Host,
 } from "../../commands/simulate/choose_host.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
-import { folderWith, rejection } from "@glomers/test-support/system";
+import { folderWith, needs, rejection } from "@glomers/test-support/system";
 import { assertMentions } from "@glomers/test-support";
 
 const DENO = "#!/usr/bin/env -S deno run\n";
@@ -85,7 +84,7 @@ Deno.test("choose host: a flag is refused only by the host that cannot honor it"
 Deno.test({
   name:
     "choose host: a script that cannot be started gets a command that fixes it",
-  ignore: !CAN_TRACE,
+  ...needs("linux-x64"),
 }, async () => {
   using folder = folderWith({ "it's.sh": "echo started\n" });
   const script = join(folder.path, "it's.sh");

@@ -4,12 +4,10 @@ import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
 import { nativeBuildOf } from "../../commands/simulate/native_build.ts";
 import { quoted } from "@glomers/flags";
 import { pythonNode } from "@glomers/test-support/nodes";
-import { folderWith, onPath } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { folderWith, needs } from "@glomers/test-support/system";
 
 const RUN_SH = quoted([
   fileURLToPath(new URL("../../../../run.sh", import.meta.url)),
@@ -45,18 +43,21 @@ function followHints(
   return commands;
 }
 
-const ignore = !CAN_TRACE || onPath("python3") === undefined;
 const FLAGS = "-w echo --node-count 1 --time-limit 1";
 
-Deno.test("hints: a valid test leads to a simulation", { ignore }, () => {
-  const first = `test ${FLAGS} --bin 'my node.py' --no-report`;
-  const [_, next] = followHints(first, 'body["echo"]', [0, 0]);
-  assert.match(next, / simulate .*--bin /);
-});
+Deno.test(
+  "hints: a valid test leads to a simulation",
+  needs("linux-x64", "python3"),
+  () => {
+    const first = `test ${FLAGS} --bin 'my node.py' --no-report`;
+    const [_, next] = followHints(first, 'body["echo"]', [0, 0]);
+    assert.match(next, / simulate .*--bin /);
+  },
+);
 
 Deno.test(
   "hints: a failed challenge leads to a search, a replay and a shrunk run",
-  { ignore: ignore || !TRIES_ALL },
+  needs("linux-x64", "python3", "TRIES=all"),
   () => {
     const first = "1 --time-limit 1 --bin 'my node.py'";
     const [_, search, replay, shrink] = followHints(first, "1", [1, 1, 1, 1]);
@@ -68,7 +69,7 @@ Deno.test(
 
 Deno.test(
   "hints: a script given to --program is replayed with --bin",
-  { ignore },
+  needs("linux-x64", "python3"),
   () => {
     const first = `simulate ${FLAGS} --program 'my node.py' --seeds 1`;
     const [_, replay] = followHints(first, "1", [1, 1]);
@@ -94,7 +95,7 @@ for (
 ) {
   Deno.test(
     `hints: the native build with ${tool} produces the suggested executable`,
-    { ignore: onPath(tool) === undefined || !TRIES_ALL },
+    needs(tool, "TRIES=all"),
     () => {
       using folder = folderWith(files);
       const build = nativeBuildOf(join(folder.path, source)) ?? assert.fail();

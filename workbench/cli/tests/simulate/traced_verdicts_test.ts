@@ -4,7 +4,6 @@
  */
 import assert from "node:assert/strict";
 import { suggestAlternatives } from "../../commands/simulate/alternatives.ts";
-import { CAN_TRACE } from "../../commands/simulate/choose_host.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
 import { simulateCommand } from "../../commands/simulate/simulate.ts";
 import { parseTestOptions } from "../../commands/test.ts";
@@ -17,7 +16,7 @@ import {
 } from "@glomers/search/pool";
 import { inOrder, type SeedJob, type Verdict } from "@glomers/search";
 import { relocateReplay } from "@glomers/search/shards";
-import { captured, rejection } from "@glomers/test-support/system";
+import { captured, needs, rejection } from "@glomers/test-support/system";
 import { assertMentions } from "@glomers/test-support";
 
 const failure = (hash: string): Verdict => ({
@@ -64,7 +63,7 @@ function simulate(flags: string, perform: (job: SeedJob) => Verdict) {
 }
 
 const testTraced = (name: string, fn: () => Promise<void>) =>
-  Deno.test({ name: `traced verdicts: ${name}`, ignore: !CAN_TRACE, fn });
+  Deno.test({ name: `traced verdicts: ${name}`, ...needs("linux-x64"), fn });
 
 testTraced("every mode replays a failure and compares the hashes", async () => {
   for (const mode of ["--seeds 2", "--seed a", "--seed a --shrink"]) {

@@ -9,11 +9,7 @@ import { runTest } from "@glomers/store/run";
 import { assertMentions, loadWording } from "@glomers/test-support";
 import { wasmNode } from "@glomers/test-support/nodes";
 import { InProcessSeeds } from "@glomers/test-support/runs";
-import {
-  folderWith,
-  skipReason,
-  testUnless,
-} from "@glomers/test-support/system";
+import { folderWith, needs } from "@glomers/test-support/system";
 import { AssertionWatcher, reportsAssertion } from "../../output/assertions.ts";
 import { simulate } from "../../run/run.ts";
 import { parseRun } from "../../flags/parse.ts";
@@ -196,9 +192,9 @@ for (const ending of ["read line", "exit 1"]) {
     assert.deepEqual(kindsOf(result), ["assertion-two-leaders"]);
   });
 
-  testUnless(
-    skipReason({ tools: ["sh"] }),
+  Deno.test(
     `assertions: a traced node fails the run before ${ending}`,
+    needs("linux-x64"),
     async () => {
       using folder = folderWithScript(ending);
       const options = parseSimulateOptions(

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { afterCpuTime } from "../../pool/cpu_time.ts";
+import { needs } from "@glomers/test-support/system";
 
 /**
  * Runs a shell command with a CPU limit of 0.2 s, and returns its duration in
@@ -20,7 +21,7 @@ async function secondsUntilExit(code: string): Promise<number> {
 
 Deno.test({
   name: "seeds: the CPU limit counts the time of child processes",
-  ignore: Deno.build.os !== "linux",
+  ...needs("linux"),
 }, async () => {
   // The child ends itself after 2 s of CPU time, and the parent uses none.
   const process = new Deno.Command("sh", {

@@ -2,8 +2,11 @@
 import assert from "node:assert/strict";
 import { allStages, findStage } from "@glomers/exercises";
 import { type LanguageId, libraryCall } from "@glomers/exercises/service-calls";
-import { TRIES_ALL } from "@glomers/test-support";
-import { Learner, onPath, testUnless } from "@glomers/test-support/system";
+import {
+  Learner,
+  needs,
+  TOOLS_BY_LANGUAGE,
+} from "@glomers/test-support/system";
 import { formatTask } from "../../../commands/exercises/stage_text.ts";
 import { languages } from "../../../project/languages.ts";
 import { TemporaryProject } from "./project.ts";
@@ -65,7 +68,7 @@ const PROBES: Readonly<Record<LanguageId, Probe>> = {
 const requests = allStages.flatMap(({ stage }) => stage.services ?? []);
 
 for (const language of languages) {
-  const { id, title, toolchain } = language;
+  const { id, title } = language;
 
   Deno.test(`a task in ${title} shows the calls of its library`, () => {
     using learner = new Learner(id);
@@ -80,15 +83,9 @@ for (const language of languages) {
     }
   });
 
-  const reason = toolchain && onPath(toolchain.command) === undefined
-    ? `${title} is not installed`
-    : TRIES_ALL
-    ? undefined
-    : "set TRIES=all";
-
-  testUnless(
-    reason,
+  Deno.test(
     `the ${title} library has the calls of the tasks`,
+    needs(...TOOLS_BY_LANGUAGE[id], "TRIES=all"),
     async () => {
       const expressions = requests.flatMap((request) => {
         const { code, description } = libraryCall(request, id);

@@ -10,8 +10,7 @@ import { languages } from "../../../project/languages.ts";
 import { stageJob } from "@glomers/search/exercises";
 import { type Verdict } from "@glomers/search";
 import { InProcessSeeds } from "@glomers/test-support/runs";
-import { RUNTIMES, skipReason, testUnless } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
+import { needs, TOOLS_BY_LANGUAGE } from "@glomers/test-support/system";
 import { fixture, TemporaryProject } from "./project.ts";
 
 type Body = Readonly<Record<string, unknown>>;
@@ -108,9 +107,9 @@ function exchange(
 for (const language of languages.filter(({ isTraced }) => isTraced)) {
   const { id, title } = language;
   const { bug, lint, imports } = DIALECTS[id];
-  const unavailable = skipReason(RUNTIMES.find(({ name }) => name === title)!);
-  const tooSlow = unavailable ?? (TRIES_ALL ? undefined : "set TRIES=all");
-  const needsCompiler = id === "python" ? unavailable : tooSlow;
+  const tools = ["linux-x64", ...TOOLS_BY_LANGUAGE[id]] as const;
+  const slow = needs(...tools, "TRIES=all");
+  const slowIfCompiled = id === "python" ? needs(...tools) : slow;
 
   Deno.test(`each ${title} starter names its first stage`, () => {
     using project = new TemporaryProject(language);
@@ -120,7 +119,7 @@ for (const language of languages.filter(({ isTraced }) => isTraced)) {
     }
   });
 
-  testUnless(needsCompiler, `the ${title} library`, async (t) => {
+  Deno.test(`the ${title} library`, slowIfCompiled, async (t) => {
     using project = new TemporaryProject(language);
     const starter = project.readSource("echo");
 
@@ -149,7 +148,7 @@ for (const language of languages.filter(({ isTraced }) => isTraced)) {
     });
   });
 
-  testUnless(tooSlow, `the ${title} project`, async (t) => {
+  Deno.test(`the ${title} project`, slow, async (t) => {
     using project = new TemporaryProject(language);
 
     await t.step("has no warnings", () => project.assertSucceeds(lint));

@@ -5,7 +5,7 @@ import { Packet } from "../../../network/journal.ts";
 import { ProcessNode } from "../../../hosts/process/process_node.ts";
 import { StoredFile } from "@glomers/store";
 import { Watchdog } from "../../../hosts/process/watchdog.ts";
-import { until } from "@glomers/test-support/system";
+import { needs, until } from "@glomers/test-support/system";
 import { assertMentions, loadWording, NUMBERS } from "@glomers/test-support";
 
 // cspell:ignore grüße
@@ -119,7 +119,7 @@ Deno.test("process: a node that has printed nothing gets advice to flush", (t) =
 Deno.test(
   "process: an exit is reported even if a grandchild keeps the pipes open",
   {
-    ignore: Deno.build.os !== "linux", // for the setsid command
+    ...needs("linux"), // for the setsid command
   },
   () =>
     withNode("orphan", async (_, events) => {

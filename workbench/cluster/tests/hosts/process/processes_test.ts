@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { type TestResult } from "../../../run/test_result.ts";
 import { runTest } from "@glomers/store/run";
-import { isAlive, NEEDS_PROC, read, until } from "@glomers/test-support/system";
+import { isAlive, needs, read, until } from "@glomers/test-support/system";
 import { Interrupted } from "../../../run/lifecycle.ts";
 import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
@@ -34,12 +34,9 @@ const bad = (kind: string, signal?: AbortSignal) =>
     signal,
   );
 
-const hasNode = await new Deno.Command("node", { args: ["--version"] }).output()
-  .then(({ success }) => success, () => false);
-
 Deno.test({
   name: "processes: an echo node in another language is checked",
-  ignore: !hasNode,
+  ...needs("node"),
   async fn() {
     const result = await run([
       "--bin",
@@ -111,7 +108,7 @@ Deno.test("processes: the error for a file that is not executable suggests chmod
 
 Deno.test(
   "processes: no child of a node survives an interrupted run",
-  NEEDS_PROC,
+  needs("linux"),
   async () => {
     const abort = new AbortController();
     const run = bad("family", abort.signal);

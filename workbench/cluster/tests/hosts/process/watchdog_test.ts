@@ -7,7 +7,7 @@ import {
   childrenOf,
   isAlive,
   lineIn,
-  NEEDS_PROC,
+  needs,
   until,
 } from "@glomers/test-support/system";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
@@ -76,7 +76,7 @@ async function killAndWait(
 
 Deno.test(
   "watchdog: a node that ignores signals does not outlive a killed workbench",
-  NEEDS_PROC,
+  needs("linux"),
   () =>
     withCommand(async ({ folder, start }) => {
       const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
@@ -86,7 +86,7 @@ Deno.test(
 
 Deno.test(
   "watchdog: a stopped node does not outlive a killed workbench",
-  NEEDS_PROC,
+  needs("linux"),
   () =>
     withCommand(async ({ folder, start }) => {
       const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
@@ -97,7 +97,7 @@ Deno.test(
 
 Deno.test(
   "watchdog: a node's children do not outlive a killed workbench",
-  NEEDS_PROC,
+  needs("linux"),
   () =>
     withCommand(async ({ folder, start }) => {
       const { workbench, pids } = await startNode(folder, start, "parent.sh");
@@ -108,7 +108,7 @@ Deno.test(
 
 Deno.test(
   "watchdog: a looping simulation does not outlive a killed workbench",
-  NEEDS_PROC,
+  needs("linux"),
   () =>
     withCommand(async ({ folder, start }) => {
       const program = `${folder}/loops.ts`;
@@ -137,7 +137,7 @@ Deno.test(
 
 Deno.test(
   "watchdog: only the groups that are still watched are killed",
-  NEEDS_PROC,
+  needs("linux"),
   async () => {
     const sleep = () =>
       new Deno.Command("sleep", { args: ["1000"], detached: true }).spawn();
@@ -189,7 +189,7 @@ for (const [file, commands] of Object.entries(endless)) {
     for (const signal of signals) {
       Deno.test(
         `${name}: ${signal} ends the command and all of its processes`,
-        NEEDS_PROC,
+        needs("linux"),
         () =>
           withCommand(async ({ start }) => {
             const workbench = start(file, flags.split(" "));

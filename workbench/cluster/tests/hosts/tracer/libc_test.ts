@@ -1,12 +1,10 @@
 /** Tests how the tracer handles the errors of its own calls to glibc. */
 import assert from "node:assert/strict";
-import { CAN_TRACE } from "@glomers/cli/commands";
+import { needs } from "@glomers/test-support/system";
 
 Deno.test(
   "tracer: an overwritten errno does not end a run, but a lasting error does",
-  {
-    ignore: !CAN_TRACE,
-  },
+  needs("linux-x64"),
   async () => {
     const { libc, retryInterrupted } = await import(
       "../../../hosts/tracer/linux/libc.ts"

@@ -4,13 +4,11 @@ import { type SimulatedRun } from "../../../run_options.ts";
 import { type FailingRun, type Seeds, Shrinker } from "@glomers/search";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import {
+  needs,
   type RuntimeName,
   RUNTIMES,
-  skipReason,
-  testUnless,
   tracedRun,
 } from "@glomers/test-support/system";
-import { TRIES_ALL } from "@glomers/test-support";
 
 /** The runtimes that start quickly enough to be shrunk by default. */
 const QUICK_TO_START: readonly RuntimeName[] = ["Rust", "Go"];
@@ -84,23 +82,23 @@ async function loadCore(): Promise<AsyncDisposable> {
 
 for (const runtime of RUNTIMES) {
   const { name } = runtime;
-  const unavailable = skipReason(runtime);
-  const tooSlow = unavailable ?? (TRIES_ALL ? undefined : "set TRIES=all");
+  const quick = needs(...runtime.tools);
+  const slow = needs(...runtime.tools, "TRIES=all");
 
   // The nodes keep values in memory, so only their IDs tolerate kills.
-  testUnless(
-    // Compiling a node with an empty cache takes many seconds.
-    ["Go", "Rust", "Java"].includes(name) ? tooSlow : unavailable,
+  Deno.test(
     `${name}: broadcast tolerates partitions and pauses`,
+    // Compiling a node with an empty cache takes many seconds.
+    ["Go", "Rust", "Java"].includes(name) ? slow : quick,
     () =>
       assertValid(
         tracedRun(runtime, `${BROADCAST} --nemesis partition,pause --seed 0`),
       ),
   );
 
-  testUnless(
-    unavailable,
+  Deno.test(
     `${name}: IDs stay unique under contention and kills`,
+    quick,
     () =>
       assertValid(
         tracedRun(
@@ -115,18 +113,18 @@ for (const runtime of RUNTIMES) {
       tracedRun(runtime, `${BROADCAST} --nemesis partition -- no-retry`),
     );
 
-  testUnless(
-    unavailable,
+  Deno.test(
     `${name}: a node that does not retry loses values in a partition`,
+    quick,
     async () => {
       const { verdict } = await findLostValue();
       assert.deepEqual(verdict.kinds, ["lost"]);
     },
   );
 
-  testUnless(
-    QUICK_TO_START.includes(name) ? unavailable : tooSlow,
+  Deno.test(
     `${name}: a lost value shrinks to one operation and one fault`,
+    QUICK_TO_START.includes(name) ? quick : slow,
     async () => {
       const failure = await findLostValue();
       const shrinker = new Shrinker(onlySeed(failure.run.seed), failure);
@@ -137,9 +135,9 @@ for (const runtime of RUNTIMES) {
     },
   );
 
-  testUnless(
-    unavailable,
+  Deno.test(
     `${name}: a race between handlers is found and replayed`,
+    quick,
     async () => {
       const failure = await findFailure(
         tracedRun(runtime, `${CONTENDED_IDS} -- race`),
@@ -149,9 +147,9 @@ for (const runtime of RUNTIMES) {
     },
   );
 
-  testUnless(
-    tooSlow,
+  Deno.test(
     `${name}: ${REPLAYED_SEEDS} seeds replay with the same hash under CPU load`,
+    slow,
     async () => {
       const bases = [
         `${BROADCAST} --nemesis partition,pause --clock-skew 50`,

@@ -1,6 +1,6 @@
 /** Tests the filter that selects the system calls at which a program stops. */
 import assert from "node:assert/strict";
-import { CAN_TRACE } from "@glomers/cli/commands";
+import { needs } from "@glomers/test-support/system";
 
 const RETURN = 0x06;
 const TRACE = 0x7ff00000;
@@ -17,7 +17,7 @@ function decide(filter: Int32Array, call: number) {
 
 Deno.test(
   "tracer: the filter stops exactly the calls with a handler, in a few steps",
-  { ignore: !CAN_TRACE },
+  needs("linux-x64"),
   async () => {
     const { assembleFilter } = await import(
       "../../../hosts/tracer/linux/seccomp.ts"

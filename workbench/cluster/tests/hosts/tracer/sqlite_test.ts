@@ -1,12 +1,7 @@
 /** Tests the model of power failures against SQLite, through Python. */
 import assert from "node:assert/strict";
 import { assertMentions, TRIES_ALL } from "@glomers/test-support";
-import {
-  pythonNode,
-  skipReason,
-  testUnless,
-  tracedRun,
-} from "@glomers/test-support/system";
+import { needs, pythonNode, tracedRun } from "@glomers/test-support/system";
 import { simulate } from "../../../run/run.ts";
 import { type TestResult } from "../../../run/test_result.ts";
 
@@ -37,7 +32,7 @@ for (
   ]
 ) {
   const name = `SQLite survives power failures in ${mode}`;
-  testUnless(skipReason(NODE), name, async () => {
+  Deno.test(name, needs(...NODE.tools), async () => {
     for (let seed = 0; seed < SEEDS; seed++) {
       const { valid, explanation, faultCounts } = await run(seed, pragmas);
       assert.equal(valid, true, explanation.join("\n"));
@@ -46,7 +41,7 @@ for (
   });
 }
 
-testUnless(skipReason(NODE), "SQLite loses data without syncs", async () => {
+Deno.test("SQLite loses data without syncs", needs(...NODE.tools), async () => {
   const { valid, notes } = await run(0, "-- synchronous=OFF");
   assert.equal(valid, false);
   assertMentions(notes.join("\n"), "data/n0/set.db");

@@ -2,7 +2,6 @@
  * Tests WebAssembly nodes under virtual time, including nodes written in Go.
  */
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import {
   buildProgram,
@@ -12,7 +11,7 @@ import {
 import { type Behavior, wasmNode } from "@glomers/test-support/nodes";
 import { parseRun } from "../../../flags/parse.ts";
 import { simulate as simulateRun } from "../../../run/run.ts";
-import { onPath, rejection } from "@glomers/test-support/system";
+import { needs, rejection } from "@glomers/test-support/system";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
 import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 import { explainHashMismatch, NOT_DETERMINISTIC } from "@glomers/search/pool";
@@ -123,18 +122,10 @@ const simulate = (flags: string, node = program) =>
     )
   );
 
-/**
- * Whether clang can build for WASI. Many installations lack the WASI library.
- */
-const buildsC = onPath("clang") !== undefined &&
-  spawnSync("clang", "--target=wasm32-wasi -x c -o /dev/null -".split(" "), {
-      input: "int main(void) {}",
-    }).status === 0;
-
 Deno.test({
   name:
     "module: a node in C tolerates message loss but loses its values when killed",
-  ignore: !buildsC,
+  ...needs("clang-wasi"),
 }, async () => {
   const run = (faults: string) =>
     simulate(
@@ -151,8 +142,7 @@ function testGo(
   fn: (t: Deno.TestContext) => Promise<void>,
 ): void {
   // Go compiles its standard library on first use, which takes half a minute.
-  const ignore = !onPath("go") || !TRIES_ALL;
-  Deno.test({ name: `module: ${name}`, ignore, fn });
+  Deno.test(`module: ${name}`, needs("go", "TRIES=all"), fn);
 }
 
 testGo(

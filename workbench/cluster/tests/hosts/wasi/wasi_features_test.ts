@@ -6,15 +6,12 @@ import { DUPLICATE_IDS_NOTE } from "../../../hosts/wasi/wasi_notes.ts";
 import { simulate } from "../../../run/run.ts";
 import { parseRun } from "../../../flags/parse.ts";
 import { assertMentions } from "@glomers/test-support";
-import {
-  goSkipReason,
-  rustSkipReason,
-  testUnless,
-} from "@glomers/test-support/system";
+import { needs } from "@glomers/test-support/system";
 
 type Language = "go" | "rs";
 
-const skipReasons = { go: goSkipReason(), rs: rustSkipReason() };
+// Go compiles its standard library on first use, which takes half a minute.
+const NEEDS = { go: needs("go", "TRIES=all"), rs: needs("rustc-wasi") };
 const modules = new Map<Language, WebAssembly.Module>();
 
 function moduleOf(language: Language): WebAssembly.Module {
@@ -42,7 +39,7 @@ async function run(language: Language, feature: string, flags = "") {
 }
 
 function test(language: Language, name: string, fn: () => Promise<void>): void {
-  testUnless(skipReasons[language], `WASI, .${language}: ${name}`, fn);
+  Deno.test(`WASI, .${language}: ${name}`, NEEDS[language], fn);
 }
 
 test("go", "handlers overlap, in the same way for the same seed", async () => {

@@ -98,4 +98,4 @@ testPage("project: the answers work outside the browser", async (t) => {
     await succeed('"$GLOMERS" 1 --jobs 1', root);
     await succeed('"$GLOMERS" 3a --jobs 1', root);
   });
-});
+}, { tools: ["unzip"] });

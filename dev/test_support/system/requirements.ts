@@ -1,0 +1,96 @@
+/**
+ * Decides whether a test can run on this machine. The probes must not use the
+ * project's code, because a bug in it would then skip the tests that find it.
+ *
+ * @module
+ */
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { TRIES_ALL } from "../tries.ts";
+import { onPath } from "./on_path.ts";
+
+/** Returns a command's output, or undefined if it fails or cannot start. */
+function outputOf(command: string, input?: string): string | undefined {
+  const [program, ...args] = command.split(" ");
+  if (onPath(program) === undefined) return undefined;
+  const { status, stdout } = spawnSync(program, args, {
+    input,
+    encoding: "utf8",
+  });
+  return status === 0 ? stdout.trim() : undefined;
+}
+
+const succeeds = (command: string, input?: string): boolean =>
+  outputOf(command, input) !== undefined;
+
+// Programs that a version manager may provide are started, because its shim is
+// on PATH even if no version is installed. `.ci/install_tools` installs them.
+const PROBES = {
+  linux: () => Deno.build.os === "linux",
+  /** The platform of the tracer. */
+  "linux-x64": () => Deno.build.os === "linux" && Deno.build.arch === "x86_64",
+  unix: () => Deno.build.os !== "windows",
+  cargo: () => succeeds("cargo --version"),
+  cc: () => succeeds("cc --version"),
+  chromium: () => onPath("chromium") !== undefined,
+  fish: () => onPath("fish") !== undefined,
+  go: () => succeeds("go version"),
+  java: () => succeeds("java -version") && onPath("javac") !== undefined,
+  node: () => succeeds("node --version"),
+  npm: () => succeeds("npm --version"),
+  python3: () => succeeds("python3 --version"),
+  rustc: () => succeeds("rustc --version"),
+  unzip: () => onPath("unzip") !== undefined,
+  zsh: () => onPath("zsh") !== undefined,
+  "clang-wasi": () =>
+    succeeds(
+      "clang --target=wasm32-wasi -x c -o /dev/null -",
+      "int main(void) {}",
+    ),
+  "rustc-wasi": () =>
+    existsSync(
+      outputOf("rustc --print target-libdir --target wasm32-wasip1") ?? "",
+    ),
+} satisfies Record<string, () => boolean>;
+
+/** A program, a toolchain or a platform. */
+export type Tool = keyof typeof PROBES;
+
+/** A condition for running a test. Slow tests require `TRIES=all`. */
+type Requirement = Tool | "TRIES=all";
+
+const probed = new Map<Tool, boolean>();
+const reported = new Set<Tool>();
+
+/** Returns whether a tool works here. To skip a test, use {@linkcode needs}. */
+export function isAvailable(tool: Tool): boolean {
+  const result = probed.get(tool) ?? PROBES[tool]();
+  probed.set(tool, result);
+  return result;
+}
+
+/**
+ * Returns the options of a test that is ignored unless all requirements are met.
+ *
+ * @throws {Error} if a tool is missing and `REQUIRE_TOOLS=1` is set, as in CI
+ */
+export function needs(
+  ...requirements: readonly Requirement[]
+): { readonly ignore: boolean } {
+  if (requirements.includes("TRIES=all") && !TRIES_ALL) return { ignore: true };
+  const missing = requirements
+    .filter((requirement) => requirement !== "TRIES=all")
+    .find((tool) => !isAvailable(tool));
+  if (missing === undefined) return { ignore: false };
+  if (Deno.env.get("REQUIRE_TOOLS") === "1") {
+    throw new Error(
+      `A test needs ${missing}, and REQUIRE_TOOLS=1 forbids skipping it. ` +
+        "See .ci/install_tools.",
+    );
+  }
+  if (!reported.has(missing)) {
+    console.warn(`Skipping the tests that need ${missing}.`);
+    reported.add(missing);
+  }
+  return { ignore: true };
+}
