@@ -1,0 +1,52 @@
+/** Tests the summary and the exit code of `.ci/run`. */
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+
+const STEPS = fileURLToPath(new URL("../../.ci/steps.sh", import.meta.url));
+
+/** Runs each shell command as a step, and returns only the closing summary. */
+function summarize(
+  ...commands: readonly string[]
+): { status: number | null; lines: string[] } {
+  const script = `set -uo pipefail; source "$0"
+    for command; do step sh -c "$command" >/dev/null; done; finish`;
+  const { status, stdout } = spawnSync("bash", [
+    "-c",
+    script,
+    STEPS,
+    ...commands,
+  ], { encoding: "utf8" });
+  return { status, lines: stdout.trim().split("\n") };
+}
+
+for (
+  const [command, totals, code] of [
+    [
+      "echo 'ok | 12 passed (3 steps) | 0 failed | 0 ignored'",
+      "22 passed, 0 failed, 0 skipped",
+      0,
+    ],
+    [
+      "echo 'ok | 1 passed | 0 failed | 13 ignored (2 s)'",
+      "11 passed, 1 failed, 13 skipped",
+      1,
+    ],
+    ["echo 1 passed, 2 failed", "11 passed, 2 failed, 0 skipped", 1],
+    ["exit 3", "10 passed, 1 failed, 0 skipped", 1],
+  ] as const
+) {
+  Deno.test(`CI: the run exits with ${code} after ${command}`, () => {
+    const { status, lines } = summarize(command, "echo 10 passed, 0 failed");
+    assert.deepEqual([lines.at(-1), status], [totals, code]);
+  });
+}
+
+Deno.test("CI: a run without tests fails", () => {
+  assert.equal(summarize("true").status, 1);
+});
+
+Deno.test("CI: the summary repeats the first of many errors", () => {
+  const { lines } = summarize("echo first >&2; seq 500; exit 1");
+  assert.ok(lines.includes("first"));
+});
