@@ -1,5 +1,5 @@
 /**
- * Checks that every export, signature, command, flag and lab URL of a release
+ * Checks that every export, signature, command and lab URL of a release
  * still exists. Each release's `surface.txt` lists them.
  *
  * If a signature is widened, add it to {@linkcode wider}, and add a program
@@ -8,9 +8,8 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { planIn, runOf } from "@glomers/lab/site";
-import { userCommands } from "@glomers/cli";
+import { outputOf } from "./flags.ts";
 import { surfaceOf } from "./surface.ts";
-import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore fcounter qiou qvmgaaaa ukqt vkoqyk
 
@@ -26,22 +25,9 @@ const modules = [
   "workbench/cluster/nemeses/nemesis.ts",
 ].map((path) => root + path);
 
-/** Returns the flags and commands that a help text lists. */
-function helpOf(script: string, ...args: readonly string[]): string[] {
-  const { stdout } = new Deno.Command(Deno.execPath(), {
-    args: [
-      "run",
-      ...LOCK_FLAGS,
-      "--allow-all",
-      "--quiet",
-      root + script,
-      ...args,
-    ],
-  }).outputSync();
-  const help = new TextDecoder().decode(stdout);
-  const names = help.matchAll(
-    /(?<=^|[ ,|])--?[a-z][a-z-]*|run\.sh [a-z]{2,}/gm,
-  );
+/** Returns the commands that the help lists. */
+function listedCommands(): string[] {
+  const names = outputOf("help", "--all").matchAll(/run\.sh [a-z]{2,}/g);
   return [...names].map(([name]) => `help: ${name}`);
 }
 
@@ -63,8 +49,7 @@ const withoutParameterNames = (line: string): string =>
 
 const now = new Set([
   ...surfaceOf(modules),
-  ...userCommands.flatMap(({ name }) => helpOf("glomers.ts", name, "--help")),
-  ...helpOf("glomers.ts", "help", "--all"),
+  ...listedCommands(),
 ]);
 
 /** The old forms of signatures that now accept more. */
@@ -97,7 +82,7 @@ const wider: ReadonlySet<string> = new Set([
 ]);
 
 for (const commit of ["9ad586c", "d4a792c", "10443e1e", "ba08fa6a"]) {
-  Deno.test(`released: the API and flags of ${commit} keep their signatures`, () => {
+  Deno.test(`released: the API and commands of ${commit} keep their signatures`, () => {
     const signatures = new Set([...now].map(withoutParameterNames));
     const gone = releasedBy(commit).filter((line) =>
       !signatures.has(withoutParameterNames(line)) && !wider.has(line)

@@ -1,0 +1,42 @@
+/**
+ * Checks that each command of a release still has its flags. A line of
+ * `flags.txt` is a command, followed by the flags in that release's help for it.
+ */
+import assert from "node:assert/strict";
+import { flagsIn, outputOf } from "./flags.ts";
+
+const released = ["79bc596", "9ad586c", "d4a792c", "10443e1e", "ba08fa6a"]
+  .flatMap((commit) =>
+    Deno.readTextFileSync(new URL(`${commit}/flags.txt`, import.meta.url))
+      .trim().split("\n").map((line) => {
+        const [command, ...flags] = line.split(" ");
+        return { commit, command, flags };
+      })
+  );
+
+for (
+  const [command, releases] of Map.groupBy(released, ({ command }) => command)
+) {
+  Deno.test(`released: the command ${command} keeps its flags`, () => {
+    const current = flagsIn(outputOf(command, "--help"));
+    const gone = releases.flatMap(({ commit, flags }) =>
+      flags.filter((flag) => !current.includes(flag))
+        .map((flag) => `${flag} of ${commit}`)
+    );
+    assert.deepEqual(gone, []);
+  });
+}
+
+Deno.test("released: a flag that the help only mentions does not count", () => {
+  const help = [
+    "  ./run.sh fuzz --example",
+    "  -w, --wipe-on-kill       requires --disk; also accepted",
+    "                           as --wipe; see also",
+    "                           --nemesis",
+  ];
+  assert.deepEqual(flagsIn(help.join("\n")), [
+    "--wipe",
+    "--wipe-on-kill",
+    "-w",
+  ]);
+});
