@@ -1,3 +1,4 @@
+# This workflow passes actionlint, but has not run yet.
 name: CI
 
 on:
@@ -15,18 +16,28 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # tests/released/ reads earlier releases from Git
       # run.sh installs the Deno version that the project requires with npm.
       - uses: actions/setup-node@v4
         with:
           node-version: 22
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          cache: false # there is no go.sum at the top level
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      # .ci/install_tools adds Rust and the other tools, with rustup and apt.
       - run: .ci/run
         env:
           COMPILER: current # see .ci/compile
 
-  # This job has not run yet, so its failures do not fail the workflow. Remove
+  # macOS is untested, so this job's failures do not fail the workflow. Remove
   # continue-on-error once it passes.
   macos:
     runs-on: macos-latest
