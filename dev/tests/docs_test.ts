@@ -277,7 +277,10 @@ function assertShown(block: string, text: string): void {
   assert.ok(parts.length > 1 || rest === "", `without ...: ${rest}`);
 }
 
-for (const block of blocks("docs/testing.md", "console")) {
+const transcripts = blocks("docs/testing.md", "console");
+assert.ok(transcripts.length > 0, "docs/testing.md has no console block");
+
+for (const block of transcripts) {
   const [shown] = /^\$ \.\/run\.sh .*/ms.exec(block) ?? assert.fail(block);
   const [command] = shown.replaceAll(/ *\\\n */g, " ").split("\n");
   const args = command.split(" ").slice(2);

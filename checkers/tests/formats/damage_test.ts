@@ -37,6 +37,7 @@ const damaged = fc.record({
 });
 
 Deno.test("histories: a damaged file yields a well-formed history or a HistoryError", async () => {
+  let accepted = 0;
   await fc.assert(
     fc.asyncProperty(
       damaged,
@@ -44,6 +45,7 @@ Deno.test("histories: a damaged file yields a well-formed history or a HistoryEr
       async (file, chunkSize) => {
         // `readErrorOf` rethrows any error other than a HistoryError.
         if (await readErrorOf(file) !== "none") return;
+        accepted++;
         const { history } = await readText(file, chunkSize);
         assert.ok(history.length > 0);
         pairs(history); // Throws if a completion has no invocation.
@@ -51,6 +53,7 @@ Deno.test("histories: a damaged file yields a well-formed history or a HistoryEr
     ),
     { numRuns: 1000 },
   );
+  assert.ok(accepted > 0, "every damaged file was rejected");
 });
 
 Deno.test("histories: two concatenated files are rejected", async (t) => {

@@ -20,6 +20,7 @@ Deno.test("histories: each format's example is detected, whatever the chunk size
 });
 
 Deno.test("histories: a truncated example never yields a partial event", async () => {
+  let compared = 0;
   for (const { name, example } of formats) {
     const { history } = await readText(example);
     const bytes = typeof example === "string"
@@ -29,8 +30,9 @@ Deno.test("histories: a truncated example never yields a partial event", async (
       let read;
       try {
         read = (await readText(bytes.slice(0, i))).history;
-      } catch {
-        continue;
+      } catch (error) {
+        if (error instanceof HistoryError) continue;
+        throw error;
       }
       // In column and line formats, a truncated last value may still be valid.
       const whole = read.map((op) => ({ ...op, time: 0 }));
@@ -40,8 +42,10 @@ Deno.test("histories: a truncated example never yields a partial event", async (
         history.slice(0, whole.length - 1).map((op) => ({ ...op, time: 0 })),
         `${name} ${i}`,
       );
+      compared++;
     }
   }
+  assert.ok(compared > 0, "every truncated example was rejected");
 });
 
 Deno.test("histories: an unknown format name is rejected", async (t) => {

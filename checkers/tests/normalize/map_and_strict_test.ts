@@ -133,8 +133,9 @@ for (const model of Object.keys(WORKLOADS)) {
 
   // Strict refuses nearly every style that has several changes, so each case
   // differs from the clean form in one choice.
-  Deno.test(`${model}: strict refuses a style or gives the clean verdict`, () =>
-    fc.assert(
+  Deno.test(`${model}: strict refuses a style or gives the clean verdict`, async () => {
+    let accepted = 0;
+    await fc.assert(
       fc.asyncProperty(
         plans(model),
         anyRecordStyle,
@@ -155,11 +156,14 @@ for (const model of Object.keys(WORKLOADS)) {
             strict: true,
           });
           if (valid === "refused") return;
+          accepted++;
           assert.equal(valid, !plan.hasViolation, report);
         },
       ),
       runs(`strict ${model}`, 50),
-    ));
+    );
+    assert.ok(accepted > 0, "every style was refused");
+  });
 }
 
 Deno.test("map: only an error that asks for entries needs a mapping", () => {

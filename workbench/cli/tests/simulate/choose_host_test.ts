@@ -4,12 +4,18 @@ import { execSync } from "node:child_process";
 import { join } from "node:path";
 import { checkExecutable } from "../../commands/simulate/check_executable.ts";
 import {
+  CAN_TRACE,
   checkFlags,
   chooseHost,
   type Host,
 } from "../../commands/simulate/choose_host.ts";
 import { parseSimulateOptions } from "../../commands/simulate/options.ts";
-import { folderWith, needs, rejection } from "@glomers/test-support/system";
+import {
+  folderWith,
+  isAvailable,
+  needs,
+  rejection,
+} from "@glomers/test-support/system";
 import { assertMentions } from "@glomers/test-support";
 
 const DENO = "#!/usr/bin/env -S deno run\n";
@@ -93,4 +99,8 @@ Deno.test({
   execSync(message.split("\n")[1]);
   checkExecutable(script);
   assert.match(Deno.readTextFileSync(script), /^#!\/usr\/bin\/env sh\necho/);
+});
+
+Deno.test("choose host: the tracer is offered only on Linux on x86-64", () => {
+  assert.equal(CAN_TRACE, isAvailable("linux-x64"));
 });

@@ -79,6 +79,7 @@ Deno.test("vary: every drawn value lies within its range", () => {
 
 Deno.test("vary: any text is rejected or survives formatting and parsing", () => {
   const unit = fc.constantFrom("a", "-", "=", "..", ".", ",", "1", "20", " ");
+  let accepted = 0;
   fc.assert(
     fc.property(fc.string({ unit }), (rest) => {
       let variation;
@@ -88,7 +89,9 @@ Deno.test("vary: any text is rejected or survives formatting and parsing", () =>
         return assert.ok(error instanceof UsageError);
       }
       assert.deepEqual(parseVariation(formatVariation(variation)), variation);
+      accepted++;
     }),
     { numRuns: 2000 },
   );
+  assert.ok(accepted > 0, "every text was rejected");
 });
