@@ -9,7 +9,6 @@ import { forwarded } from "./on_demand.ts";
 const real = <Result>(name: string) => forwarded<Result>("node:fs", name);
 
 export const appendFileSync = real("appendFileSync");
-export const readdirSync = real("readdirSync");
 export const readFileSync = real("readFileSync");
 export const realpathSync = real("realpathSync");
 export const renameSync = real("renameSync");
@@ -53,6 +52,25 @@ export function statSync(path: string, options?: object): unknown {
     const { isFile, isDirectory, size } = Deno.statSync(path);
     return { isFile: () => isFile, isDirectory: () => isDirectory, size };
   }, () => real("statSync")(path, options));
+}
+
+/** With `withFileTypes`, returns only the name and the type of each entry. */
+export function readdirSync(
+  path: string,
+  options?: { withFileTypes?: boolean; recursive?: boolean },
+): unknown {
+  const original = () => real("readdirSync")(path, options);
+  if (!options?.withFileTypes || options.recursive) return original();
+  return attempt<unknown>(
+    () =>
+      Array.from(Deno.readDirSync(path), (entry) => ({
+        name: entry.name,
+        isFile: () => entry.isFile,
+        isDirectory: () => entry.isDirectory,
+        isSymbolicLink: () => entry.isSymlink,
+      })),
+    original,
+  );
 }
 
 /** Returns the path if the folder is new, and otherwise undefined. */

@@ -8,7 +8,6 @@ import { forwarded } from "./on_demand.ts";
 
 export const sep: string = Deno.build.os === "windows" ? "\\" : "/";
 export const delimiter: string = Deno.build.os === "windows" ? ";" : ":";
-export const basename = forwarded("node:path", "basename");
 export const dirname = forwarded("node:path", "dirname");
 export const join = forwarded("node:path", "join");
 
@@ -20,6 +19,13 @@ const WINDOWS_SYNTAX = /[\\:]/;
 
 const arePlain = (paths: readonly string[]): boolean =>
   ![Deno.cwd(), ...paths].some((path) => WINDOWS_SYNTAX.test(path));
+
+export function basename(path: string, suffix?: string): string {
+  if (suffix === undefined && !WINDOWS_SYNTAX.test(path)) {
+    return pathe.basename(path);
+  }
+  return forwarded<string>("node:path", "basename")(path, suffix);
+}
 
 export function resolve(...paths: string[]): string {
   if (arePlain(paths)) return pathe.resolve(Deno.cwd(), ...paths);

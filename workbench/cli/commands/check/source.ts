@@ -209,11 +209,13 @@ function explainerOf(
     paths[0],
     ...format === undefined ? [] : ["--format", format],
   ];
-  const wayOut = convert !== undefined
-    ? `This describes the records that ${convert} returned.`
-    : "To read the records with your own function, pass --convert FILE.ts. " +
-      "This command prints a starter:\n" +
-      `  ${calledAs("check")} ${quoted(starterArguments)} --print-converter`;
+  // Finding the name of the command searches PATH, which only an error needs.
+  const wayOut = (): string =>
+    convert !== undefined
+      ? `This describes the records that ${convert} returned.`
+      : "To read the records with your own function, pass --convert FILE.ts. " +
+        "This command prints a starter:\n" +
+        `  ${calledAs("check")} ${quoted(starterArguments)} --print-converter`;
   return (action) => {
     try {
       return action();
@@ -222,7 +224,7 @@ function explainerOf(
       const problem = parts === undefined
         ? `${nameOf(paths)}: ${error.message}`
         : withFileLines(error.message, parts);
-      throw new RunError(isVerbatim ? problem : `${problem}\n\n${wayOut}`);
+      throw new RunError(isVerbatim ? problem : `${problem}\n\n${wayOut()}`);
     }
   };
 }

@@ -79,6 +79,29 @@ Deno.test("the bundle of check behaves like the sources", async (test) => {
       await outcomeOf(folder.path, `${ROOT}glomers.ts`, ["check", ...args]),
     );
   });
+
+  await test.step("a valid history loads no slow node: module", async () => {
+    folder.write(
+      "watched.js",
+      `import { tryCheck } from ${JSON.stringify(script)};`,
+      "const load = process.getBuiltinModule;",
+      "process.getBuiltinModule = (name) => {",
+      "  console.log(name);",
+      "  return load(name);",
+      "};",
+      "await tryCheck(Deno.args);",
+    ).write(
+      "valid.jsonl",
+      '{"process":0,"type":"invoke","f":"write","value":1}',
+      '{"process":0,"type":"ok","f":"write","value":1}',
+      '{"process":0,"type":"invoke","f":"read","value":null}',
+      '{"process":0,"type":"ok","f":"read","value":1}',
+    );
+    const args = ["valid.jsonl", "--model", "register", "--no-report"];
+    const { code, text } = await outcomeOf(folder.path, "watched.js", args);
+    assert.equal(code, 0, text);
+    assert.doesNotMatch(text, /^node:/m);
+  });
 });
 
 Deno.test("the bundle of simulate behaves like the sources", {
@@ -123,6 +146,7 @@ Deno.test("a build that times out leaves a record but no bundle", () => {
 Deno.test("the replacement of node:path agrees with the original", () => {
   const paths = ["", ".", "..", "/", "a", "a/", "/a//b/../c", "a\\b", "c:/d"];
   for (const from of paths) {
+    assert.equal(quickPath.basename(from), path.basename(from));
     for (const to of paths) {
       assert.equal(quickPath.resolve(from, to), path.resolve(from, to));
       assert.equal(quickPath.relative(from, to), path.relative(from, to));
@@ -135,6 +159,7 @@ Deno.test("the replacement of node:fs throws the errors of the original", () => 
   const below = `${folder.path}/file/below`;
   const actions: ((files: typeof quickFs | typeof fs) => unknown)[] = [
     (files) => files.openSync(below, "a"),
+    (files) => files.readdirSync(below, { withFileTypes: true }),
     (files) => files.mkdirSync(below, { recursive: true }),
     (files) => files.writeFileSync(below, ""),
     (files) => files.symlinkSync("target", `${folder.path}/file`),
