@@ -158,5 +158,8 @@ fi
 
 # Commands use this path when they print a command line for the user.
 export RUN_SH="$0"
+# With a young generation of 32 MB, V8 learns at its first collection that the
+# records of a history survive. With less, it often keeps copying them.
 exec deno run --quiet --frozen --allow-all --config "$root/deno.json" \
+  --v8-flags=--min-semi-space-size=32 \
   --lock="$root/deno.lock" "$root/glomers.ts" "$@"
