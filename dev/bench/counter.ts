@@ -1,5 +1,5 @@
 /**
- * Measures counter.ts's message count and latency at several cluster sizes.
+ * Measures the message count and latency of counter.ts.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { counter } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { atMost, noTarget, type Row } from "./row.ts";
-import { busiestNode, valid } from "./runs.ts";
+import { valid } from "./runs.ts";
 
 const area = "counter";
 const SEEDS = 21;
@@ -24,7 +24,7 @@ function run(seed: string, flags: string) {
     "20",
     ...flags.split(" "),
   ]);
-  return simulate(options, counter, { keepJournal: true });
+  return simulate(options, counter);
 }
 
 export async function* rows(): AsyncGenerator<Row> {
@@ -63,27 +63,6 @@ export async function* rows(): AsyncGenerator<Row> {
       value: Math.max(...latencies),
       unit: "ms",
       peer: "an add waits for its own write and for the previous write",
-    });
-  }
-  let smallest: number | undefined;
-  for (const nodes of [3, 10, 25, 50]) {
-    const flags = `-w g-counter --node-count ${nodes} --latency 10`;
-    const { journal, net } = valid(await run("bench", flags));
-    const busiest = busiestNode(journal, 20);
-    smallest ??= busiest;
-    yield atMost(Math.round(2 * smallest), {
-      area,
-      figure: `${nodes} nodes: messages sent and received by the busiest node`,
-      value: busiest,
-      unit: "msgs/s",
-      peer: "twice the rate with 3 nodes",
-    });
-    yield noTarget({
-      area,
-      figure: `${nodes} nodes: messages per node`,
-      value: net.servers.msgCount / 20 / nodes,
-      unit: "msgs/s",
-      peer: "100 op/s across all nodes",
     });
   }
 }

@@ -4,323 +4,470 @@
  *
  * @module
  */
+import {
+  challenges,
+  type Published,
+  published,
+} from "@glomers/cluster/workloads";
 
-/**
- * A benchmark area, a pattern that selects one of its rows by name, and the
- * label for that row in results.md.
- */
-export type Selection = readonly [area: string, figure: RegExp, label: string];
-
-/** Selects the results of fuzzing one protocol. */
-function protocolRows(area: string, name: string, limit: number): Selection[] {
-  return [`${name}: bugs found within ${limit} CPU s`, `${name}: false alarms`]
-    .map((figure) => [area, new RegExp(`^${figure}`), figure]);
+/** A limit or another author's figure, in the unit of our measurement. */
+interface Reference {
+  readonly name: string;
+  readonly value: number;
 }
 
 /**
- * The results to list in each section of results.md. If a pattern matches
- * several rows, the first row is used.
+ * A benchmark area, a pattern that selects one of its rows by name, and the
+ * label for that row in results.md. If the pattern matches several rows, the
+ * first row is used.
  */
-export const documented: Readonly<Record<string, readonly Selection[]>> = {
-  "Solutions": [
-    [
-      "broadcast",
-      /^3d, default, \d+ seeds: messages/,
-      "3d, simulated: messages",
+export type Selection = readonly [
+  area: string,
+  figure: RegExp,
+  label: string,
+  reference?: Reference,
+];
+
+/** A table of results.md, with the paragraph that says how it is measured. */
+export interface Section {
+  readonly title: string;
+  readonly method: string;
+  readonly selections: readonly Selection[];
+}
+
+/** Selects a row whose name also serves as its label. */
+const named = (
+  area: string,
+  figure: string,
+): Selection => [area, new RegExp(`^${figure}`), figure];
+
+const costRows = (
+  area: string,
+  work: string,
+): Selection[] => [
+  named(area, `${work}: CPU time`),
+  named(area, `${work}: peak memory`),
+];
+
+/** Selects the results of fuzzing one protocol. */
+function protocolRows(area: string, name: string, limit: number): Selection[] {
+  return [
+    named(area, `${name}: bugs found within ${limit} CPU s`),
+    named(area, `${name}: false alarms`),
+  ];
+}
+
+/** A way to run broadcast.ts: a pattern for the names of its rows, and a label. */
+type Setting = readonly [pattern: string, label: string];
+
+const DEFAULT: Setting = ["3d, default, \\d+ seeds", "3d, simulated"];
+const REAL_PROCESSES: Setting = ["3d, default, real", "3d, real processes"];
+const LOWEST_LATENCY: Setting = ["3d, --max-wait 0", "3d with `--max-wait 0`"];
+const FEWEST_MESSAGES: Setting = ["3e, ", "3e with `--max-wait 1300`"];
+
+type BroadcastFigures = Required<
+  Pick<Published, "author" | "msgsPerOp" | "median" | "max">
+>;
+
+function limitsOf(stage: string): BroadcastFigures {
+  const limits = challenges.find(({ id }) => id === "3d")?.targets?.[stage];
+  if (limits === undefined) throw new Error(`Stage ${stage} has no limits.`);
+  return { author: "fly.io", ...limits };
+}
+
+function broadcastRows(
+  [pattern, label]: Setting,
+  other: BroadcastFigures,
+): Selection[] {
+  return Object.entries({
+    "messages": other.msgsPerOp,
+    "median stable latency": other.median,
+    "maximum stable latency": other.max,
+  }).map((
+    [figure, value],
+  ) => [
+    "broadcast",
+    new RegExp(`^${pattern}.*: ${figure}`),
+    `${label}: ${figure}`,
+    { name: other.author, value },
+  ]);
+}
+
+const messagesOf = ({ author, msgsPerOp }: Published): Reference => ({
+  name: author,
+  value: msgsPerOp,
+});
+
+/** The sections of results.md, in order. */
+export const documented: readonly Section[] = [
+  {
+    title: "Broadcast and fly.io's limits",
+    method: "The command of challenge 3d runs 25 nodes with a latency of " +
+      "100 ms. Simulated figures are medians of 11 seeds, and real " +
+      "processes run once. Only messages between servers count. A " +
+      "value's stable latency is the time until every read contains " +
+      "it.",
+    selections: [
+      ...broadcastRows(DEFAULT, limitsOf("3d")),
+      ...broadcastRows(REAL_PROCESSES, limitsOf("3d")),
+      ...broadcastRows(LOWEST_LATENCY, limitsOf("3d")),
+      ...broadcastRows(FEWEST_MESSAGES, limitsOf("3e")),
+      [
+        "broadcast",
+        /^3d, --durable: messages/,
+        "3d with `--durable`: messages",
+      ],
     ],
-    [
-      "broadcast",
-      /^3d, default, \d+ seeds: median/,
-      "3d, simulated: median stable latency",
+  },
+  {
+    title: "Solutions and those of other authors",
+    method: "Our figures come from fly.io's commands in the simulator, with " +
+      "11 seeds for challenges 3 and 5, 21 for challenge 4 and one " +
+      "for 6c. [The other figures](#sources) come from Maelstrom, on " +
+      "which [ours differ a little](../results.md#on-maelstrom).",
+    selections: [
+      ...broadcastRows(DEFAULT, published.star),
+      ...broadcastRows(LOWEST_LATENCY, published.direct),
+      ...broadcastRows(FEWEST_MESSAGES, published.batches),
+      ["counter", /^4: messages/, "4: messages, worst seed"],
+      [
+        "kafka",
+        /^5c: messages/,
+        "5c: messages, worst seed",
+        messagesOf(published.log),
+      ],
+      [
+        "kafka",
+        /^5 nodes under partitions/,
+        "kafka, 5 nodes under partitions: messages, mean of the seeds",
+      ],
+      [
+        "txn",
+        /^6c, .*: messages/,
+        "6c: messages",
+        messagesOf(published.transactions),
+      ],
     ],
-    [
-      "broadcast",
-      /^3d, default, \d+ seeds: max/,
-      "3d, simulated: maximum stable latency",
+  },
+  {
+    title: "Solutions under load",
+    method: "The first figure is simulated, and the second is the elapsed " +
+      "time of transactions at 1,000 requests per second.",
+    selections: [
+      [
+        "broadcast_scale",
+        /^400 nodes: most/,
+        "broadcast, 400 nodes: maximum peers per node",
+      ],
+      ["txn", /^6c .*p99/, "6c, real processes: 99th percentile latency"],
     ],
-    [
-      "broadcast",
-      /^3d, default, real.*: messages/,
-      "3d, real processes: messages",
+  },
+  {
+    title: "Slow networks",
+    method: "Three simulated nodes serve 50 requests per second, with " +
+      "exponentially distributed latency of the given mean. [Late " +
+      "replies](../solutions.md#late-replies) can break a run on " +
+      "Maelstrom.",
+    selections: ["g-counter at 1000 ms", "kafka at 500 ms"].flatMap((
+      setting,
+    ) =>
+      [
+        "late replies",
+        "requests that did not succeed",
+        "runs that end during a service request",
+      ]
+        .map((
+          figure,
+        ): Selection => [
+          "slow_networks",
+          new RegExp(`^${setting}: ${figure}`),
+          `${setting}, 100 seeds: ${figure}`,
+        ])
+    ),
+  },
+  {
+    title: "Node library",
+    method: "Requests are piped through `echo.ts`, and the shortest elapsed " +
+      "time of several runs counts. The bare loop reads, parses and " +
+      "prints in Deno without the library.",
+    selections: [
+      ["library", /^200,000 echoes, .* bare/, "200,000 echo requests"],
+      ["library", /^request to reply/, "median round trip of one request"],
+      ["library", /init_ok/, "time from process start to `init_ok`"],
     ],
-    [
-      "broadcast",
-      /^3d, default, real.*: median/,
-      "3d, real processes: median stable latency",
+  },
+  {
+    title: "Node library and Maelstrom's Go library",
+    method: "The same requests are piped through an echo node in Go.",
+    selections: [
+      ["library", /^200,000 echoes, .* Go/, "200,000 echo requests"],
     ],
-    [
-      "broadcast",
-      /^3d, default, real.*: max/,
-      "3d, real processes: maximum stable latency",
+  },
+  {
+    title: "Porcupine: ordinary histories",
+    method: "`check --no-report` and " +
+      "[Porcupine](https://github.com/anishathalye/porcupine) 1.3.1 " +
+      "read the same valid history, in which ten clients read, write " +
+      "and compare-and-set five values. Up to 100,000 operations, the " +
+      "programs take turns and the median of five rounds counts. " +
+      "Larger histories are measured once. Porcupine would need about " +
+      "10 GB for a million operations on ten keys, so that history is " +
+      "compared with its cost on 1,000 keys.",
+    selections: [
+      ...costRows("porcupine", "10,000 register operations on 10 keys"),
+      named(
+        "porcupine",
+        "10,000 register operations on 10 keys, with a report: CPU time",
+      ),
+      ...costRows("porcupine", "100,000 register operations on 10 keys"),
+      ...costRows("porcupine", "100,000 register operations on 1,000 keys"),
+      ...costRows("porcupine", "1,000,000 register operations on 10 keys"),
+      ...costRows("porcupine", "1,000,000 register operations on 1,000 keys"),
+      ...costRows("porcupine", "registers on 1,000 keys, 10 times the input"),
     ],
-    [
-      "broadcast",
-      /^3d, --max-wait 0.*: messages/,
-      "3d with `--max-wait 0`: messages",
+  },
+  {
+    title: "Porcupine: hard histories",
+    method: "Each history has one register or stack, and is measured once. " +
+      "Porcupine has ten seconds of CPU time. If it times out, the " +
+      "true ratio is lower than the one shown.",
+    selections: [
+      [
+        "porcupine_hard",
+        /^1,000 .*stale read: CPU/,
+        "1,000 operations, 5% indeterminate, a stale read: CPU time",
+      ],
+      [
+        "porcupine_hard",
+        /^2,000 .*: CPU/,
+        "2,000 operations by 20 clients, 20% indeterminate: CPU time",
+      ],
+      [
+        "porcupine_hard",
+        /^10,000 .*20 clients.*: CPU/,
+        "10,000 operations by 20 clients, 5% indeterminate: CPU time",
+      ],
+      [
+        "porcupine_hard",
+        /^10,000 .*10 clients.*: CPU/,
+        "10,000 operations by 10 clients, 5% indeterminate: CPU time",
+      ],
+      [
+        "porcupine_hard",
+        /^a stack.*: CPU/,
+        "a stack with 12 clients: CPU time",
+      ],
+      [
+        "porcupine_hard",
+        /^a stack.*: peak/,
+        "a stack with 12 clients: peak memory",
+      ],
     ],
-    [
-      "broadcast",
-      /^3d, --max-wait 0.*: median/,
-      "3d with `--max-wait 0`: median stable latency",
+  },
+  {
+    title: "Porcupine: a custom model",
+    method: "Both checkers use a model of a store like etcd, with eight " +
+      "clients. The method is that of the hard histories. Our time " +
+      "includes explaining a violation, whereas Porcupine only prints " +
+      "a verdict.",
+    selections: [
+      "none indeterminate",
+      "none indeterminate, a late stale read",
+      "1% indeterminate, a late stale read",
+      "5% indeterminate, an early stale read",
+      "5% indeterminate, seed a",
+      "5% indeterminate, seed b",
+      "5% indeterminate, seed c",
+    ].map((history) =>
+      named("porcupine_custom", `1,144 operations, ${history}: CPU time`)
+    ),
+  },
+  {
+    title: "Porcupine: verdicts",
+    method: "Both checkers decide the same small histories, valid and " +
+      "invalid.",
+    selections: [
+      [
+        "porcupine_verdicts",
+        /^cas-register/,
+        "different verdicts on 3,000 random register histories",
+      ],
+      [
+        "porcupine_verdicts",
+        /^fifo-queue/,
+        "different verdicts on 1,000 random queue histories",
+      ],
+      [
+        "porcupine_verdicts",
+        /^stack/,
+        "different verdicts on 1,000 random stack histories",
+      ],
     ],
-    [
-      "broadcast",
-      /^3d, --max-wait 0.*: max/,
-      "3d with `--max-wait 0`: maximum stable latency",
+  },
+  {
+    title: "Checking and merely parsing",
+    method: "The baseline is a Deno loop that parses each line of the same " +
+      "file and checks nothing. Transactions are checked for " +
+      "serializability, with `--no-report`. The programs take turns " +
+      "and the median of five rounds counts, except that the first " +
+      "row is the mean of 20 runs. By default, a long valid history " +
+      "gets its report only on request.",
+    selections: [
+      ["check", /^one operation/, "one operation: CPU time"],
+      [
+        "check",
+        /list-append transactions: CPU/,
+        "100,000 `list-append` transactions: CPU time",
+      ],
+      [
+        "check",
+        /list-append transactions as EDN/,
+        "100,000 `list-append` transactions as EDN: CPU time",
+      ],
+      [
+        "check",
+        /rw-register transactions: CPU/,
+        "100,000 `rw-register` transactions: CPU time",
+      ],
+      [
+        "check",
+        /rw-register transactions as EDN/,
+        "100,000 `rw-register` transactions as EDN: CPU time",
+      ],
+      [
+        "check",
+        /operations by default/,
+        "`check` of 100,000 register operations without `--no-report`: CPU time",
+      ],
     ],
-    ["broadcast", /^3e, .*: messages/, "3e with `--max-wait 1300`: messages"],
-    [
-      "broadcast",
-      /^3e, .*: median/,
-      "3e with `--max-wait 1300`: median stable latency",
+  },
+  {
+    title: "Growth at ten times the input",
+    method: "Checks of 1,000,000 operations are compared with checks of " +
+      "100,000, and 200 simulated seconds with 20. Each is measured " +
+      "once. A ratio of 10 means linear growth.",
+    selections: [
+      [
+        "list_append_growth",
+        /^list-append as JSONL,.*: CPU/,
+        "checking `list-append`: CPU time",
+      ],
+      [
+        "list_append_growth",
+        /^list-append as JSONL,.*: peak/,
+        "checking `list-append`: peak memory",
+      ],
+      [
+        "rw_register_growth",
+        /^rw-register as JSONL,.*: CPU/,
+        "checking `rw-register`: CPU time",
+      ],
+      [
+        "rw_register_growth",
+        /^rw-register as JSONL,.*: peak/,
+        "checking `rw-register`: peak memory",
+      ],
+      ["kafka_growth", /^Kafka,.*: CPU/, "checking Kafka: CPU time"],
+      ["kafka_growth", /^Kafka,.*: peak/, "checking Kafka: peak memory"],
+      ["simulate", /^simulating 5b,.*: CPU/, "simulating 5b: CPU time"],
+      ["simulate", /^simulating 5b,.*: peak/, "simulating 5b: peak memory"],
     ],
-    [
-      "broadcast",
-      /^3e, .*: max/,
-      "3e with `--max-wait 1300`: maximum stable latency",
+  },
+  {
+    title: "Simulation",
+    method: "A speed is that of the fastest of four runs in one process, " +
+      "from the first operation to the verdict. The other rows " +
+      "measure the whole command once.",
+    selections: [
+      ["simulation", /^3d /, "speed of 3d"],
+      ["simulation", /^5b /, "speed of 5b, the slowest challenge"],
+      [
+        "simulate",
+        /^3d, the whole/,
+        "the whole `simulate` command for 3d: CPU time",
+      ],
+      [
+        "kafka_long_run",
+        /^30 minutes/,
+        "30 minutes of Kafka at 1,000 requests per second: peak memory",
+      ],
     ],
-    ["broadcast", /^3d, --durable: messages/, "3d with `--durable`: messages"],
-    [
-      "broadcast_scale",
-      /^400 nodes: most/,
-      "broadcast, 400 nodes: maximum peers per node",
+  },
+  {
+    title: "Overhead of the fuzzer and the tracer",
+    method: "The minimal simulator runs the same program 1,500 times with a " +
+      "disk, partitions, restarts and a linearizability check, and " +
+      "does nothing else. The cost of a start is derived from runs " +
+      "with one node and with 25.",
+    selections: [
+      [
+        "speed",
+        /^fuzzing/,
+        "`fuzz` on a plain Raft: messages per CPU second (higher is better)",
+      ],
+      ["speed", /start to init_ok/, "a traced Python node's start: CPU time"],
     ],
-    ["counter", /^4: messages/, "4: messages, worst seed"],
-    ["kafka", /^5c: messages/, "5c: messages, worst seed"],
-    [
-      "kafka",
-      /^5 nodes under partitions/,
-      "kafka, 5 nodes under partitions: messages, mean of the seeds",
+  },
+  {
+    title: "Test runner",
+    method: "The Go node is compiled to WebAssembly. The memory is what a " +
+      "run retains until its check. The rendering time is the median " +
+      "of five loads in headless Chromium.",
+    selections: [
+      [
+        "network",
+        /^4 processes[^:]*$/,
+        "throughput between four real processes",
+      ],
+      ["modules", /^3b, .* Go/, "one simulated run of 3b with a node in Go"],
+      [
+        "memory",
+        /^6c[^,]*100,000 operations$/,
+        "memory per 100,000 operations of 6c",
+      ],
+      ["report", /^3d, .*first/, "initial rendering time of the report for 3d"],
     ],
-    ["txn", /^6c, .*: messages/, "6c: messages"],
-    ["txn", /^6c .*p99/, "6c, real processes: 99th percentile latency"],
-  ],
-  "Node library": [
-    [
-      "library",
-      /^200,000 echoes through/,
-      "200,000 echo requests through one process",
+  },
+  {
+    title: "The lab",
+    method: "These are elapsed times in headless Chromium, as medians of " +
+      "five measurements for the editor and three for Check.",
+    selections: [
+      named("lab", "time to first render, an exercise with its editor"),
+      named("lab", "a warm completion of a node's members"),
+      named("lab", "exercise 3c, time from Check until it has failed"),
+      named("lab", "exercise 3c, time from Check until it has passed"),
     ],
-    [
-      "library",
-      /^200,000 echoes, /,
-      "200,000 echo requests, relative to a bare read-and-print loop",
-    ],
-    ["library", /^request to reply/, "median round trip of one request"],
-    ["library", /init_ok/, "time from process start to `init_ok`"],
-  ],
-  "Slow networks": ["g-counter at 1000 ms", "kafka at 500 ms"].flatMap((
-    setting,
-  ) =>
-    [
-      "late replies",
-      "requests that did not succeed",
-      "runs that end during a service request",
+  },
+  {
+    title: "Fuzzing",
+    method: "Bugs are planted one at a time, and a bug counts as found if " +
+      "at least three of five searches find it in time. A false alarm " +
+      "is a failure of the correct program. The fuzzer was tuned on " +
+      "the first two protocols, but not on Multi-Paxos.",
+    selections: ["Raft", "Viewstamped Replication", "Multi-Paxos"]
+      .flatMap((name) => protocolRows("fuzzing", name, 30)),
+  },
+  {
+    title: "Fuzzing an executable",
+    method: "The same method is applied to a native Go node around etcd's " +
+      "Raft library, with mistakes in the integration.",
+    selections: protocolRows("fuzzing_etcd", "etcd's Raft", 120),
+  },
+  {
+    title: "Fuzzing our solutions",
+    method: "The solutions reveal their state to the fuzzer, which was " +
+      "tuned on these bugs. Startup is not counted.",
+    selections: [
+      "mutants of our solutions",
+      "subtle bugs in our Raft",
     ]
       .map((
-        figure,
+        bugs,
       ): Selection => [
-        "slow_networks",
-        new RegExp(`^${setting}: ${figure}`),
-        `${setting}, 100 seeds: ${figure}`,
-      ])
-  ),
-  "Test runner": [
-    ["network", /^4 processes[^:]*$/, "throughput between four real processes"],
-    ["modules", /^3b, .* Go/, "one simulated run of 3b with a node in Go"],
-    [
-      "memory",
-      /^6c[^,]*100,000 operations$/,
-      "memory per 100,000 operations of 6c",
-    ],
-    ["report", /^3d, .*first/, "initial rendering time of the report for 3d"],
-  ],
-  "Comparison with Porcupine": [
-    [
-      "porcupine",
-      /^100,000 .* on 10 keys: CPU/,
-      "100,000 register operations on 10 keys: CPU time",
-    ],
-    [
-      "porcupine",
-      /^100,000 .* on 1,000 keys: CPU/,
-      "100,000 register operations on 1,000 keys: CPU time",
-    ],
-    [
-      "porcupine",
-      /^1,000,000 .* on 10 keys: CPU/,
-      "1,000,000 register operations on 10 keys: CPU time",
-    ],
-    [
-      "porcupine",
-      /^1,000,000 .* on 10 keys: peak/,
-      "1,000,000 register operations on 10 keys: peak memory",
-    ],
-    [
-      "porcupine",
-      /^1,000,000 .* on 1,000 keys: CPU/,
-      "1,000,000 register operations on 1,000 keys: CPU time",
-    ],
-    [
-      "porcupine",
-      /^1,000,000 .* on 1,000 keys: peak/,
-      "1,000,000 register operations on 1,000 keys: peak memory",
-    ],
-    [
-      "porcupine_hard",
-      /^1,000 .*stale read: CPU/,
-      "1,000 operations, 5% indeterminate, a stale read: CPU time",
-    ],
-    [
-      "porcupine_hard",
-      /^2,000 .*: CPU/,
-      "2,000 operations by 20 clients, 20% indeterminate: CPU time",
-    ],
-    [
-      "porcupine_hard",
-      /^10,000 .*20 clients.*: CPU/,
-      "10,000 operations by 20 clients, 5% indeterminate: CPU time",
-    ],
-    [
-      "porcupine_hard",
-      /^10,000 .*10 clients.*: CPU/,
-      "10,000 operations by 10 clients, 5% indeterminate: CPU time",
-    ],
-    ["porcupine_hard", /^a stack.*: CPU/, "a stack with 12 clients: CPU time"],
-    [
-      "porcupine_hard",
-      /^a stack.*: peak/,
-      "a stack with 12 clients: peak memory",
-    ],
-    [
-      "porcupine_verdicts",
-      /^cas-register/,
-      "different verdicts on 3,000 random register histories",
-    ],
-    [
-      "porcupine_verdicts",
-      /^fifo-queue/,
-      "different verdicts on 1,000 random queue histories",
-    ],
-    [
-      "porcupine_verdicts",
-      /^stack/,
-      "different verdicts on 1,000 random stack histories",
-    ],
-  ],
-  "Checkers": [
-    ["check", /^one operation/, "one operation: CPU time"],
-    [
-      "check",
-      /list-append transactions: CPU/,
-      "100,000 `list-append` transactions: CPU time",
-    ],
-    [
-      "check",
-      /list-append transactions as EDN/,
-      "100,000 `list-append` transactions as EDN: CPU time",
-    ],
-    [
-      "check",
-      /rw-register transactions: CPU/,
-      "100,000 `rw-register` transactions: CPU time",
-    ],
-    [
-      "check",
-      /rw-register transactions as EDN/,
-      "100,000 `rw-register` transactions as EDN: CPU time",
-    ],
-    [
-      "kafka_growth",
-      /^1,000,000 Kafka/,
-      "1,000,000 Kafka operations: peak memory",
-    ],
-  ],
-  "Simulation": [
-    ["simulation", /^3d /, "speed of 3d"],
-    ["simulation", /^5b /, "speed of 5b, the slowest challenge"],
-    [
-      "simulate",
-      /^3d, the whole/,
-      "the whole `simulate` command for 3d: CPU time",
-    ],
-    ["simulate", /^a tiny/, "a tiny `lin-kv` run: CPU time"],
-  ],
-  "Distance from the limits": [
-    ["speed", /^fuzzing/, "`fuzz` on a plain Raft: messages per CPU second"],
-    ["speed", /5b without/, "`simulate --no-report` of 5b: CPU time"],
-    ["speed", /5b by default/, "`simulate` of 5b: CPU time"],
-    ["speed", /one echo request/, "`simulate` of one echo request: CPU time"],
-    ["speed", /start to init_ok/, "a traced Python node's start: CPU time"],
-    [
-      "speed",
-      /^3d in traced/,
-      "3d in traced Python, without the starts: CPU time",
-    ],
-    [
-      "speed",
-      /on 1,000 keys/,
-      "`check` of 100,000 register operations on 1,000 keys: CPU time",
-    ],
-    [
-      "speed",
-      /operations by default/,
-      "`check` of 100,000 register operations without `--no-report`: CPU time",
-    ],
-    [
-      "speed",
-      /^30 minutes/,
-      "30 minutes of Kafka at 1,000 requests per second: peak memory",
-    ],
-  ],
-  "Growth at ten times the input": [
-    [
-      "porcupine",
-      /^registers on 1,000 keys,.*: CPU/,
-      "checking registers: CPU time",
-    ],
-    [
-      "porcupine",
-      /^registers on 1,000 keys,.*: peak/,
-      "checking registers: peak memory",
-    ],
-    [
-      "list_append_growth",
-      /^list-append as JSONL,.*: CPU/,
-      "checking `list-append`: CPU time",
-    ],
-    [
-      "list_append_growth",
-      /^list-append as JSONL,.*: peak/,
-      "checking `list-append`: peak memory",
-    ],
-    [
-      "rw_register_growth",
-      /^rw-register as JSONL,.*: CPU/,
-      "checking `rw-register`: CPU time",
-    ],
-    [
-      "rw_register_growth",
-      /^rw-register as JSONL,.*: peak/,
-      "checking `rw-register`: peak memory",
-    ],
-    ["kafka_growth", /^Kafka,.*: CPU/, "checking Kafka: CPU time"],
-    ["kafka_growth", /^Kafka,.*: peak/, "checking Kafka: peak memory"],
-    ["simulate", /^simulating 5b,.*: CPU/, "simulating 5b: CPU time"],
-    ["simulate", /^simulating 5b,.*: peak/, "simulating 5b: peak memory"],
-  ],
-  "Fuzzing": ["Raft", "Viewstamped Replication", "Multi-Paxos"]
-    .flatMap((name) => protocolRows("fuzzing", name, 30)),
-  "Fuzzing an executable": protocolRows("fuzzing_etcd", "etcd's Raft", 120),
-  "Fuzzing our solutions": [
-    "mutants of our solutions",
-    "subtle bugs in our Raft",
-  ]
-    .map((
-      bugs,
-    ): Selection => [
-      "fuzzing_mutants",
-      new RegExp(`^${bugs}`),
-      `${bugs} found within 30 CPU s`,
-    ]),
-};
+        "fuzzing_mutants",
+        new RegExp(`^${bugs}`),
+        `${bugs} found within 30 CPU s`,
+      ]),
+  },
+];

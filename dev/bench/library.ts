@@ -1,15 +1,12 @@
 /**
  * Measures the node library in real processes: throughput, latency, startup
- * time, memory and RPC rate.
+ * time and memory.
  *
  * @module
  */
 import { fileURLToPath } from "node:url";
 import { median } from "@glomers/checkers/history";
-import { parseTestOptions } from "@glomers/cli/commands";
-import { runTest } from "@glomers/store/run";
-import { atLeast, atMost, noTarget, type Row } from "./row.ts";
-import { valid } from "./runs.ts";
+import { atMost, noTarget, type Row } from "./row.ts";
 
 const area = "library";
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
@@ -250,16 +247,24 @@ export async function* rows(): AsyncGenerator<Row> {
     value: library / bare,
     unit: "x",
     peer: "a Deno loop that reads, parses and prints without the library",
+    sides: {
+      ours: `${library.toFixed(2)} s`,
+      theirs: `a bare loop: ${bare.toFixed(2)} s`,
+    },
   });
   const go = buildGoEcho();
   if (go !== undefined) {
     const [seconds] = await fastest(2, () => pipe(go, input, false));
-    yield atLeast(10, {
+    yield atMost(0.1, {
       area,
-      figure: "200,000 echoes, speedup over the Go library",
-      value: seconds / library,
+      figure: "200,000 echoes, relative to the Go library",
+      value: library / seconds,
       unit: "x",
       peer: `Maelstrom's Go library, ${seconds.toFixed(2)} s`,
+      sides: {
+        ours: `${library.toFixed(2)} s`,
+        theirs: `the Go library: ${seconds.toFixed(2)} s`,
+      },
     });
   }
 
@@ -311,36 +316,6 @@ export async function* rows(): AsyncGenerator<Row> {
     });
   }
 
-  const reads = 10_000;
-  for (const atOnce of [1, 64]) {
-    const count = atOnce === 1 ? reads / 5 : reads;
-    const { latencies } = valid(
-      await runTest(parseTestOptions([
-        "-w",
-        "echo",
-        "--bin",
-        path("nodes/rpc_load.ts"),
-        "--node-count",
-        "1",
-        "--rate",
-        "2",
-        "--time-limit",
-        "4",
-        "--",
-        "--reads",
-        `${count}`,
-        "--at-once",
-        `${atOnce}`,
-      ])),
-    );
-    yield noTarget({
-      area,
-      figure: `lin-kv reads by RPC, ${atOnce} in flight`,
-      value: count / latencies["0"] * 1000,
-      unit: "/s",
-      peer: "through the workbench's network",
-    });
-  }
   if (go !== undefined) {
     Deno.removeSync(go[0].slice(0, -"/echo".length), { recursive: true });
   }

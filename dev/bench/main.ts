@@ -10,6 +10,8 @@
  *
  * @module
  */
+import { execFileSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
 import { runCommand } from "@glomers/cli";
 import { Arguments, type Command, usage } from "@glomers/flags/command";
 import { toggle, UsageError } from "@glomers/flags";
@@ -71,18 +73,11 @@ const areas: Record<
   startup: () => import("./startup.ts"),
   network: () => import("./network.ts"),
   simulation: () => import("./simulation.ts"),
-  loader: () => import("./loader.ts"),
   modules: () => import("./modules.ts"),
   tracer: () => import("./tracer.ts"),
   memory: () => import("./memory.ts"),
-  txn_checker: () => import("./checkers/txn_checker.ts"),
-  txn_search: () => import("./checkers/txn_search.ts"),
-  txn_models: () => import("./checkers/txn_models.ts"),
   txn_oracle: () => import("./checkers/txn_oracle.ts"),
-  kafka_checker: () => import("./checkers/kafka_checker.ts"),
-  linearizable: () => import("./checkers/linearizable.ts"),
   linearizability_oracle: () => import("./checkers/linearizability_oracle.ts"),
-  histories: () => import("./checkers/histories.ts"),
   porcupine: () => import("./peers/areas/porcupine.ts"),
   porcupine_hard: () => import("./peers/areas/porcupine_hard.ts"),
   porcupine_custom: () => import("./peers/areas/porcupine_custom.ts"),
@@ -116,6 +111,33 @@ const areas: Record<
   lab: () => import("./lab.ts"),
 };
 
+/** The former areas, each with the area that measures the same code. */
+const aliases: ReadonlyMap<string, string> = new Map([
+  ["histories", "check"],
+  ["kafka_checker", "kafka_growth"],
+  ["linearizable", "porcupine_hard"],
+  ["loader", "simulate"],
+  ["txn_checker", "check"],
+  ["txn_models", "check"],
+  ["txn_search", "check"],
+]);
+
+/**
+ * Returns the areas that a command line selects, which are all areas if it
+ * names none.
+ *
+ * @throws {UsageError} if a name is unknown
+ */
+export function selectAreas(given: readonly string[]): string[] {
+  if (given.length === 0) return Object.keys(areas);
+  const selected = given.map((name) => aliases.get(name) ?? name);
+  const unknown = selected.find((area) => !Object.hasOwn(areas, area));
+  if (unknown !== undefined) {
+    throw new UsageError(`unknown benchmark ${unknown}; choose from ${names}`);
+  }
+  return [...new Set(selected)];
+}
+
 function formatRow(row: Row): string {
   const { area, figure, target, peer, pass } = row;
   const measured = `${area}: ${figure}: ${formatValue(row)}`;
@@ -127,6 +149,7 @@ function writeResults(rows: readonly Row[]): void {
   const path = new URL("../../docs/data/results.md", import.meta.url);
   const page = updatePage(Deno.readTextFileSync(path), rows, console.error);
   Deno.writeTextFileSync(path, page);
+  execFileSync(Deno.execPath(), ["fmt", "--quiet", fileURLToPath(path)]);
   console.log("written to docs/data/results.md");
 }
 
@@ -166,11 +189,10 @@ const help = () => `${usage(syntax)}\n\nAreas: ${names}`;
 
 async function main(signal: AbortSignal): Promise<number> {
   const { areas: given, json, update } = parseBenchOptions(Deno.args);
-  const unknown = given.find((area) => !Object.hasOwn(areas, area));
-  if (unknown !== undefined) {
-    throw new UsageError(`unknown benchmark ${unknown}; choose from ${names}`);
+  const wanted = selectAreas(given);
+  for (const name of given.filter((name) => aliases.has(name))) {
+    console.error(`The area ${name} was replaced by ${aliases.get(name)}.`);
   }
-  const wanted = given.length > 0 ? given : Object.keys(areas);
   if (json) {
     signal.addEventListener("abort", () => Deno.exit(1));
     for (const area of wanted) {

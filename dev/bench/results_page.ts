@@ -3,49 +3,78 @@
  *
  * @module
  */
-import { cpus } from "node:os";
+import { cpus, loadavg } from "node:os";
 import { markdown as markdownTable } from "@glomers/terminal";
 import { measuredAt } from "../tools/measured_at.ts";
-import { documented, type Selection } from "./documented.ts";
+import { documented, type Section, type Selection } from "./documented.ts";
 import { formatValue, type Row } from "./row.ts";
 import { sources } from "./sources.ts";
 
 const INTRODUCTION = `# Benchmark figures
 
-These figures were measured by \`./run.sh bench\`. The command prints several
-hundred more figures, and \`./run.sh bench AREA\` runs a single area, such as
-\`broadcast\`.
+This page lists the measurements of \`./run.sh bench\`, including those in which
+another program is ahead. [Results](../results.md) has a summary, the runs on
+Maelstrom and the comparison with Elle.
 
-Unless a row says otherwise, message counts and stable latencies come from
-simulation and are therefore reproducible. Other timings depend on the machine
-and its load. The targets are the project's own.
-[The benchmarks' README](../../dev/bench/README.md) describes the methods and
-explains the missed targets.`;
+A ratio is our figure divided by the other one, so below 1 is better unless a
+row says otherwise. CPU time is the user and system time of a whole command,
+including startup. Simulated figures are reproducible, whereas timings depend on
+the machine and its load. [The benchmarks' README](../../dev/bench/README.md)
+has the details of the methods.`;
+
+/** The columns of a table. The last two are omitted if it compares nothing. */
+const COLUMNS = ["figure", "this project", "compared with", "ratio"];
 
 const SOURCES = `## Sources
 
 Other authors measured these figures on Maelstrom with fly.io's commands, unless
 a row says otherwise.`;
 
+const formatRatio = (ratio: number): string =>
+  ratio.toFixed(ratio < 10 ? 2 : 1);
+
 function provenance(): string {
   const processor = cpus()[0]?.model ?? "an unknown processor";
   return `Measured at ${measuredAt()} on ${cpus().length} cores of ` +
-    `${processor} (${Deno.build.os}, Deno ${Deno.version.deno}).`;
+    `${processor} (${Deno.build.os}, Deno ${Deno.version.deno}), ` +
+    `at a load average of ${loadavg()[0].toFixed(1)}.`;
 }
 
 /**
  * Returns the table cells of a selection, or undefined if it was not measured.
  */
 function cellsOf(
-  [area, figure, label]: Selection,
+  [area, figure, label, reference]: Selection,
   rows: readonly Row[],
 ): string[] | undefined {
   const row = rows.find((row) => row.area === area && figure.test(row.figure));
   if (row === undefined) return undefined;
-  const value = row.absolute !== undefined
-    ? `${formatValue(row)} (${row.absolute})`
-    : formatValue(row);
-  return [label, value, row.pass ? row.target : `${row.target} (missed)`];
+  const { value, unit, sides, caveat } = row;
+  const name = caveat === undefined ? label : `${label} (${caveat})`;
+  if (sides !== undefined) {
+    return [name, sides.ours, sides.theirs, formatRatio(value)];
+  }
+  if (reference === undefined) return [name, formatValue(row), "", ""];
+  const theirs = `${reference.name}: ${
+    reference.value.toLocaleString("en")
+  } ${unit}`;
+  return [name, formatValue(row), theirs, formatRatio(value / reference.value)];
+}
+
+function formatSection(
+  { title, method, selections }: Section,
+  lines: readonly string[][],
+): string {
+  const areas = [...new Set(selections.map(([area]) => area))];
+  const columns = COLUMNS.filter((_, i) =>
+    lines.some((line) => line[i] !== "")
+  );
+  return [
+    `## ${title}`,
+    method,
+    markdownTable(columns, lines.map((line) => line.slice(0, columns.length))),
+    `${provenance()} To repeat it, run \`./run.sh bench ${areas.join(" ")}\`.`,
+  ].join("\n\n");
 }
 
 /**
@@ -62,12 +91,12 @@ export function updatePage(
   warn: (message: string) => void,
 ): string {
   const oldSections = previous.split(/^(?=## )/m);
-  const sections = Object.entries(documented).flatMap(([title, selections]) => {
+  const sections = documented.flatMap((section) => {
+    const { title, selections } = section;
     const heading = `## ${title}\n`;
     const lines = selections.map((selection) => cellsOf(selection, rows));
     if (lines.every((line) => line !== undefined)) {
-      const table = markdownTable(["figure", "value", "target"], lines);
-      return [`${heading}\n${provenance()}\n\n${table}`];
+      return [formatSection(section, lines)];
     }
     if (lines.some((line) => line !== undefined)) {
       const missing = selections.filter((_, i) => lines[i] === undefined)
@@ -77,7 +106,7 @@ export function updatePage(
           `${missing.join(", ")}.`,
       );
     }
-    return oldSections.filter((section) => section.startsWith(heading));
+    return oldSections.filter((text) => text.startsWith(heading));
   });
   const parts = [INTRODUCTION, ...sections, SOURCES, sources()];
   return parts.map((part) => part.trimEnd()).join("\n\n") + "\n";

@@ -18,14 +18,16 @@ export interface Row {
    * another tool's result.
    */
   readonly peer: string;
-  /** The two figures behind a ratio, such as `1.2 s against 2.4 s`. */
-  readonly absolute?: string;
+  /** The two figures behind a ratio, such as `1.2 s` and `Porcupine: 2.4 s`. */
+  readonly sides?: { readonly ours: string; readonly theirs: string };
+  /** A remark without which the published figure would mislead. */
+  readonly caveat?: string;
   readonly pass: boolean;
 }
 
 type Measured = Pick<
   Row,
-  "area" | "figure" | "value" | "unit" | "peer" | "absolute"
+  "area" | "figure" | "value" | "unit" | "peer" | "sides"
 >;
 
 export function atMost(limit: number, row: Measured): Row {
@@ -44,7 +46,9 @@ export function noTarget(row: Measured): Row {
 const SIGNIFICANT_DIGITS = 3;
 
 /** Formats a row's value with about three significant digits and its unit. */
-export function formatValue({ value, unit }: Row): string {
+export function formatValue(
+  { value, unit }: Pick<Row, "value" | "unit">,
+): string {
   const integerDigits = `${Math.trunc(Math.abs(value))}`.length;
   const digits = Math.max(0, SIGNIFICANT_DIGITS - integerDigits);
   return `${Number(value.toFixed(digits)).toLocaleString("en")} ${unit}`.trim();

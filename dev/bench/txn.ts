@@ -1,5 +1,5 @@
 /**
- * Measures txn.ts's message count and latency at several cluster sizes.
+ * Measures the message count and latency of txn.ts.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { parseTestOptions } from "@glomers/cli/commands";
 import { runTest } from "@glomers/store/run";
 import { simulate } from "@glomers/cluster/run";
 import { published, quote } from "@glomers/cluster/workloads";
-import { atMost, noTarget, type Row } from "./row.ts";
+import { atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 
 const area = "txn";
@@ -56,20 +56,4 @@ export async function* rows(): AsyncGenerator<Row> {
     unit: "ms",
     peer: "own target",
   });
-  for (const nodes of [3, 10, 25, 50]) {
-    const result = valid(
-      await simulate(
-        options("--node-count", `${nodes}`, "--time-limit", "5"),
-        txn,
-      ),
-    );
-    yield noTarget({
-      area,
-      figure: `${nodes} nodes, 1000 op/s: messages per node`,
-      value: result.net.servers.msgCount / (5 * nodes),
-      unit: "msgs/s",
-      peer:
-        "each node sends at most 50 batches per second to each of log2(n) peers",
-    });
-  }
 }

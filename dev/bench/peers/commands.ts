@@ -1,6 +1,6 @@
 /**
- * Builds the command lines that the benchmarks compare: ours, Porcupine's, the
- * baseline's and that of an earlier release.
+ * Builds the command lines that the benchmarks compare: ours, Porcupine's and
+ * the baseline's.
  *
  * @module
  */
@@ -25,7 +25,7 @@ export interface HistoryFile extends Input {
 export function checkWithReport(
   { path, model, flags = [] }: HistoryFile,
 ): Invocation {
-  const command = [join(ROOT, "run.sh"), "workbench", "check"];
+  const command = [join(ROOT, "run.sh"), "check"];
   return { argv: [...command, path, "--model", model, ...flags] };
 }
 
@@ -34,18 +34,10 @@ export function check(file: HistoryFile): Invocation {
   return { argv: [...checkWithReport(file).argv, "--no-report"] };
 }
 
-/**
- * Returns the `simulate` command for a solution, with a fixed seed.
- *
- * @param root the checkout whose workbench and solution are run
- */
-export function simulate(
-  solution: string,
-  flags: string,
-  root: string = ROOT,
-): Invocation {
-  const command = [join(root, "run.sh"), "workbench", "simulate"];
-  const program = ["--program", join(root, solution)];
+/** Returns the `simulate` command for a solution, with a fixed seed. */
+export function simulate(solution: string, flags: string): Invocation {
+  const command = [join(ROOT, "run.sh"), "simulate"];
+  const program = ["--program", join(ROOT, solution)];
   const common = ["--seed", "bench", "--no-report"];
   return { argv: [...command, ...program, ...common, ...flags.split(" ")] };
 }
@@ -82,23 +74,3 @@ export function buildGoProgram(
 /** Compiles the Porcupine driver, like {@linkcode buildGoProgram}. */
 export const buildPorcupine = (folder: string): string | undefined =>
   buildGoProgram("dev/bench/peers/porcupine", folder);
-
-/**
- * Extracts a commit from the Git history into a folder and returns the root of
- * the copy. If the commit is unavailable, as in a shallow clone, it returns
- * undefined.
- */
-export function extractCommit(
-  commit: string,
-  folder: string,
-): string | undefined {
-  const archive = join(folder, `${commit}.tar`);
-  const args = ["archive", `--prefix=${commit}/`, "-o", archive, commit];
-  if (spawnSync("git", args, { cwd: ROOT }).status !== 0) return undefined;
-  const { status, stderr } = spawnSync("tar", ["-xf", archive], {
-    cwd: folder,
-    encoding: "utf8",
-  });
-  if (status !== 0) throw new Error(`cannot extract ${commit}:\n${stderr}`);
-  return join(folder, commit);
-}

@@ -91,15 +91,19 @@ export async function measureAsync(
 /**
  * Measures several commands and returns the median cost of each. The commands
  * take turns, so that a change in the machine's load affects all of them.
+ *
+ * @param repetitions the number of runs of each command in a round
  */
 export function measureInTurns(
   rounds: number,
   invocations: readonly Invocation[],
+  repetitions = 1,
 ): Cost[] {
-  const samples = Array.from(
-    { length: rounds },
-    () => invocations.map(measure),
-  );
+  const sample = (invocation: Invocation): Cost =>
+    repetitions === 1
+      ? measure(invocation)
+      : measureRepeated(repetitions, invocation);
+  const samples = Array.from({ length: rounds }, () => invocations.map(sample));
   return invocations.map((_, i) => ({
     seconds: median(samples.map((round) => round[i].seconds)),
     megabytes: median(samples.map((round) => round[i].megabytes)),

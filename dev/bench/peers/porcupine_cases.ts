@@ -54,7 +54,12 @@ export function* compareCases(
     const comparison = { area, work, ours, other, theirs };
     const time = ratio("seconds", comparison, limit);
     yield ours.code === EXIT.unknown
-      ? { ...time, target: "a definite verdict", pass: false }
+      ? {
+        ...time,
+        target: "a definite verdict",
+        pass: false,
+        caveat: "no verdict",
+      }
       : time;
     yield ratio("megabytes", comparison);
   }

@@ -34,16 +34,18 @@ export function ratio(
   limit?: number,
 ): Row {
   const { name, unit } = quantities[quantity];
-  const format = (cost: Cost) =>
-    cost[quantity].toLocaleString("en", { maximumSignificantDigits: 3 });
-  const absolute = `${format(ours)} ${unit} against ${format(theirs)} ${unit}`;
+  const [ourCost, theirCost] = [ours, theirs]
+    .map((cost) =>
+      cost[quantity].toLocaleString("en", { maximumSignificantDigits: 3 })
+    )
+    .map((amount) => `${amount} ${unit}`);
   const row = {
     area,
     figure: `${work}: ${name}`,
     value: ours[quantity] / theirs[quantity],
     unit: `x ${other}`,
-    peer: absolute,
-    absolute,
+    peer: `${ourCost} against ${theirCost}`,
+    sides: { ours: ourCost, theirs: `${other}: ${theirCost}` },
   };
   return limit === undefined ? noTarget(row) : atMost(limit, row);
 }

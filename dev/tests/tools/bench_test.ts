@@ -6,6 +6,7 @@ import {
   registerHistory,
   withStaleRead,
 } from "../../bench/peers/inputs/histories.ts";
+import { selectAreas } from "../../bench/main.ts";
 import { ratio } from "../../bench/peers/ratios.ts";
 import { updatePage } from "../../bench/results_page.ts";
 import { noTarget, type Row } from "../../bench/row.ts";
@@ -37,7 +38,7 @@ Deno.test("bench: a ratio passes only up to its limit", () => {
   assert.deepEqual([memory.value, memory.pass], [3, false]);
 });
 
-const OLD_PAGE = "## Solutions\n\nold solutions\n\n" +
+const OLD_PAGE = "## Solutions under load\n\nold solutions\n\n" +
   "## Simulation\n\nold simulation\n";
 
 const simulationRows: readonly Row[] = [
@@ -45,7 +46,6 @@ const simulationRows: readonly Row[] = [
   ["simulation", "5b Multi-node log"],
   ["simulate", "3d, the whole command"],
   ["simulate", "5b, the whole command"],
-  ["simulate", "a tiny lin-kv run"],
   ["kafka_long_run", "30 minutes of Kafka"],
 ].map(([area, figure]) =>
   noTarget({ area, figure, value: 1234, unit: "s", peer: "" })
@@ -68,4 +68,26 @@ Deno.test("bench: a section that was measured in part is kept, with a warning", 
   assert.match(page, /old simulation/);
   assert.equal(warnings.length, 1);
   assert.match(warnings[0], /"Simulation" was not updated/);
+});
+
+Deno.test("bench: the page shows both sides of an unfavorable ratio", () => {
+  const row = ratio("seconds", {
+    area: "library",
+    work: "200,000 echoes, relative to Go",
+    ours: { seconds: 3, megabytes: 1 },
+    other: "Go",
+    theirs: { seconds: 2, megabytes: 1 },
+  }, 1);
+  assert.match(updatePage("", [row], assert.fail), /3 s +\| Go: 2 s +\| 1\.50/);
+});
+
+Deno.test("bench: the names of former areas are still accepted", () => {
+  const former =
+    "histories kafka_checker linearizable loader txn_checker txn_models txn_search";
+  assert.deepEqual(selectAreas(former.split(" ")), [
+    "check",
+    "kafka_growth",
+    "porcupine_hard",
+    "simulate",
+  ]);
 });

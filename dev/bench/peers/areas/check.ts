@@ -18,7 +18,7 @@ import { inWorkspace, ONE_OPERATION, type Workspace } from "../workspace.ts";
 
 const area = "check";
 const OPERATIONS = 100_000;
-const ROUNDS = 3;
+const ROUNDS = 5;
 /** The number of times that the history of one operation is checked. */
 const REPETITIONS = 20;
 
@@ -72,7 +72,7 @@ function* transactions(workspace: Workspace): Generator<Row> {
 }
 
 /** Measures how much the default of offering a report adds to `check`. */
-export function reportRow(area: string, workspace: Workspace): Row {
+function reportRow(workspace: Workspace): Row {
   const shape = {
     operations: OPERATIONS,
     clients: CLIENTS,
@@ -89,7 +89,7 @@ export function reportRow(area: string, workspace: Workspace): Row {
     "by default";
   return ratio(
     "seconds",
-    { area, work, ours, other: "--no-report", theirs },
+    { area, work, ours, other: "without a report", theirs },
     LIMITS.report,
   );
 }
@@ -98,4 +98,5 @@ export const rows = (): Iterable<Row> =>
   inWorkspace(function* (workspace) {
     yield startup(workspace);
     yield* transactions(workspace);
+    yield reportRow(workspace);
   });

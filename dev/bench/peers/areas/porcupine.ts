@@ -4,7 +4,12 @@
  * @module
  */
 import { type Row } from "../../row.ts";
-import { baseline, buildPorcupine, check } from "../commands.ts";
+import {
+  baseline,
+  buildPorcupine,
+  check,
+  checkWithReport,
+} from "../commands.ts";
 import { CLIENTS, FEW_VALUES, registerHistory } from "../inputs/histories.ts";
 import { type Cost, measure, measureInTurns } from "../measure.ts";
 import { type Comparison, GROWTH, growth, ratio } from "../ratios.ts";
@@ -12,14 +17,22 @@ import { inWorkspace, type Workspace } from "../workspace.ts";
 
 const area = "porcupine";
 const other = "Porcupine";
+const SHORT = 10_000;
 const SMALL = 100_000;
 const LARGE = SMALL * GROWTH;
 const FEW_KEYS = 10;
 const MANY_KEYS = 1000;
-const ROUNDS = 3;
+const ROUNDS = 5;
+/** The number of runs on the short history that are timed together. */
+const SHORT_REPETITIONS = 5;
 
 /** The targets, as multiples of Porcupine's cost. */
-const LIMITS = { smallTime: 0.7, largeTime: 0.5, largeMemory: 1 } as const;
+const LIMITS = {
+  shortTime: 2,
+  smallTime: 0.7,
+  largeTime: 0.5,
+  largeMemory: 1,
+} as const;
 
 const history = (operations: number, keys: number) =>
   registerHistory(keys, { operations, clients: CLIENTS, values: FEW_VALUES });
@@ -28,15 +41,24 @@ const describe = (operations: number, keys: number) =>
   `${operations.toLocaleString("en")} register operations on ` +
   `${keys.toLocaleString("en")} keys`;
 
-/** Compares the CPU time on a small history with many keys. */
-export function* manyKeysRows(
-  area: string,
-  workspace: Workspace,
-): Generator<Row> {
-  const porcupine = buildPorcupine(workspace.folder);
-  if (porcupine === undefined) return;
-  const comparison = compareSmall(MANY_KEYS, porcupine, workspace);
-  yield ratio("seconds", { ...comparison, area }, LIMITS.smallTime);
+/** Compares a history on which startup and compilation dominate our time. */
+function* shortRows(porcupine: string, workspace: Workspace): Generator<Row> {
+  const file = workspace.write(history(SHORT, FEW_KEYS));
+  measure(checkWithReport(file)); // Build the report's bundle.
+  const [ours, withReport, theirs] = measureInTurns(ROUNDS, [
+    check(file),
+    checkWithReport(file),
+    { argv: [porcupine, file.path] },
+  ], SHORT_REPETITIONS);
+  const work = describe(SHORT, FEW_KEYS);
+  const comparison = { area, work, ours, other, theirs };
+  yield ratio("seconds", comparison, LIMITS.shortTime);
+  yield ratio("megabytes", comparison);
+  yield ratio("seconds", {
+    ...comparison,
+    work: `${work}, with a report`,
+    ours: withReport,
+  });
 }
 
 function compareSmall(
@@ -56,6 +78,7 @@ function* compare(workspace: Workspace): Generator<Row> {
   const porcupine = buildPorcupine(workspace.folder);
   if (porcupine === undefined) return;
 
+  yield* shortRows(porcupine, workspace);
   const small = new Map<number, Cost>();
   for (const keys of [FEW_KEYS, MANY_KEYS]) {
     const comparison = compareSmall(keys, porcupine, workspace);

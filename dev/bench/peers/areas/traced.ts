@@ -1,6 +1,5 @@
 /**
- * Measures the cost of the tracer with `examples/broadcast.py`: the start of a
- * node, and a run of challenge 3d.
+ * Measures what the tracer adds to the start of `examples/broadcast.py`.
  *
  * @module
  */
@@ -11,18 +10,15 @@ import { type Row } from "../../row.ts";
 import { ROOT } from "../commands.ts";
 import { type Cost, type Invocation, measureInTurns } from "../measure.ts";
 import { ratio } from "../ratios.ts";
-import { inWorkspace } from "../workspace.ts";
 
 /** The target for a traced start, as a multiple of an untraced start. */
 const START_LIMIT = 1.3;
-/** The target for challenge 3d, as a multiple of the release's CPU time. */
-const RUN_LIMIT = 0.5;
 const ROUNDS = 5;
 
 /** The size of the cluster in challenge 3d. */
 const NODES = 25;
-/** The duration of challenge 3d, and that of a run that only starts nodes. */
-const SECONDS = { full: 20, start: 0.001 } as const;
+/** The duration of a run that only starts its nodes, in seconds. */
+const TIME_LIMIT = 0.001;
 
 const INIT = JSON.stringify({
   src: "c0",
@@ -50,16 +46,11 @@ const untraced = (node: string, count: number): Invocation => ({
   argv: ["sh", "-c", START_UNTRACED, "sh", node, INIT, `${count}`],
 });
 
-/** Returns the command that simulates challenge 3d with a checkout. */
-function traced(
-  root: string,
-  node: string,
-  count: number,
-  seconds: number,
-): Invocation {
-  const command = [join(root, "run.sh"), "workbench", "simulate"];
+/** Returns the command that starts nodes under the tracer. */
+function traced(node: string, count: number): Invocation {
+  const command = [join(ROOT, "run.sh"), "simulate"];
   const flags = `-w broadcast --node-count ${count} --rate 100 --latency 100 ` +
-    `--time-limit ${seconds} --seed bench --no-report`;
+    `--time-limit ${TIME_LIMIT} --seed bench --no-report`;
   return { argv: [...command, "--bin", node, ...flags.split(" ")] };
 }
 
@@ -79,7 +70,7 @@ function writeNode(folder: string): string | undefined {
 }
 
 /** Returns the CPU time by which one command exceeds another, per unit. */
-const excess = (larger: Cost, smaller: Cost, units = 1): Cost => ({
+const excess = (larger: Cost, smaller: Cost, units: number): Cost => ({
   ...larger,
   seconds: (larger.seconds - smaller.seconds) / units,
 });
@@ -88,8 +79,8 @@ function startRow(area: string, node: string): Row {
   const [tracedOne, tracedAll, untracedOne, untracedAll] = measureInTurns(
     ROUNDS,
     [
-      traced(ROOT, node, 1, SECONDS.start),
-      traced(ROOT, node, NODES, SECONDS.start),
+      traced(node, 1),
+      traced(node, NODES),
       untraced(node, 1),
       untraced(node, NODES),
     ],
@@ -103,41 +94,12 @@ function startRow(area: string, node: string): Row {
   }, START_LIMIT);
 }
 
-function challengeRow(area: string, node: string, release: string): Row {
-  const [ourStarts, ourRun, theirStarts, theirRun] = measureInTurns(
-    ROUNDS,
-    [ROOT, release].flatMap((root) => [
-      traced(root, node, NODES, SECONDS.start),
-      traced(root, node, NODES, SECONDS.full),
-    ]),
-  );
-  return ratio("seconds", {
-    area,
-    work: "3d in traced Python, not counting the starts",
-    ours: excess(ourRun, ourStarts),
-    other: "release 10443e1e",
-    theirs: excess(theirRun, theirStarts),
-  }, RUN_LIMIT);
-}
-
-/**
- * Measures traced Python nodes. It prints a message for each row that it must
- * skip.
- *
- * @param release the root of a copy of release 10443e1e, if there is one
- */
-export function tracedRows(
-  area: string,
-  release: string | undefined,
-): Iterable<Row> {
-  return inWorkspace(function* ({ folder }) {
-    const node = CAN_TRACE ? writeNode(folder) : undefined;
-    if (node === undefined) {
-      console.error("Skipping traced nodes, which need the tracer and Python.");
-      return;
-    }
-    yield startRow(area, node);
-    if (release !== undefined) yield challengeRow(area, node, release);
-    else console.error("Skipping 3d in Python, which needs release 10443e1e.");
-  });
+/** Measures traced Python nodes, or prints why it cannot. */
+export function* tracedRows(area: string, folder: string): Generator<Row> {
+  const node = CAN_TRACE ? writeNode(folder) : undefined;
+  if (node === undefined) {
+    console.error("Skipping traced nodes, which need the tracer and Python.");
+    return;
+  }
+  yield startRow(area, node);
 }
