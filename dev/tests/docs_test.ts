@@ -42,6 +42,8 @@ import { challenges } from "@glomers/cluster/workloads";
 import { replay, runTest } from "@glomers/store/run";
 import { simulate } from "@glomers/cluster/run";
 import { mutants } from "../tools/mutants/list.ts";
+import { parseBenchOptions, selectAreas } from "../bench/main.ts";
+import { measured, MESSAGES } from "./measured.ts";
 
 const root = new URL("../../", import.meta.url);
 const read = (page: string) => Deno.readTextFileSync(new URL(page, root));
@@ -213,20 +215,16 @@ Deno.test("docs: the library page's store is valid on lin-kv and invalid on seq-
 });
 
 Deno.test("docs: the comparison with other solutions quotes the measured results", () => {
-  const measured = read("docs/data/results.md");
-  const ours = rows("docs/results.md", /^\d\w?( with .*)?$/)
-    .map(([, , here]) => here);
-  assert.ok(ours.length >= 6);
-  for (const figures of ours) {
-    const [messages, ...times] = figures.match(/[\d.,]+/g) ?? [];
-    for (
-      const term of [
-        `${messages} msgs/op`,
-        ...times.map((ms) => `${ms} ms`),
-      ]
-    ) {
-      assert.ok(measured.includes(` ${term} `), term);
-    }
+  const table = rows("docs/results.md", /^\d\w?( with .*)?$/);
+  assert.ok(table.length >= 6);
+  for (const [stage, , figures] of table) {
+    const label = MESSAGES[stage] ?? `${stage}: messages`;
+    const latency = (kind: string): string =>
+      measured(label.replace("messages", `${kind} stable latency`));
+    const latencies = stage.startsWith("3")
+      ? ` at ${latency("median")} / ${latency("maximum")} ms`
+      : "";
+    assert.equal(figures, measured(label) + latencies);
   }
 });
 
@@ -509,7 +507,7 @@ function checkCommand(page: string, line: readonly string[]): void {
   if (command === "scenarios") return void parseScenariosOptions(args);
   if (command === "ladder") return void parseLadderOptions(args);
   if (command === "bench") {
-    return args.forEach((area) => read(`dev/bench/${area}.ts`));
+    return void selectAreas(parseBenchOptions(args).areas);
   }
   const syntax = allSyntaxes.find(({ name }) => name === command);
   if (syntax && command !== "beyond") return void new Arguments(args, syntax);

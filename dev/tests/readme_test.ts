@@ -4,6 +4,7 @@ import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { challenges, runArguments } from "@glomers/cluster/workloads";
 import { type Program } from "@glomers/maelstrom";
+import { measured, MESSAGES } from "./measured.ts";
 
 const root = new URL("../../", import.meta.url);
 const read = (page: string): string =>
@@ -24,11 +25,43 @@ Deno.test("README: the table lists every solution", () => {
   );
 });
 
-Deno.test("README: the message counts are the measured ones", () => {
-  const measured = read("docs/data/results.md");
-  for (const { messages } of solutions) {
-    assert.ok(messages === "0" || measured.includes(`| ${messages} msgs/op`));
-  }
+/** Simulates a solution that has no benchmark, and returns its message count. */
+async function simulatedMessages(script: string): Promise<string> {
+  const challenge = challenges.find((challenge) => challenge.script === script);
+  assert.ok(challenge, script);
+  const flags = [...runArguments(challenge, 1), "--bin", script];
+  const { net } = await simulate(
+    { ...parseTestOptions(flags), seed: "readme" },
+    (await import(`${root}${script}`)).default,
+  );
+  return `${net.servers.msgsPerOp}`;
+}
+
+Deno.test("README: the message counts are the measured ones", async () => {
+  assert.deepEqual(
+    Object.fromEntries(
+      solutions.map(({ script, messages }) => [script, messages]),
+    ),
+    {
+      "echo.ts": await simulatedMessages("echo.ts"),
+      "unique_ids.ts": await simulatedMessages("unique_ids.ts"),
+      "broadcast.ts": measured(MESSAGES["3d"]),
+      "counter.ts": measured(MESSAGES["4"]),
+      "kafka.ts": measured(MESSAGES["5c"]),
+      "txn.ts": measured(MESSAGES["6c"]),
+    },
+  );
+});
+
+Deno.test("README: the text has the size, latency and limits of stage 3d", () => {
+  const { flags, targets } = challenges.find(({ id }) => id === "3d")!;
+  const text = read("README.md").replaceAll("\n", " ");
+  assert.deepEqual(text.match(/\d[\d.,]* (nodes|ms|messages)\b/g), [
+    `${/--node-count (\d+)/.exec(flags)?.[1]} nodes`,
+    `${measured("3d, simulated: median stable latency")} ms`,
+    `${targets?.["3d"].msgsPerOp} messages`,
+    `${targets?.["3d"].median} ms`,
+  ]);
 });
 
 for (const { script, lesson } of solutions) {
