@@ -7,7 +7,7 @@
  */
 import { type Packet } from "./network/journal.ts";
 import { type NodeHost } from "./hosts/node_host.ts";
-import { type Random } from "./clock/random.ts";
+import { type Random } from "@glomers/common/random";
 
 /**
  * Returns a generator of elements that can be recognized in any message. Each

@@ -14,7 +14,7 @@ import {
   type Program,
   RpcError,
 } from "@glomers/maelstrom";
-import { Random } from "./clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "./clock/scheduler.ts";
 import {
   involvesClient,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { EdnReader } from "../../formats/edn.ts";
 import { EdnScanner } from "../../formats/edn_scanner.ts";
 import { stringifyJson } from "@glomers/common";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 
 const ORDINARY = [
   "{:index 12, :time 4889788400, :type :ok, :process 0, :f :cas, :value [5 [1 -1]]}",

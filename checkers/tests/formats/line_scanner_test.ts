@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { refuseDuplicateKeys } from "../../formats/json/duplicate_keys.ts";
 import { LineScanner } from "../../formats/json/line_scanner.ts";
 import { parseShallow, stringifyJson } from "@glomers/common";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 
 const ORDINARY = [
   '{"index":12,"time":4889788400,"type":"ok","process":0,"f":"cas","value":[5,[1,-1]]}',

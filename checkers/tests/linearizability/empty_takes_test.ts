@@ -9,7 +9,7 @@ import {
 } from "../../linearizability/models/collections.ts";
 import { type ElementOperation } from "../../linearizability/models/mod.ts";
 import { check } from "../../mod.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { randomIntervals } from "../oracles/intervals.ts";
 

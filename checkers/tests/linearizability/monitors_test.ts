@@ -18,7 +18,7 @@ import {
 import { monitor } from "../../linearizability/monitors/mod.ts";
 import { intervalsOf } from "../../linearizability/part.ts";
 import { linearize } from "../../linearizability/search/linearize.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { verifyFindings } from "@glomers/test-support/evidence";
 import { history, op } from "@glomers/test-support/histories";
 import { execute, type ObjectName } from "../oracles/executions.ts";

@@ -5,7 +5,7 @@ import {
   fifoQueue,
 } from "../../linearizability/models/mod.ts";
 import { queueOrder } from "../../linearizability/models/queue_order.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { history, op } from "@glomers/test-support/histories";
 import { hasOrder, randomIntervals } from "../oracles/intervals.ts";
 

@@ -7,7 +7,7 @@ import {
 } from "../../linearizability/models/mod.ts";
 import { linearize } from "../../linearizability/search/linearize.ts";
 import { quickSearch } from "../../linearizability/search/quick_search.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { randomIntervals } from "../oracles/intervals.ts";
 import { TRIES_ALL } from "@glomers/test-support";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { initial } from "../../models/initial_flag.ts";
 import { check, type CheckResult } from "../../mod.ts";
 import { anomalyTypes } from "../../result.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { type Event, history, op } from "@glomers/test-support/histories";
 
 /** The operations of a model on one key. */

@@ -6,7 +6,7 @@ import { interpret } from "../../normalize/records/interpret.ts";
 import { stringifyJson } from "@glomers/common";
 import { tableOf } from "../../util/operation_table.ts";
 import { EventPacker, isPackedListOfLists } from "../../util/packed_events.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 
 /** Returns sends and polls, some of which deviate from the standard form. */
 function randomRecords(random: Random): Fields[] {

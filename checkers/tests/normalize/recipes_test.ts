@@ -3,7 +3,7 @@ import { type Fields, HistoryError } from "../../formats/format.ts";
 import { Assumptions } from "../../normalize/assumptions.ts";
 import { Mapping } from "../../normalize/mapping.ts";
 import { Decoder } from "../../normalize/records/decoder.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { tries } from "@glomers/test-support";
 
 const NAMES =

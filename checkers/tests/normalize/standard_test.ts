@@ -12,7 +12,7 @@ import { readStandard } from "../../normalize/standard/read_standard.ts";
 import { quantiles, type Validity } from "../../result.ts";
 import { latenciesOf } from "../../run/latencies.ts";
 import { stringifyJson } from "@glomers/common";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { damage, registerRecords } from "../oracles/register_files.ts";
 import { tries } from "@glomers/test-support";
 

@@ -7,7 +7,7 @@ import {
   type Recording,
 } from "../../normalize/records/interpret.ts";
 import { standardCommits } from "../../normalize/standard/standard_transactions.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { tries } from "@glomers/test-support";
 
 const SEEDS = tries(5000);

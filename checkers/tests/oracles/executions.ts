@@ -5,7 +5,7 @@
  * @module
  */
 import { type Op } from "../../history.ts";
-import { type Random } from "@glomers/cluster";
+import { type Random } from "@glomers/common/random";
 
 export type ObjectName =
   | "cas-register"

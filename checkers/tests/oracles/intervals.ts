@@ -5,7 +5,7 @@
  * @module
  */
 import { type Interval, type Model } from "../../linearizability/model.ts";
-import { type Random } from "@glomers/cluster";
+import { type Random } from "@glomers/common/random";
 
 /**
  * Checks linearizability by trying every order, with every subset of the

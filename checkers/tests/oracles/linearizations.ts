@@ -28,7 +28,7 @@ import {
   unorderedQueue,
 } from "../../linearizability/models/mod.ts";
 import { search } from "../../linearizability/search/search.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { faultOf, hasOrder, randomIntervals } from "./intervals.ts";
 
 /**

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "@glomers/cluster";
+import { type Random } from "@glomers/common/random";
 
 type Event = Record<string, unknown>;
 

@@ -6,7 +6,7 @@
  */
 
 import { type History, type Op } from "../../history.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 
 /**
  * The isolation level. The database provides this level and no stronger one.

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { type History, type Op } from "../../history.ts";
 
 export type Write = "w" | "append";

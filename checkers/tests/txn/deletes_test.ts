@@ -6,7 +6,7 @@ import {
   checkRwRegister,
   searchRwRegister,
 } from "../../txn/register/rw_register.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { assertVerified } from "@glomers/test-support/evidence";
 import { runDatabase } from "../oracles/txn_database.ts";
 import { randomTransactions } from "../oracles/txn_histories.ts";

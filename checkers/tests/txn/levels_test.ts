@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { tries } from "@glomers/test-support";
 import {
   canonical,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { type History } from "../../history.ts";
 import { checkListAppend } from "../oracles/txn_checkers.ts";
 import {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { Rel } from "../../dependencies/cycles.ts";
 import { EdgeList } from "../../dependencies/graph.ts";
 import { INITIAL, registersOf } from "../../txn/register/registers.ts";

@@ -18,7 +18,7 @@ import { transactions } from "../../txn/transactions.ts";
 import { type TimeOrder } from "../../txn/witness/observations.ts";
 import { isValidExecution } from "../../txn/witness/replay.ts";
 import { proveLists, proveRegisters } from "../../txn/witness/witness.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { runDatabase } from "../oracles/txn_database.ts";
 import {
   randomTransactions,

@@ -3,7 +3,7 @@ import { type Op } from "../../history.ts";
 import { checkKafka } from "../../kafka/check.ts";
 import { parseJson, stringifyJson } from "@glomers/common";
 import { EventPacker, withFields } from "../../util/packed_events.ts";
-import { Random } from "@glomers/cluster";
+import { Random } from "@glomers/common/random";
 import { StoredValues } from "@glomers/cluster/simulation";
 
 function eventWith(value: unknown): Op {

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { type Scheduler, type Timer } from "../clock/scheduler.ts";
 import { type FaultStep } from "../nemeses/fault_script.ts";
 import { type FaultScriptRunner } from "../nemeses/run_fault_script.ts";

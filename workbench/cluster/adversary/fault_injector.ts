@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type Scheduler } from "../clock/scheduler.ts";
 import { type FaultStep } from "../nemeses/fault_script.ts";
 import { type FaultScriptRunner } from "../nemeses/run_fault_script.ts";

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { justBefore } from "../nemeses/fault_script.ts";
 import { type Packet } from "../network/journal.ts";
 import { MAX_HOLD, type Network } from "../network/network.ts";

@@ -10,7 +10,7 @@
  *
  * @module
  */
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { majority } from "../nemeses/kill_and_pause.ts";
 import { type FaultKind, type FaultPlan } from "./fault_plan.ts";
 import { mixHash } from "./message_shapes.ts";

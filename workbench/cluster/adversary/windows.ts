@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 
 /** The time after an input within which a message is a reaction to it, in ms. */
 const REACTION_TIME = 1;

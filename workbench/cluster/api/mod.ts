@@ -4,7 +4,7 @@
  *
  * @module
  */
-export { freshSeed, Random } from "../clock/random.ts";
+export { freshSeed, Random } from "@glomers/common/random";
 export {
   involvesClient,
   Journal,

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { Random } from "./random.ts";
+import { Random } from "@glomers/common/random";
 
 /** A machine's local clock. */
 export interface Clock {

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { Random } from "./random.ts";
+import { Random } from "@glomers/common/random";
 
 export class TimedRandom extends Random {
   #millisecond = NaN;

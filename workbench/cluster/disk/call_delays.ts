@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 
 /** The duration of a delayed call, in ms. */
 const DELAY = 0.2;

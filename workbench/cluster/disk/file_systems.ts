@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 
 /** The unit that a disk overwrites either completely or not at all. */
 export const SECTOR = 512;

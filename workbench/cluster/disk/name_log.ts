@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type Rules } from "./file_systems.ts";
 import { SimulatedFile } from "./simulated_file.ts";
 

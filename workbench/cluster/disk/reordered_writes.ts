@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type ByteRange } from "./data_loss.ts";
 import { type Rules, SECTOR } from "./file_systems.ts";
 

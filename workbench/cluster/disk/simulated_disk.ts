@@ -6,7 +6,7 @@
  * @module
  */
 import { type Disk, DiskError } from "@glomers/maelstrom";
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { type DataLoss } from "./data_loss.ts";
 import { type FileSystemOptions, lossRandom, rulesOf } from "./file_systems.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { CallDelays } from "./call_delays.ts";
 import { type ByteRange, type DataLoss } from "./data_loss.ts";

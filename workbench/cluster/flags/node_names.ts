@@ -4,7 +4,7 @@
  * @module
  */
 import { truncate } from "@glomers/common";
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { createServices } from "../network/services.ts";
 import { UsageError } from "@glomers/flags";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { resolve } from "pathe";
-import { freshSeed } from "../clock/random.ts";
+import { freshSeed } from "@glomers/common/random";
 import { checkNodes } from "../nemeses/fault_script.ts";
 import { type RunOptions, type SimulatedRun } from "../run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import { print } from "@glomers/terminal";
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { type VirtualScheduler } from "../clock/scheduler.ts";
 import { type ClockOptions } from "../clock/skewed_clock.ts";
 import { environmentRandom } from "../clock/timed_random.ts";

@@ -7,7 +7,7 @@
 import { type LatencyDistribution } from "./latency.ts";
 import { Choices } from "../choices.ts";
 import { UnusableError } from "../errors.ts";
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 
 const EXAMPLE = "`export default (mean, random) => 2 * mean * random.float()`";
 

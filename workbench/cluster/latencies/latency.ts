@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 
 /**
  * Draws the latency of one message, in whole milliseconds as in Maelstrom.

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { membership } from "./membership.ts";
 import { type FaultCycle, type Nemesis, type Victim } from "./nemesis.ts";
 import { oneWay } from "./one_way.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type Nemesis } from "./nemesis.ts";
 
 export const majority = (n: number) => Math.floor(n / 2) + 1;

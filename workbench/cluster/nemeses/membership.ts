@@ -11,7 +11,7 @@
  */
 import { ErrorCode, isCode, RpcError } from "@glomers/maelstrom";
 import { errorTitle } from "@glomers/checkers/run";
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type RpcResult } from "../network/rpc_client.ts";
 import { failure } from "../completion.ts";
 import {

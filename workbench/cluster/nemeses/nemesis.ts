@@ -12,7 +12,7 @@ import {
   type GrudgeKind,
 } from "../network/network.ts";
 import { type KillKind } from "./kill_kind.ts";
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 
 /** The cluster into which a nemesis injects faults. */
 export interface Victim {

@@ -1,4 +1,4 @@
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type Grudge } from "../network/network.ts";
 import { type Nemesis } from "./nemesis.ts";
 

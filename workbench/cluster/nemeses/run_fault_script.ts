@@ -5,7 +5,7 @@
  */
 import { type Scheduler } from "../clock/scheduler.ts";
 import { type Cluster } from "../cluster.ts";
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import {
   describeStep,
   type FaultStep,

@@ -12,7 +12,7 @@ import { type Body } from "@glomers/maelstrom";
 import { isClient } from "@glomers/checkers/history";
 import { involvesClient, type Journal, type Loss, Packet } from "./journal.ts";
 import { OrderedLinks } from "./ordered_links.ts";
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type LatencyDistribution } from "../latencies/latency.ts";
 import { checkedLatency } from "../latencies/by_name.ts";
 import {

@@ -9,7 +9,7 @@
  */
 import { type Body, ErrorCode } from "@glomers/maelstrom";
 import { sameJson, stringifyJson } from "@glomers/common";
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { StaleReads } from "./stale_reads.ts";
 import { StoredValues } from "./stored_values.ts";
 

@@ -17,7 +17,7 @@ import { type FaultCycle } from "../nemeses/nemesis.ts";
 import { RunError } from "@glomers/common";
 import { UnusableError } from "../errors.ts";
 import { type RunOptions } from "../run_options.ts";
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { RpcClient } from "../network/rpc_client.ts";
 import { type Scheduler } from "../clock/scheduler.ts";
 import { type UnexpectedReplies } from "../network/unexpected_replies.ts";

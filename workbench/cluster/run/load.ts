@@ -8,7 +8,7 @@ import { Interpreter, type Pace } from "./interpreter.ts";
 import { killMark } from "../nemeses/kill_kind.ts";
 import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
 import { type RunOptions } from "../run_options.ts";
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { CLIENT_TIMEOUT } from "../network/rpc_client.ts";
 import { type WorkloadSpec } from "../workloads/workload.ts";
 import { isProbing, RepeatedReads } from "../workloads/parts/probing.ts";

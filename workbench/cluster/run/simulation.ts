@@ -8,7 +8,7 @@ import { Adversary, type AdversaryReport } from "../adversary/adversary.ts";
 import { type FaultPlan } from "../adversary/fault_plan.ts";
 import { type History } from "@glomers/checkers/history";
 import { type Journal, type JournalSink } from "../network/journal.ts";
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../clock/scheduler.ts";
 import { executeRun, type RunRecord } from "./lifecycle.ts";
 import { type RunSize } from "./load.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { print } from "@glomers/terminal";
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type Scheduler } from "../clock/scheduler.ts";
 import { NodeScope } from "../hosts/typescript/globals/node_scope.ts";
 

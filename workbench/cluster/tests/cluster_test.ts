@@ -3,7 +3,7 @@ import { Cluster } from "../cluster.ts";
 import { Journal } from "../network/journal.ts";
 import { Network, type NetworkOptions } from "../network/network.ts";
 import { type NodeHost } from "../hosts/node_host.ts";
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../clock/scheduler.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";
 

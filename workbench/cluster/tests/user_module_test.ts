@@ -5,7 +5,7 @@ import { RunError } from "@glomers/common";
 import { latencies } from "../latencies/by_name.ts";
 import { faultCycles, nemeses } from "../nemeses/by_name.ts";
 import { type Victim } from "../nemeses/nemesis.ts";
-import { Random } from "../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { type ExportRequirements } from "../user_file.ts";
 import { loadChoice, loadUserModule } from "../user_module.ts";
 import { loadWorkload } from "../workloads/load.ts";

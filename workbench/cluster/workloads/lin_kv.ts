@@ -1,7 +1,7 @@
 import { workloads } from "@glomers/maelstrom";
 import { checkLinearizableRegisters } from "@glomers/checkers/workloads";
 import { type History } from "@glomers/checkers/history";
-import { type Random } from "../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { CLIENT_TIMEOUT } from "../network/rpc_client.ts";
 import { isProbing } from "./parts/probing.ts";
 import { RegisterProbes } from "./parts/register_probes.ts";

@@ -58,7 +58,7 @@ export {
   text,
   toggle,
 } from "@glomers/flags";
-export { type Random } from "../clock/random.ts";
+export { type Random } from "@glomers/common/random";
 export { type Knowledge } from "../knowledge.ts";
 export { type LatencyDistribution } from "../latencies/latency.ts";
 export {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { handlers, handlersWithDisk } from "./calls/table.ts";
 import {
   MICROSECOND,

@@ -12,7 +12,7 @@
 import { Buffer } from "node:buffer";
 import { readdirSync } from "node:fs";
 import { posix } from "node:path";
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type ByteRange, type DataLoss } from "../../disk/data_loss.ts";
 import { type Rules } from "../../disk/file_systems.ts";
 import { type Entry, Folder, type Naming } from "../../disk/name_log.ts";

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { isWallClock, MILLISECOND } from "./clock.ts";
 import { SYS } from "./linux/syscalls.ts";
 import { type Thread } from "./thread.ts";

@@ -14,7 +14,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { type History } from "@glomers/checkers/history";
 import { quoted } from "@glomers/flags";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import {
   hasExecutePermission,

@@ -14,7 +14,7 @@ import { type Packet } from "../../network/journal.ts";
 import { type KillKind } from "../../nemeses/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { type IncarnationRecorder } from "./variables/state_recorder.ts";
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type DiskOptions, SimulatedDisk } from "../../disk/simulated_disk.ts";
 import {
   type Clock,

@@ -14,7 +14,7 @@ import {
   type ClockOptions,
   createFaultyClock,
 } from "../../clock/skewed_clock.ts";
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import { DATA_FOLDER } from "../../run_options.ts";
 import { type DiskOptions } from "../../disk/simulated_disk.ts";

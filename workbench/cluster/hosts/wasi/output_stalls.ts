@@ -10,7 +10,7 @@
  *
  * @module
  */
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 
 /** The probability that a write stalls. */
 const STALL_PROBABILITY = 0.05;

@@ -8,7 +8,7 @@
  * @module
  */
 import { START_DATE } from "../../clock/start_date.ts";
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type SimulatedFolders } from "../../disk/simulated_folders.ts";
 import {
   type Call,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { DiskLog, string } from "@glomers/maelstrom";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { CallDelays } from "../../disk/call_delays.ts";
 import { FILE_SYSTEMS } from "../../disk/file_systems.ts";
 import { SimulatedDisk } from "../../disk/simulated_disk.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { DiskError, DiskLog, integer, workloads } from "@glomers/maelstrom";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { SimulatedDisk } from "../../disk/simulated_disk.ts";
 import { parseRun } from "../../flags/parse.ts";
 import { simulate } from "../../run/run.ts";

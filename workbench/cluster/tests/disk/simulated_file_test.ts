@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { rulesOf } from "../../disk/file_systems.ts";
 import { SimulatedFile } from "../../disk/simulated_file.ts";
 

@@ -6,7 +6,7 @@ import { type Program, RpcError } from "@glomers/maelstrom";
 import { faultPeriods, meanwhile } from "@glomers/checkers/run";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { parseRun } from "../../flags/parse.ts";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import {
   formatFaultScript,
   parseFaultScript,

@@ -7,7 +7,7 @@ import {
   type Program,
 } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { type Grudge } from "../../network/network.ts";
 import { oneWay } from "../../nemeses/one_way.ts";
 import { simulate } from "../../run/run.ts";

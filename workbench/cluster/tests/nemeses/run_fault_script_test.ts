@@ -8,7 +8,7 @@ import { type Program } from "@glomers/maelstrom";
 import { faultPeriods, meanwhile, victimsOf } from "@glomers/checkers/run";
 import { parseRun } from "../../flags/parse.ts";
 import { AdjustedClock } from "../../clock/skewed_clock.ts";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../../clock/scheduler.ts";
 import { checkNodes, type FaultStep } from "../../nemeses/fault_script.ts";
 import { Journal, journalLine } from "../../network/journal.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type Body, json, message, type Program } from "@glomers/maelstrom";
 import { stringify } from "@glomers/maelstrom/basics";
 import { parseTestOptions } from "@glomers/cli/commands";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../../clock/scheduler.ts";
 import { Journal, type Packet } from "../../network/journal.ts";
 import { Network } from "../../network/network.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Journal } from "../../network/journal.ts";
 import { Network, type NetworkOptions } from "../../network/network.ts";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../../clock/scheduler.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { UsageError } from "@glomers/flags";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../../clock/scheduler.ts";
 import { Journal, type Loss, type Packet } from "../../network/journal.ts";
 import { Network, type NetworkOptions } from "../../network/network.ts";

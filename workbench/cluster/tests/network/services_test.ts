@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Body } from "@glomers/maelstrom";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { createServices } from "../../network/services.ts";
 
 function service(name: string, seed = "test") {

@@ -6,7 +6,7 @@ import {
   RpcError,
 } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
-import { Random } from "../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { simulate } from "../../run/run.ts";
 import { kafka } from "../../workloads/kafka.ts";
 

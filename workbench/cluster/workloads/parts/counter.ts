@@ -12,7 +12,7 @@ import {
   type WorkloadOptions,
   type WorkloadSpec,
 } from "../workload.ts";
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { isProbing, writesAndReads } from "./probing.ts";
 import { readOrChange } from "./read_or_change.ts";
 import { sessionFlags } from "./sessions.ts";

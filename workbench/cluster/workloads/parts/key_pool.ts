@@ -5,7 +5,7 @@
  * @module
  */
 import { number, type Values } from "@glomers/flags";
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type WorkloadOptions } from "../workload.ts";
 import { FIRST_PROBE_VALUE, isProbing } from "./probing.ts";
 

@@ -7,7 +7,7 @@
  */
 import { type Op } from "@glomers/checkers/history";
 import { ErrorCode } from "@glomers/maelstrom";
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import {
   type Context,
   type Generator,

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Op } from "@glomers/checkers/history";
-import { type Random } from "../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { type Context, type Generator, type Invocation } from "../workload.ts";
 import { FIRST_PROBE_VALUE, writeChooser } from "./probing.ts";
 

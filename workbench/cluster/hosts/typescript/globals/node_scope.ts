@@ -13,7 +13,7 @@
  */
 import { type Runtime } from "@glomers/maelstrom";
 import { START_DATE } from "../../../clock/start_date.ts";
-import { type Random } from "../../../clock/random.ts";
+import { type Random } from "@glomers/common/random";
 import { GlobalVariables } from "./global_variables.ts";
 import { createNodeConsole, type Sender } from "./node_console.ts";
 import { Timers } from "./timers.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { parseSimulateOptions } from "@glomers/cli/commands";
 import { TRIES_ALL } from "@glomers/test-support";
 import { compiled, folderWith, testWithC } from "@glomers/test-support/system";
-import { Random } from "../../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { VirtualScheduler } from "../../../clock/scheduler.ts";
 import { type DataLoss } from "../../../disk/data_loss.ts";
 import { type KillKind } from "../../../nemeses/kill_kind.ts";

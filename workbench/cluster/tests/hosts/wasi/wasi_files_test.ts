@@ -3,7 +3,7 @@
  * does.
  */
 import assert from "node:assert/strict";
-import { Random } from "../../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { SimulatedFolders } from "../../../disk/simulated_folders.ts";
 import { errno, ModuleMemory } from "../../../hosts/wasi/wasi_abi.ts";
 import { WasiFiles } from "../../../hosts/wasi/wasi_files.ts";

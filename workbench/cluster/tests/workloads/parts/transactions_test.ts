@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Random } from "../../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { KeyPool } from "../../../workloads/parts/key_pool.ts";
 import { txnGenerator } from "../../../workloads/parts/transactions.ts";
 

@@ -7,7 +7,7 @@ import { tokenizer } from "acorn";
 import { transform } from "sucrase";
 import { currentPrograms } from "@glomers/lab/site";
 import { stripTypes } from "../../../../hosts/typescript/loader/strip_types.ts";
-import { Random } from "../../../../clock/random.ts";
+import { Random } from "@glomers/common/random";
 import { NodeScope } from "../../../../hosts/typescript/globals/node_scope.ts";
 import { type LoadedProgram } from "../../../../hosts/typescript/loader/loaded_program.ts";
 import { loadProgramFile } from "@glomers/search/worker";
