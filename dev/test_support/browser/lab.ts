@@ -108,7 +108,7 @@ export async function seeVerdict(
   verdict: VerdictName,
 ): Promise<Locator> {
   const status = page.locator(
-    `.say:not([aria-busy=true]) [data-verdict=${verdict}]`,
+    `.run-summary:not([aria-busy=true]) [data-verdict=${verdict}]`,
   ).first();
   await status.waitFor();
   return status;
@@ -116,11 +116,11 @@ export async function seeVerdict(
 
 /** Waits until the current run has a finding of a type. */
 export const seeFinding = (page: Page, type: string): Promise<void> =>
-  page.locator(`.say [data-findings~="${type}"]`).first().waitFor();
+  page.locator(`.run-summary [data-findings~="${type}"]`).first().waitFor();
 
 /** Waits until the current run has lost this many values. */
 export const seeLost = (page: Page, count: number): Promise<void> =>
-  page.locator(`.say [data-lost="${count}"]`).first().waitFor();
+  page.locator(`.run-summary [data-lost="${count}"]`).first().waitFor();
 
 /** Locates the manually injected faults of one kind, such as `kill`. */
 export const injected = (page: Page, kind: FaultStep["do"]): Locator =>

@@ -318,7 +318,7 @@ function Verdict({ run }: { readonly run: RunDocument }) {
   const [cost] = factsOf(run);
   const tokens = tokensOf(run);
   return (
-    <div class="say">
+    <div class="run-summary">
       <p role="status" {...verdictAttributes(run)}>{verdictOf(run)}</p>
       {run.forgiven && <p class="caveat">{describeExcusedLosses(run)}</p>}
       {cost && (

@@ -113,7 +113,7 @@ export function Cluster(props: Props) {
       class={`cluster ${isOld ? "old" : mood ?? ""}`}
       aria-label="The cluster"
     >
-      <div class="say" aria-busy={isOld}>
+      <div class="run-summary" aria-busy={isOld}>
         {failure === undefined
           ? <Verdict plan={plan} run={run} explain={explain} />
           : <p class="failure" role="alert">{failure}</p>}

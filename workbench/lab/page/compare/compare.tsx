@@ -130,7 +130,7 @@ function Half({ plan, run, player, isNow }: Side & {
       class={`cluster ${mood ?? ""}`}
       aria-label={isNow ? "After" : "Before"}
     >
-      <div class="say">
+      <div class="run-summary">
         <p>
           <small>{spanOf(run)}</small>
           {verdictOf(run)}

@@ -177,7 +177,9 @@ testRun(
             '      throw new Error("my own mistake");\n' +
             "    },\n  });\n}\n",
         );
-        await page.locator(".say [data-verdict]:not([data-verdict=valid])")
+        await page.locator(
+          ".run-summary [data-verdict]:not([data-verdict=valid])",
+        )
           .waitFor();
         await page.locator(".cm-lint-marker-error").first().waitFor();
         const marked = page.locator(".cm-lintRange-error").first();

@@ -137,7 +137,7 @@ testRun(
         await nodes.fill("25");
         await nodes.blur();
         await button(page, "kill n24").waitFor({ state: "attached" });
-        const verdict = await page.locator(".say").boundingBox();
+        const verdict = await page.locator(".run-summary").boundingBox();
         const ring = await page.locator(".round").boundingBox();
         assert.ok(
           verdict && ring && verdict.y + verdict.height <= ring.y + 1,
@@ -181,7 +181,7 @@ testRun(
     await page.getByRole("combobox", { name: "Program" })
       .selectOption("lessons/counter/1_read_then_write.ts");
     await seeVerdict(page, "invalid");
-    await page.locator(".say").getByRole("button").first().click();
+    await page.locator(".run-summary").getByRole("button").first().click();
     await page.getByRole("heading", { name: "All messages" }).waitFor();
     await page.getByRole("button", { name: "Back to the program" }).click();
     await page.getByRole("combobox", { name: "Program" })

@@ -78,7 +78,7 @@ testPage("controls and labels neither overlap nor are clipped", async (t) => {
     await t.step(`the ${kind} picture in a lesson and its report`, async () => {
       await using shown = await open(failingRunOf(step));
       const { page } = shown;
-      await page.locator(".say:not([aria-busy=true]) [data-findings]")
+      await page.locator(".run-summary:not([aria-busy=true]) [data-findings]")
         .waitFor();
       await assertLayout(page, [...CONTROLS, ".steps", ".trials ul", ".on"]);
       await page.getByRole("button", { name: "What happened" }).click();

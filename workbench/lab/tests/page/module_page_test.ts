@@ -87,7 +87,9 @@ testRun(
         const chooser = page.waitForEvent("filechooser");
         await page.getByRole("button", { name: "Open a .wasm file" }).click();
         await (await chooser).setFiles(file(NAME, wasmNode("id")));
-        await page.locator(".say [data-verdict]:not([data-verdict=valid])")
+        await page.locator(
+          ".run-summary [data-verdict]:not([data-verdict=valid])",
+        )
           .waitFor();
         assert.equal(await program(page).inputValue(), NAME);
         await page.getByLabel("Workload").selectOption("unique-ids");
