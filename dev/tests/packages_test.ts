@@ -1,13 +1,14 @@
 /**
  * Checks the boundaries of the workspace's packages. A package imports another
- * only by name, and neither modules nor packages depend on each other in a
- * cycle.
+ * only by name, and only if it is lower in the diagram of dev/architecture.md.
+ * Modules do not import each other in a cycle.
  */
 import assert from "node:assert/strict";
 import {
   importsOf,
   modulesBelow,
   specifiersOf,
+  transitiveImportsOf,
 } from "@glomers/test-support/system";
 import root from "../../deno.json" with { type: "json" };
 
@@ -90,12 +91,42 @@ function cycleIn(graph: Graph): string[] {
   return [];
 }
 
+const entryPoints: readonly string[] = packages.flatMap((folder) => {
+  const { exports = {} } = JSON.parse(read(`${folder}deno.json`));
+  return Object.values<string>(exports).map((file) =>
+    folder + file.slice("./".length)
+  );
+});
+
+/** The helpers of tests that a package exports, and their imports. */
+const exported: ReadonlySet<string> = new Set(
+  entryPoints.filter(isTest).flatMap((path) => [...transitiveImportsOf(path)]),
+);
+
 const sources: Graph = new Map(
-  modules.filter((path) => !isTest(path)).map((path) => [
+  modules.filter((path) => !isTest(path) || exported.has(path)).map((path) => [
     path,
     importsOf(path).filter((target) => known.has(target)),
   ]),
 );
+
+/** The folders of the packages in the architecture's diagram, highest first. */
+const layers: readonly string[] = read("dev/architecture.md")
+  .split(/^```.*$/m)[1].trim().split("\n")
+  .map((line) => line.split(" ")[0].replace(/^\.\/$/, ""));
+
+/** Returns a message for each import that goes against a rule. */
+const importsWhere = (
+  graph: Graph,
+  isForbidden: (importer: string, target: string) => boolean,
+): string[] =>
+  [...graph].flatMap(([importer, targets]) =>
+    targets.filter((target) => isForbidden(importer, target))
+      .map((target) => `${importer} imports ${target}`)
+  );
+
+const isUpward = (importer: string, target: string): boolean =>
+  layers.indexOf(packageOf(target)) < layers.indexOf(packageOf(importer));
 
 Deno.test("packages: no import reaches into another package", () => {
   assert.deepEqual(
@@ -115,23 +146,53 @@ Deno.test("packages: a path into another package is reported", () => {
   }
 });
 
-Deno.test("packages: they depend on each other in one direction", () => {
-  const graph = new Map(packages.map((folder) => [
-    folder,
-    [...sources]
-      .filter(([path]) => packageOf(path) === folder)
-      .flatMap(([, targets]) => targets.map(packageOf))
-      .filter((target) => target !== folder),
-  ]));
-  assert.ok(graph.get("workbench/viewer/")?.includes("workbench/analysis/"));
-  assert.deepEqual(cycleIn(graph), []);
+Deno.test("packages: each imports only those below it in the diagram", () => {
+  assert.deepEqual(layers.toSorted(), packages.toSorted());
+  assert.ok(
+    sources.get("glomers.ts")?.includes("workbench/cli/api/bundled.ts"),
+  );
+  assert.deepEqual(importsWhere(sources, isUpward), []);
+});
+
+Deno.test("packages: an import of a higher package is reported", () => {
+  const graph = new Map([
+    ["checkers/mod.ts", ["echo.ts"]],
+    ["workbench/terminal/print.ts", ["checkers/mod.ts"]],
+    ["workbench/bundles/bundle.ts", ["workbench/cluster/errors.ts"]],
+    ["workbench/store/store.ts", ["workbench/viewer/api/text.ts"]],
+    ["workbench/search/api/mod.ts", ["workbench/viewer/api/text.ts"]],
+  ]);
+  assert.equal(importsWhere(graph, isUpward).length, graph.size);
+});
+
+Deno.test("packages: a published package imports only published ones", () => {
+  const unpublished = packages.filter((folder) => {
+    const { name, publish } = JSON.parse(read(`${folder}deno.json`));
+    return name === undefined || publish === false;
+  });
+  const isPublished = (path: string): boolean =>
+    !unpublished.includes(packageOf(path));
+  assert.ok(isPublished("lib/maelstrom.ts") && !isPublished("glomers.ts"));
+  assert.deepEqual(
+    importsWhere(
+      sources,
+      (importer, target) => isPublished(importer) && !isPublished(target),
+    ),
+    [],
+  );
+});
+
+Deno.test("modules: the lab's page imports its logic, and not the reverse", () => {
+  const between = (from: string, to: string): string[] =>
+    importsWhere(
+      sources,
+      (importer, target) => importer.startsWith(from) && target.startsWith(to),
+    );
+  assert.notDeepEqual(between("workbench/lab/page/", "workbench/lab/run/"), []);
+  assert.deepEqual(between("workbench/lab/run/", "workbench/lab/page/"), []);
 });
 
 Deno.test("packages: every entry point has a module comment", () => {
-  const entryPoints = packages.flatMap((folder) => {
-    const { exports = {} } = JSON.parse(read(`${folder}deno.json`));
-    return Object.values<string>(exports).map((file) => folder + file);
-  });
   assert.ok(entryPoints.length > packages.length);
   assert.deepEqual(
     entryPoints.filter((path) => !read(path).includes("@module")),
