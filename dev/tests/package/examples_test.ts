@@ -97,9 +97,10 @@ let read: Promise<Documentation> | undefined;
 const documentation = () => read ??= readDocumentation();
 
 Deno.test("publishing: a dry run succeeds and excludes tests and tools", async () => {
-  // `deno task check` checks the types.
+  // `deno task check` checks the types, and `.ci/release` the other packages.
   const { success, text } = await deno(
     "publish",
+    "--config=lib/deno.json",
     "--dry-run",
     "--allow-dirty",
     `--set-version=${readManifest().version}`,
