@@ -7,7 +7,7 @@
 import { type Row } from "../row.ts";
 import { buildPorcupine, check, EXIT } from "./commands.ts";
 import { type Input } from "./inputs/histories.ts";
-import { measure, measureWithLimit } from "./measure.ts";
+import { measure, measureRepeated, measureWithLimit } from "./measure.ts";
 import { ratio } from "./ratios.ts";
 import { type Workspace } from "./workspace.ts";
 
@@ -16,6 +16,10 @@ import { type Workspace } from "./workspace.ts";
  * elapsed time would give it less CPU time on a busy machine.
  */
 const TIMEOUT = 10;
+
+/** The CPU time, in seconds, below which one run is too short to be timed. */
+const TOO_SHORT = 0.1;
+const REPETITIONS = 20;
 
 /** A history and its expected verdict. */
 export interface Case {
@@ -46,11 +50,14 @@ export function* compareCases(
       codes: [EXIT[verdict], EXIT.unknown],
     });
     const argv = [porcupine, "-model", model ?? file.model, file.path];
-    const theirs = measureWithLimit(TIMEOUT, { argv });
-    if (!theirs.timedOut && theirs.stdout.trim() !== verdict) {
-      throw new Error(`${work}: Porcupine's verdict is ${theirs.stdout}`);
+    const run = measureWithLimit(TIMEOUT, { argv });
+    if (!run.timedOut && run.stdout.trim() !== verdict) {
+      throw new Error(`${work}: Porcupine's verdict is ${run.stdout}`);
     }
-    const other = theirs.timedOut ? "Porcupine, which timed out" : "Porcupine";
+    const other = run.timedOut ? "Porcupine, which timed out" : "Porcupine";
+    const theirs = run.seconds < TOO_SHORT
+      ? measureRepeated(REPETITIONS, { argv })
+      : run;
     const comparison = { area, work, ours, other, theirs };
     const time = ratio("seconds", comparison, limit);
     yield ours.code === EXIT.unknown
