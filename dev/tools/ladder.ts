@@ -7,8 +7,7 @@
  */
 import { listAppend } from "@glomers/solutions";
 import { number } from "@glomers/flags";
-import { runCommand } from "@glomers/cli";
-import { Arguments, type Command, usage } from "@glomers/flags/command";
+import { Arguments, type Command } from "@glomers/flags/command";
 import { seedPrefixFlag } from "./table_flags.ts";
 import {
   commandOnPage,
@@ -18,9 +17,11 @@ import {
 import { Progress } from "@glomers/terminal/streams";
 import { simulate } from "@glomers/cluster/run";
 import { type Answer, TestCluster } from "@glomers/cluster/testing";
-import { jobsFlags, SeedPool } from "@glomers/search/pool";
-import { type SeedJob, type Verdict } from "@glomers/search";
+import { jobsFlags } from "@glomers/search/pool";
+import { type Seeds, type Verdict } from "@glomers/search";
 import { measuredAt } from "./measured_at.ts";
+import { runTool, Series, sweep } from "./sweep.ts";
+import { writePage } from "./write_page.ts";
 
 const commandFlags = {
   "seeds": number("count", {
@@ -348,59 +349,43 @@ redraws the pictures.
 ${examples(found)}`;
 }
 
+/** Searches for the first seed that violates the next stronger model. */
+async function findViolation(
+  claim: Claim,
+  base: string,
+  seeds: number,
+  pool: Seeds,
+): Promise<Pick<ClaimResult, "tried" | "rejected">> {
+  const { violatedModel } = claim;
+  if (violatedModel === undefined) return { tried: 0 };
+  const series = new Series({ run: runOf(claim, violatedModel, base) }, base);
+  await sweep([series], pool, { seeds, maxFailures: 1 });
+  const index = series.results.findIndex(([, { valid }]) => valid === false);
+  if (index < 0) return { tried: seeds };
+  const [run, verdict] = series.results[index];
+  return { tried: index + 1, rejected: { run, verdict } };
+}
+
 async function ladder(
   { seeds, seed: base }: ReturnType<typeof parseLadderOptions>,
-  pool: SeedPool,
+  pool: Seeds,
 ): Promise<boolean> {
-  const found = new Map(
-    claims.map((
-      claim,
-    ): [Claim, ClaimResult] => [claim, { valid: 0, seeds: 0, tried: 0 }]),
+  const satisfied = claims.map((claim) =>
+    new Series({ run: runOf(claim, claim.satisfiedModel, base) }, base)
   );
   const progress = new Progress(claims.length * seeds);
-  type Job = SeedJob & { readonly claim: Claim; readonly isRejected: boolean };
-  const jobsOf = function* (): Generator<Job> {
-    for (const claim of claims) {
-      for (let i = 1; i <= seeds; i++) {
-        const run = runOf(claim, claim.satisfiedModel, `${base}/${i}`);
-        yield { claim, isRejected: false, run };
-      }
-    }
-  };
-  for await (const [{ claim }, verdict] of pool.all(jobsOf())) {
-    progress.ended(verdict.valid === false);
-    const result = found.get(claim);
-    if (result === undefined) {
-      throw new Error("a job refers to an unknown claim");
-    }
-    result.seeds++;
-    if (verdict.valid === true) result.valid++;
-  }
+  await sweep(satisfied, pool, {
+    seeds,
+    ended: (failed) => progress.ended(failed),
+  });
   progress.stop();
-  for (const [claim, result] of found) {
-    const { violatedModel } = claim;
-    if (violatedModel === undefined) continue;
-    const tries = function* (): Generator<SeedJob> {
-      while (result.rejected === undefined && result.tried < seeds) {
-        yield { run: runOf(claim, violatedModel, `${base}/${++result.tried}`) };
-      }
-    };
-    const rejected: [number, SimulatedRun, Verdict][] = [];
-    for await (const [{ run }, verdict] of pool.all(tries())) {
-      if (verdict.valid !== false) continue;
-      rejected.push([Number(run.seed.split("/").at(-1)), run, verdict]);
-      result.rejected ??= { run, verdict };
-    }
-    const first = rejected.toSorted(([a], [b]) => a - b)[0];
-    if (first === undefined) continue;
-    result.tried = first[0];
-    result.rejected = { run: first[1], verdict: first[2] };
+  const found = new Map<Claim, ClaimResult>();
+  for (const [i, claim] of claims.entries()) {
+    const valid = satisfied[i].withVerdict(true).length;
+    const violation = await findViolation(claim, base, seeds, pool);
+    found.set(claim, { valid, seeds, ...violation });
   }
-  const path = new URL("../../docs/data/ladder.md", import.meta.url);
-  Deno.writeTextFileSync(path, await pageOf(found, base));
-  await new Deno.Command(Deno.execPath(), {
-    args: ["fmt", "--quiet", path.pathname],
-  }).output();
+  writePage("ladder.md", await pageOf(found, base));
   console.log("written to docs/data/ladder.md");
   return [...found].every((
     [{ violatedModel }, { valid, seeds, rejected }],
@@ -410,14 +395,13 @@ async function ladder(
 }
 
 if (import.meta.main) {
-  await runCommand("ladder", () => usage(syntax), async (signal) => {
+  await runTool(syntax, () => {
     const options = parseLadderOptions(Deno.args);
-    await using pool = new SeedPool({
+    return {
       size: options.jobs,
       programs: ["beyond/list_append.ts"],
       timeout: 120,
-      signal,
-    });
-    return await ladder(options, pool) ? 0 : 1;
+      run: async (pool) => await ladder(options, pool) ? 0 : 1,
+    };
   });
 }

@@ -10,18 +10,19 @@
  * @module
  */
 import { number } from "@glomers/flags";
-import { runCommand } from "@glomers/cli";
-import { Arguments, type Command, usage } from "@glomers/flags/command";
+import { Arguments, type Command } from "@glomers/flags/command";
 import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
 import {
   commandOnPage,
   parseRun,
   type SimulatedRun,
 } from "@glomers/cluster/options";
-import { jobsFlags, SeedPool } from "@glomers/search/pool";
-import { type SeedJob } from "@glomers/search";
+import { jobsFlags } from "@glomers/search/pool";
+import { type Seeds } from "@glomers/search";
 import { named, programsOf, type Subject } from "./subjects.ts";
 import { measuredAt } from "./measured_at.ts";
+import { runTool, Series, sweep } from "./sweep.ts";
+import { writePage } from "./write_page.ts";
 
 const commandFlags = {
   "seeds": number("count", {
@@ -186,15 +187,9 @@ const CONFIRMING_SEEDS = 300;
 /** The number of failures after which no more seeds are run for a cell. */
 const MAX_FAILURES = 5;
 
-interface Count {
-  valid: number;
-  unknown: number;
-  seeds: number;
-  /**
-   * The command that replays the first failing seed, and the kinds of its
-   * findings.
-   */
-  example?: { readonly command: string; readonly kinds: readonly string[] };
+/** A cell with its runs. */
+interface MeasuredCell extends Cell {
+  readonly series: Series;
 }
 
 function runOf(cell: Cell): SimulatedRun {
@@ -230,8 +225,9 @@ const MAX_COST = 2;
 /**
  * Returns whether no seed failed and at most 5% of the verdicts were unknown.
  */
-const isClean = ({ valid, unknown, seeds }: Count): boolean =>
-  valid + unknown === seeds && unknown <= seeds / 20;
+const isClean = (series: Series): boolean =>
+  series.withVerdict(false).length === 0 &&
+  series.withVerdict("unknown").length <= series.results.length / 20;
 
 /**
  * Returns how many cells of a row pass, counting from the easiest. The cells
@@ -255,19 +251,17 @@ export async function countPassingCells(
  * Formats the highest value of a row that passed, and the lowest that failed.
  */
 function formatLimit(
-  row: readonly Cell[],
-  counts: ReadonlyMap<Cell, Count>,
+  row: readonly MeasuredCell[],
   held: ReadonlySet<Cell>,
 ): string {
   const format = (cell?: Cell) => cell?.value.toLocaleString("en") ?? "-";
   const passed = format(row.findLast((cell) => held.has(cell)));
-  const failed = row.find((cell) => counts.get(cell)?.example !== undefined);
+  const failed = row.find(({ series }) => series.withVerdict(false).length > 0);
   return failed === undefined ? passed : `${passed} (${format(failed)})`;
 }
 
 function markdown(
-  cells: readonly Cell[],
-  counts: ReadonlyMap<Cell, Count>,
+  cells: readonly MeasuredCell[],
   held: ReadonlySet<Cell>,
   base: string,
 ): string {
@@ -283,7 +277,6 @@ function markdown(
           subjectCells.filter((cell) =>
             cell.parameter === parameter && cell.withFaults === withFaults
           ),
-          counts,
           held,
         )
       ),
@@ -294,11 +287,12 @@ function markdown(
     .map((row) => `| ${row.join(" | ")} |`).join("\n");
   const failures = parameters.flatMap((parameter) =>
     cells.filter((cell) => cell.parameter === parameter).flatMap((cell) => {
-      const example = counts.get(cell)?.example;
+      const [example] = cell.series.withVerdict(false);
       if (example === undefined) return [];
+      const [run, { kinds }] = example;
       const { subject, value } = cell;
       const where = `${subject.name}, ${parameter.name.toLowerCase()} ${value}`;
-      return [`# ${where}: ${example.kinds.join(", ")}\n${example.command}`];
+      return [`# ${where}: ${kinds.join(", ")}\n${commandOnPage(run)}`];
     }).slice(0, 1)
   );
   return `# Limits of the guarantees
@@ -335,58 +329,46 @@ ${failures.join("\n") || "# none"}
 async function limits(
   { seeds, seed: base, only }: ReturnType<typeof parseLimitsOptions>,
   chosen: readonly Baseline[],
-  pool: SeedPool,
+  pool: Seeds,
 ): Promise<void> {
+  let cellCount = 0;
   const rows = parameters.flatMap((parameter) =>
     chosen.flatMap((subject) =>
       [false, true].map((withFaults) =>
         parameter.values.filter((value) =>
           parameter.name !== "Load" || value <= (subject.maxRate ?? Infinity)
-        ).map((value): Cell => ({ subject, withFaults, parameter, value }))
+        ).map((value): MeasuredCell => {
+          const cell = { subject, withFaults, parameter, value };
+          const series = new Series(
+            { run: runOf(cell) },
+            `${base}/${cellCount++}`,
+          );
+          return { ...cell, series };
+        })
       )
     )
   );
-  const cells = rows.flat();
-  const counts = new Map<Cell, Count>();
   const held = new Set<Cell>();
 
-  /**
-   * Runs more seeds for a cell, until `upTo` seeds have run in total or
-   * `MAX_FAILURES` seeds have failed.
-   */
-  async function run(cell: Cell, upTo: number): Promise<Count> {
-    const count = counts.getOrInsertComputed(
-      cell,
-      () => ({ valid: 0, unknown: 0, seeds: 0 }),
-    );
-    const options = runOf(cell);
-    const start = `${base}/${cells.indexOf(cell)}`;
-    function* jobs(): Generator<SeedJob> {
-      for (let i = count.seeds + 1; i <= upTo; i++) {
-        if (count.seeds - count.valid - count.unknown >= MAX_FAILURES) return;
-        yield { run: { ...options, seed: `${start}/${i}` } };
-      }
-    }
-    for await (const [{ run }, { valid, kinds }] of pool.all(jobs())) {
-      count.seeds++;
-      if (valid === true) count.valid++;
-      else if (valid === "unknown") count.unknown++;
-      else count.example ??= { command: commandOnPage(run), kinds };
-    }
-    return count;
+  async function passes(
+    { series }: MeasuredCell,
+    seeds: number,
+  ): Promise<boolean> {
+    await sweep([series], pool, { seeds, maxFailures: MAX_FAILURES });
+    return isClean(series);
   }
 
   for (const [i, row] of rows.entries()) {
     const clean: boolean[] = [];
     for (const cell of row) {
       const few = Math.max(1, Math.round(seeds / costOf(cell)));
-      clean.push(isClean(await run(cell, few)));
+      clean.push(await passes(cell, few));
     }
     const count = await countPassingCells(
       clean,
       async (index) =>
         costOf(row[index]) <= MAX_COST &&
-        isClean(await run(row[index], CONFIRMING_SEEDS)),
+        await passes(row[index], CONFIRMING_SEEDS),
     );
     for (const cell of row.slice(0, count)) held.add(cell);
     const [{ subject, withFaults, parameter }] = row;
@@ -396,27 +378,24 @@ async function limits(
       }: ${count > 0 ? `passes up to ${row[count - 1].value}` : "fails"}`,
     );
   }
-  const text = markdown(cells, counts, held, base);
+  const text = markdown(rows.flat(), held, base);
   if (only !== undefined) return console.log(text);
-  const path = new URL("../../docs/data/limits.md", import.meta.url);
-  Deno.writeTextFileSync(path, text);
-  await new Deno.Command(Deno.execPath(), {
-    args: ["fmt", "--quiet", path.pathname],
-  }).output();
+  writePage("limits.md", text);
   console.log("written to docs/data/limits.md");
 }
 
 if (import.meta.main) {
-  await runCommand("limits", () => usage(syntax), async (signal) => {
+  await runTool(syntax, () => {
     const options = parseLimitsOptions(Deno.args);
     const chosen = named(options.only ?? "", subjects);
-    await using pool = new SeedPool({
+    return {
       size: options.jobs,
       programs: programsOf(chosen),
       timeout: 300,
-      signal,
-    });
-    await limits(options, chosen, pool);
-    return 0;
+      async run(pool) {
+        await limits(options, chosen, pool);
+        return 0;
+      },
+    };
   });
 }

@@ -4,19 +4,19 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
 import { number } from "@glomers/flags";
-import { runCommand } from "@glomers/cli";
-import { Arguments, type Command, usage } from "@glomers/flags/command";
+import { Arguments, type Command } from "@glomers/flags/command";
 import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
 import { Progress } from "@glomers/terminal/streams";
 import { fullGrid, measure, settingsOf } from "./scenarios/grid.ts";
 import { type MeasurementOptions, pageOf } from "./scenarios/page.ts";
 import { drawFaults, drawLatency, drawSize } from "./scenarios/pictures.ts";
 import { solutions } from "./scenarios/solutions.ts";
-import { jobsFlags, SeedPool } from "@glomers/search/pool";
+import { jobsFlags } from "@glomers/search/pool";
 import { type Seeds } from "@glomers/search";
 import { named, programsOf, type Subject } from "./subjects.ts";
+import { runTool } from "./sweep.ts";
+import { writePage } from "./write_page.ts";
 
 const commandFlags = {
   "seeds": number("count", {
@@ -77,48 +77,43 @@ export async function scenarios(
   };
 }
 
-const docs = new URL("../../docs/", import.meta.url);
-const path = fileURLToPath(new URL("data/scenarios.md", docs));
-
-async function write({ page, pictures }: Scenarios): Promise<void> {
-  const folder = new URL("pictures/scenarios/", docs);
+function write({ page, pictures }: Scenarios): void {
+  const folder = new URL("../../docs/pictures/scenarios/", import.meta.url);
   Deno.mkdirSync(folder, { recursive: true });
   for (const [name, svg] of Object.entries(pictures)) {
     Deno.writeTextFileSync(new URL(name, folder), svg);
   }
-  Deno.writeTextFileSync(path, page);
-  await new Deno.Command(Deno.execPath(), { args: ["fmt", "--quiet", path] })
-    .output();
+  writePage("scenarios.md", page);
 }
 
 if (import.meta.main) {
-  const help = () => usage(syntax);
-  await runCommand("scenarios", help, async (signal) => {
+  await runTool(syntax, () => {
     const { only, seeds, seed: base, jobs } = parseScenariosOptions(Deno.args);
     const chosen = named(only ?? "", solutions);
-    await using pool = new SeedPool({
+    return {
       size: jobs,
       programs: programsOf(chosen),
       timeout: 300,
-      signal,
-    });
-    const about = { grid: fullGrid, seeds, base };
-    const runs = chosen.length * settingsOf(fullGrid).length * seeds;
-    const progress = new Progress(runs);
-    const result = await scenarios(
-      chosen,
-      about,
-      pool,
-      (failed) => progress.ended(failed),
-    );
-    progress.stop();
-    if (only !== undefined) console.log(result.page);
-    else {
-      await write(result);
-      console.log(
-        "written to docs/data/scenarios.md and docs/pictures/scenarios/",
-      );
-    }
-    return 0;
+      async run(pool) {
+        const about = { grid: fullGrid, seeds, base };
+        const runs = chosen.length * settingsOf(fullGrid).length * seeds;
+        const progress = new Progress(runs);
+        const result = await scenarios(
+          chosen,
+          about,
+          pool,
+          (failed) => progress.ended(failed),
+        );
+        progress.stop();
+        if (only !== undefined) console.log(result.page);
+        else {
+          write(result);
+          console.log(
+            "written to docs/data/scenarios.md and docs/pictures/scenarios/",
+          );
+        }
+        return 0;
+      },
+    };
   });
 }

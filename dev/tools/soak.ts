@@ -7,18 +7,18 @@
 import { resolve } from "node:path";
 import { counted } from "@glomers/common";
 import { number, text } from "@glomers/flags";
-import { runCommand } from "@glomers/cli";
-import { Arguments, type Command, usage } from "@glomers/flags/command";
+import { Arguments, type Command } from "@glomers/flags/command";
 import { checkShardFlags, shardFlags } from "@glomers/cli/commands";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { Progress } from "@glomers/terminal/streams";
 import { freshSeed } from "@glomers/cluster";
-import { describeSeed, jobsFlags, SeedPool } from "@glomers/search/pool";
+import { describeSeed, jobsFlags } from "@glomers/search/pool";
 import { type SeedJob, type SeedRunner } from "@glomers/search";
 import { inShard, type Shard, sizeOf, Tally } from "@glomers/search/shards";
 import { named } from "./subjects.ts";
 import { argumentsOf, type Claims, type SoakRow, targets } from "./targets.ts";
 import { inform } from "@glomers/terminal";
+import { runTool } from "./sweep.ts";
 
 const commandFlags = {
   ...shardFlags,
@@ -214,16 +214,15 @@ export async function soak(
 }
 
 if (import.meta.main) {
-  await runCommand("soak", () => usage(syntax), async (signal) => {
+  await runTool(syntax, () => {
     const options = parseSoakOptions(Deno.args);
     const { seed = freshSeed(), only, ...rest } = options;
     const chosen = named(only ?? "", subjects);
-    await using pool = new SeedPool({
+    return {
       size: options.jobs,
       programs: [...new Set(chosen.map(({ program }) => resolve(program)))],
       timeout: 120,
-      signal,
-    });
-    return await soak({ ...rest, base: seed, subjects: chosen }, pool);
+      run: (pool) => soak({ ...rest, base: seed, subjects: chosen }, pool),
+    };
   });
 }

@@ -11,13 +11,9 @@ import {
   parseRun,
   type SimulatedRun,
 } from "@glomers/cluster/options";
-import {
-  type SeedJob,
-  type Seeds,
-  type Times,
-  type Verdict,
-} from "@glomers/search";
+import { type Seeds, type Times } from "@glomers/search";
 import { type Subject } from "../subjects.ts";
+import { Series, sweep } from "../sweep.ts";
 
 /** One combination of latency, cluster size and fault. */
 export interface Setting {
@@ -183,19 +179,16 @@ function combineTimes(
  * Aggregates the results of several runs. Throws if a run was aborted and has
  * no measurements.
  */
-function figuresOf(
-  ended: readonly (readonly [SimulatedRun, Verdict])[],
-): Figures {
-  const verdicts = ended.map(([, verdict]) => verdict);
-  const perRun = ended.map(([run, { figures, explanation }]) => {
+function figuresOf(series: Series): Figures {
+  const perRun = series.results.map(([run, { figures, explanation }]) => {
     if (figures !== undefined) return figures;
     throw new Error(`${commandFor(run)}\n${explanation.join("\n")}`);
   });
-  const broken = ended.filter(([, { valid }]) => valid === false);
+  const broken = series.withVerdict(false);
   return {
     seeds: perRun.length,
     broken: broken.length,
-    unknown: verdicts.filter(({ valid }) => valid === "unknown").length,
+    unknown: series.withVerdict("unknown").length,
     kinds: [...new Set(broken.flatMap(([, { kinds }]) => kinds))].toSorted(),
     ok: Math.min(...perRun.map((run) => run.ok)),
     answered: mean(perRun.map((run) => run.answered)),
@@ -240,33 +233,20 @@ export async function measure<S extends Subject>(
     readonly base: string;
   },
   pool: Seeds,
-  ended: (failed: boolean) => void = () => {},
+  ended?: (failed: boolean) => void,
 ): Promise<Map<S, Measured>> {
   const settings = settingsOf(grid);
-  function* jobs(): Generator<
-    SeedJob & { readonly subject: S; readonly setting: Setting }
-  > {
-    for (const subject of subjects) {
-      for (const setting of settings) {
-        const run = runOf(subject, setting);
-        for (let i = 1; i <= seeds; i++) {
-          const seed = `${base}/${i}`;
-          const job = { run: { ...run, seed }, wantsFigures: true as const };
-          yield { subject, setting, ...job };
-        }
-      }
+  const rows = new Map<S, Measured>();
+  for (const subject of subjects) {
+    const series = settings.map((setting) =>
+      new Series({ run: runOf(subject, setting), wantsFigures: true }, base)
+    );
+    await sweep(series, pool, { seeds, ended });
+    const measured = new Measured();
+    for (const [i, setting] of settings.entries()) {
+      measured.set(setting, figuresOf(series[i]));
     }
+    rows.set(subject, measured);
   }
-  const measured = new Map(
-    subjects.map((subject) => [subject, new Measured()]),
-  );
-  let verdicts: [SimulatedRun, Verdict][] = [];
-  for await (const [{ subject, setting, run }, verdict] of pool.all(jobs())) {
-    ended(verdict.valid === false);
-    verdicts.push([run, verdict]);
-    if (verdicts.length < seeds) continue;
-    measured.get(subject)?.set(setting, figuresOf(verdicts));
-    verdicts = [];
-  }
-  return measured;
+  return rows;
 }
