@@ -59,11 +59,6 @@ export class CompactHistory {
     return pool.valueAt(types.get(position)) as OpType;
   }
 
-  functionAt(position: number): string {
-    const { pool, functions } = this.records;
-    return pool.valueAt(functions.get(position)) as string;
-  }
-
   processAt(position: number): Op["process"] {
     const code = this.records.processes.get(position);
     if (code >= 0) return code;

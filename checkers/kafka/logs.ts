@@ -441,12 +441,6 @@ export class Logs {
     return undefined;
   }
 
-  /** Returns all entries that share an entry's key and offset. */
-  entriesAt(entry: number): Int32Array {
-    return this.log(this.keyOf.at(this.messageAt.at(entry)))
-      .filter((other) => this.offsetAt[other] === this.offsetAt[entry]);
-  }
-
   rankAt(entry: number): number {
     return this.#rankAt[entry];
   }
