@@ -1,0 +1,75 @@
+/**
+ * The configuration of Knip, which `.ci/unused` runs. Knip sees the workspace as
+ * one project. The files in a package's `api/` are not entries, so a name that
+ * no other package imports is reported too.
+ *
+ * @module
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+interface DenoConfig {
+  readonly name: string;
+  readonly exports?: Readonly<Record<string, string>>;
+  readonly workspace?: readonly string[];
+}
+
+const configOf = (folder: string): DenoConfig =>
+  JSON.parse(readFileSync(join(folder, "deno.json"), "utf8"));
+
+/** Maps the names by which packages import each other to their files. */
+function packagePaths(): Record<string, string[]> {
+  const paths: Record<string, string[]> = {};
+  for (const folder of [".", ...configOf(".").workspace ?? []]) {
+    const { name, exports = {} } = configOf(folder);
+    for (const [subpath, file] of Object.entries(exports)) {
+      paths[join(name, subpath)] = [`./${join(folder, file)}`];
+    }
+  }
+  return paths;
+}
+
+/** The modules that users import, including those of earlier releases. */
+const PUBLIC = [
+  "{lib/maelstrom,checkers/mod,checkers/linearizability/model}.ts",
+  "workbench/{check/mod,testing,workloads/own}.ts",
+  "workbench/cluster/{testing,workloads/own}.ts",
+  "workbench/cluster/{latencies/latency,nemeses/nemesis}.ts",
+];
+
+/** Node programs and examples, which are loaded by their paths. */
+const PROGRAMS = [
+  "*.ts",
+  "{beyond,exercises/starters}/*.ts",
+  "lessons/*/{[0-9]*,your_own}.ts",
+  "examples/**/*.ts",
+  "**/{nodes,programs}/*.ts",
+  "workbench/search/tests/damaged_program.ts",
+];
+
+/** The modules that Deno or a worker starts. */
+const SCRIPTS = [
+  "**/*_test.{ts,tsx}",
+  "dev/bench/{fuzzing/search_process,peers/baseline,peers/minimal_simulator}.ts",
+  "dev/tests/corpus/rewrite.ts",
+  "dev/tools/{databases,fuzz,oldest_deno,take_pictures}.ts",
+  "dev/tools/evidence/{main,mutant_process,show}.ts",
+  "workbench/lab/site/main.ts",
+];
+
+/** The modules that a bundler starts from, injects or substitutes. */
+const BUNDLED = [
+  "dev/package/{entries/*,polyfills,quick_check}.ts",
+  "workbench/cli/bundled/{entry,builtins/*,simulation/*}.ts",
+  "workbench/lab/{language,worker}/worker.ts",
+  "workbench/lab/page/{app.tsx,runs/runs.tsx,editor/text_editor.ts}",
+  "workbench/lab/run/project/archive.ts",
+  "workbench/viewer/report/report.tsx",
+];
+
+export default {
+  include: ["files", "exports", "types"],
+  project: ["**/*.{ts,tsx}", "!**/*.d.ts", "!{mine,exercises/templates}/**"],
+  entry: [...PUBLIC, ...PROGRAMS, ...SCRIPTS, ...BUNDLED],
+  paths: packagePaths(),
+};
