@@ -4,11 +4,8 @@
  *
  * @module
  */
-import {
-  challenges,
-  type Published,
-  published,
-} from "@glomers/cluster/workloads";
+import { type Published } from "@glomers/cluster/internals";
+import { challenges, published } from "@glomers/cluster/workloads";
 
 /** A limit or another author's figure, in the unit of our measurement. */
 interface Reference {

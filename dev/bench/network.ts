@@ -11,11 +11,11 @@ import { fileURLToPath } from "node:url";
 import {
   Cluster,
   Network,
+  ProcessNode,
   RealScheduler,
   RpcClient,
-} from "@glomers/cluster/simulation";
+} from "@glomers/cluster/internals";
 import { Journal, Random } from "@glomers/cluster";
-import { ProcessNode } from "@glomers/cluster/run";
 import { StoredFile } from "@glomers/store";
 import { Watchdog } from "@glomers/cluster/system";
 import { atLeast, noTarget, type Row } from "./row.ts";

@@ -4,7 +4,8 @@
  * @module
  */
 import { markdown } from "@glomers/terminal";
-import { type Published, published } from "@glomers/cluster/workloads";
+import { type Published } from "@glomers/cluster/internals";
+import { published } from "@glomers/cluster/workloads";
 
 /** Returns the table of sources as Markdown. */
 export function sources(): string {

@@ -192,6 +192,17 @@ Deno.test("modules: the lab's page imports its logic, and not the reverse", () =
   assert.deepEqual(between("workbench/lab/run/", "workbench/lab/page/"), []);
 });
 
+Deno.test("packages: only tests and dev/ import the cluster's internals", () => {
+  const importers = modules.filter((path) =>
+    specifiersOf(path).includes("@glomers/cluster/internals")
+  );
+  assert.ok(importers.length > 0);
+  assert.deepEqual(
+    importers.filter((path) => !isTest(path) && !path.startsWith("dev/")),
+    [],
+  );
+});
+
 Deno.test("packages: every entry point has a module comment", () => {
   assert.ok(entryPoints.length > packages.length);
   assert.deepEqual(

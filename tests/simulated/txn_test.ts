@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type RegisterOp } from "@glomers/maelstrom";
 import txn from "../../txn.ts";
-import { faultCycles, type Victim } from "@glomers/cluster/faults";
+import { faultCycles, type Victim } from "@glomers/cluster/internals";
 import { parseRun } from "@glomers/cluster/options";
 import { Random } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";

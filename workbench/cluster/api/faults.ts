@@ -5,7 +5,7 @@
  */
 export { type AdversaryReport } from "../adversary/adversary.ts";
 export { type FaultKind, type FaultPlan } from "../adversary/fault_plan.ts";
-export { faultCycles, faults } from "../nemeses/by_name.ts";
+export { faults } from "../nemeses/by_name.ts";
 export {
   describeStep,
   type FaultScript,
@@ -15,7 +15,6 @@ export {
   nodesOf,
   parseFaultScript,
 } from "../nemeses/fault_script.ts";
-export { type Victim } from "../nemeses/nemesis.ts";
 export { type ScriptReport } from "../nemeses/run_fault_script.ts";
 export {
   type Bounds,
@@ -23,8 +22,4 @@ export {
   type Exploration,
   type ExplorationReport,
 } from "../run/schedule/explorer.ts";
-export {
-  formatScheduleStep,
-  parseScheduleStep,
-  type ScheduleStep,
-} from "../schedule_steps.ts";
+export { formatScheduleStep } from "../schedule_steps.ts";

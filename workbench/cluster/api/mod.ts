@@ -4,7 +4,7 @@
  *
  * @module
  */
-export { freshSeed, Random } from "@glomers/common/random";
+export { Random } from "@glomers/common/random";
 export {
   involvesClient,
   Journal,

@@ -5,29 +5,15 @@
  * @module
  */
 export { afterPromiseJobs, eventLoopTurn } from "../clock/promise_jobs.ts";
-export { RealScheduler, TimeQueue } from "../clock/scheduler.ts";
-export { Cluster } from "../cluster.ts";
-export { SimulatedDisk } from "../disk/simulated_disk.ts";
 export {
   currentScope,
   NodeScope,
 } from "../hosts/typescript/globals/node_scope.ts";
-export {
-  holderOf,
-  prototypeOf,
-  replace,
-  replaceGetter,
-} from "../hosts/typescript/globals/patch.ts";
 export { hostFeatures } from "../hosts/typescript/globals/host_features.ts";
 export { installVirtualGlobals } from "../hosts/typescript/globals/virtual_globals.ts";
 export { type PauseSite } from "../hosts/typescript/loader/pause_site.ts";
-export { MAX_HOLD, Network } from "../network/network.ts";
-export { RpcClient } from "../network/rpc_client.ts";
-export { createServices } from "../network/services.ts";
-export { StoredValues } from "../network/stored_values.ts";
 export { LOG_LIMIT, logLimitAt } from "../output/log_limit.ts";
 export { LogLines } from "../output/log_lines.ts";
-export { frameLocation } from "../output/stack_traces.ts";
 export { type SimulatedProgram } from "../hosts/simulated_launcher.ts";
 export {
   simulateLoaded,

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { counter, linKv } from "@glomers/solutions";
 import { message, type Node, type Program } from "@glomers/maelstrom";
-import { MAX_HOLD, type Simulation } from "@glomers/cluster/simulation";
+import { MAX_HOLD } from "@glomers/cluster/internals";
+import { type Simulation } from "@glomers/cluster/simulation";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import { hasFixedSettings } from "../../fuzz/search_space.ts";
 import { drawJob, type FuzzJob } from "../../fuzz/swarm.ts";
