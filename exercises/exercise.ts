@@ -69,7 +69,7 @@ export interface Request {
 }
 
 /** The runs that measure a program's performance. */
-export interface Benchmark {
+interface Benchmark {
   /** The flags of `simulate`, except the program and the seed. */
   readonly flags: string;
   /** The number of runs, except for an executable, which gets one. The worst value of each figure counts. */

@@ -7,7 +7,7 @@
  */
 
 /** A theme that recurs in the lessons, as described in README.md. */
-export type Theme = "consistency models" | "partial failures" | "latencies";
+type Theme = "consistency models" | "partial failures" | "latencies";
 
 export interface Lesson {
   /** The name of the lesson's folder, such as `broadcast`. */
@@ -26,7 +26,7 @@ export interface Lesson {
 }
 
 /** An incomplete starter program for the learner to finish. */
-export interface Exercise {
+interface Exercise {
   /** The program's path, relative to the project root. */
   readonly program: string;
   /** The challenge stage that checks the program, such as `3c`. */
@@ -98,13 +98,13 @@ export type FaultStep =
   );
 
 /** The expectation that the run is invalid. */
-export interface Fails {
+interface Fails {
   /** The name of the anomaly in the verdict. */
   readonly fails: string;
 }
 
 /** The expectation that the seeds `SEED/1` to `SEED/N` give valid runs. */
-export interface Passes {
+interface Passes {
   /** The number of seeds, N. */
   readonly valid: number;
 }

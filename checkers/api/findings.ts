@@ -27,18 +27,13 @@ export {
   isConsistent,
   replaceFindings,
 } from "../findings/from_prose.ts";
-export {
-  type MicroOperation,
-  microOperationsOf,
-} from "../findings/micro_operations.ts";
+
 export { withNearbyFaults } from "../findings/nearby_faults.ts";
 export {
-  and,
   list,
   plain,
   say,
   type Sentence,
-  type Token,
   token,
 } from "../findings/sentence.ts";
 export { eventStep, inHistoryOrder } from "../findings/steps.ts";

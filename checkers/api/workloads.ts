@@ -16,11 +16,7 @@ export {
   type Interval,
   type Model,
 } from "../linearizability/model.ts";
-export {
-  casRegister,
-  NOTHING,
-  type RegisterOperation,
-} from "../linearizability/models/register.ts";
+
 export { checkLinearizableRegisters } from "../linearizability/registers.ts";
 export { linearize } from "../linearizability/search/linearize.ts";
 export {

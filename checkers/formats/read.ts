@@ -30,7 +30,7 @@ import { jsonl } from "./json/jsonl.ts";
 import { decodeText } from "./text.ts";
 import { textLines } from "./text_lines.ts";
 
-export { type FormatInfo, HistoryError } from "./format.ts";
+export { type FormatInfo } from "./format.ts";
 
 /** The records of a file, with their fields as they were written. */
 export interface Records {

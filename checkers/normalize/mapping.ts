@@ -15,7 +15,7 @@ import { HistoryError } from "../formats/format.ts";
 export type MapEntries = readonly string[] | Readonly<Record<string, string>>;
 
 /** The meanings that an entry can give to an outcome word or a result. */
-export const MEANINGS = [
+const MEANINGS = [
   "ok",
   "fail",
   "info",

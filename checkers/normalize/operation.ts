@@ -13,7 +13,7 @@ import { type Signal } from "./records/parts.ts";
 import { type RecordedOperation, type Style } from "./records/recording.ts";
 import { type OperationSchema, type Schema } from "./schema.ts";
 
-export type Outcome = "ok" | "fail" | "info";
+type Outcome = "ok" | "fail" | "info";
 
 export interface Operation {
   readonly recorded: Readonly<RecordedOperation>;

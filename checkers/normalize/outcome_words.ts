@@ -187,7 +187,7 @@ export function mayHaveLostReply(message: string): boolean {
 }
 
 /** Checks whether a message may say that the key of a request is missing. */
-export function mayReportAbsence(message: string): boolean {
+function mayReportAbsence(message: string): boolean {
   return ABSENCE.test(message) && !TRANSPORT_FAULT.test(message) &&
     !UNDELIVERED.test(message);
 }

@@ -135,7 +135,7 @@ interface Aftermath {
  *
  * @param neverOk the types of operation that are not expected to succeed
  */
-export function aftermathOf(
+function aftermathOf(
   history: History,
   neverOk: readonly string[] = [],
 ): Aftermath | undefined {

@@ -83,7 +83,7 @@ interface Observations {
 }
 
 /** A record of which nodes had received each element during a run. */
-export interface Knowers {
+interface Knowers {
   /**
    * The reason why the loss of an element cannot be excused in this run, or
    * undefined if losses can be excused.

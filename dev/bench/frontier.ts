@@ -57,7 +57,7 @@ const OPERATIONS = 100 / 1000;
  * there is no time to relay a value through another node, so the bound applies
  * separately to each pair of nodes.
  */
-export function lowerBound(latency: number): number {
+function lowerBound(latency: number): number {
   const others = NODES - 1;
   const senders = latency < 2 * HOP ? others : 1;
   const rate = BROADCASTS * others / NODES / senders;

@@ -289,7 +289,7 @@ export function repairDashes(
  *
  * @throws {UsageError}
  */
-export function rejectTypographicCharacters(args: readonly string[]): void {
+function rejectTypographicCharacters(args: readonly string[]): void {
   const commandArgumentCount = commandArgumentsOf(args).length;
   for (const [i, arg] of args.entries()) {
     const [dashes = ""] = LEADING_DASHES.exec(arg) ?? [];

@@ -335,7 +335,7 @@ export function pointTo(path: string, link: string): void {
  * Returns the target of a symbolic link, or undefined if the path is not a
  * link.
  */
-export function target(link: string): string | undefined {
+function target(link: string): string | undefined {
   try {
     return readlinkSync(link);
   } catch {

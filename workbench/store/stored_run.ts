@@ -269,7 +269,7 @@ const LINE =
   /^\{"time":(\d+),"type":"(send|recv|drop)"(?:,"why":"([^"]*)")?,"message":\{"id":(\d+),"src":("(?:[^"\\]|\\.)*"),"dest":("(?:[^"\\]|\\.)*")(?:,"body":(.*))?\}\}$/s;
 
 /** Parses a line of a journal, or returns undefined if it is invalid. */
-export function parseJournalLine(line: string): NetworkEvent | undefined {
+function parseJournalLine(line: string): NetworkEvent | undefined {
   const match = LINE.exec(line);
   if (match === null) return undefined;
   const [, time, type, why, id, src, dest, text = ""] = match;

@@ -12,12 +12,8 @@ export {
   unorderedQueue,
 } from "./collections.ts";
 export { type ElementOperation } from "./queue_order.ts";
-export { keyValue, type KeyValueOperation } from "./key_value.ts";
-export {
-  type MicroOperation,
-  multiRegister,
-  type Registers,
-} from "./multi_register.ts";
+export { keyValue } from "./key_value.ts";
+export { type MicroOperation, multiRegister } from "./multi_register.ts";
 export {
   fencedMutex,
   mutex,

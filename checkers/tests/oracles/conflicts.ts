@@ -26,7 +26,7 @@ const OUTCOMES = ["ok", "ok", "ok", "ok", "ok", "fail", "info"] as const;
 const FUNCTIONS = ["read", "read", "write", "write", "cas"] as const;
 
 /** Returns a seeded generator of random integers below a given bound. */
-export function randomFrom(seed: number): (bound: number) => number {
+function randomFrom(seed: number): (bound: number) => number {
   let state = seed * 7919 + 1;
   return (bound) => {
     state = (state * 48271) % 2147483647;

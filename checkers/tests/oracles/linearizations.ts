@@ -34,7 +34,7 @@ import { faultOf, hasOrder, randomIntervals } from "./intervals.ts";
 /**
  * The numbers of linearizable and other histories, and the search's mistakes.
  */
-export interface Comparison {
+interface Comparison {
   linearizable: number;
   others: number;
   /** A description of each mistake, followed by the history as JSON. */

@@ -17,7 +17,7 @@ export interface Read {
   readonly shown: readonly Version[];
 }
 
-export interface Mop {
+interface Mop {
   readonly key: string;
   readonly write?: Version;
   /** The result of a read. Absent if the result is unknown. */

@@ -50,7 +50,7 @@ export type Decision =
  * The default work limit, in steps. A step is one visit to a transaction or
  * clause, and ten million steps take roughly a second.
  */
-export const BUDGET = 100_000_000;
+const BUDGET = 100_000_000;
 
 /**
  * The number of steps charged to the budget for storing one edge of a cycle.

@@ -28,7 +28,7 @@ export const NONE = -1;
  * A list of integers for each of several rows. Row `i` consists of the items
  * from `start[i]` up to, but not including, `start[i + 1]`.
  */
-export interface Rows {
+interface Rows {
   readonly start: Int32Array;
   readonly items: Int32Array;
 }

@@ -32,12 +32,7 @@ export {
   write,
 } from "../browser/lab.ts";
 export { findLayoutProblems, RECORD_CANVAS_TEXT } from "../browser/layout.ts";
-export {
-  seeReport,
-  show,
-  testPage,
-  type TestSettings,
-} from "../browser/pages.ts";
+export { seeReport, show, testPage } from "../browser/pages.ts";
 export { simulateAndStore } from "../browser/reports.ts";
 export {
   GOSSIP_LINE,

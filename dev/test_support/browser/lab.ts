@@ -24,7 +24,7 @@ Deno.test.afterAll(async () => await site?.[Symbol.asyncDispose]());
  *
  * @param flags the flags of `simulate`
  */
-export async function play(
+async function play(
   flags: string,
   settings?: PageSettings,
 ): Promise<Opened> {
@@ -89,8 +89,7 @@ export async function write(page: Page, text: string): Promise<void> {
 }
 
 /** Locates the playhead slider. */
-export const timeOf = (page: Page) =>
-  page.getByRole("slider", { name: "Time" });
+const timeOf = (page: Page) => page.getByRole("slider", { name: "Time" });
 
 /** Moves the playhead to a position between 0 and 1. */
 export async function seek(page: Page, share: number): Promise<void> {

@@ -10,12 +10,12 @@ import { type RunCase } from "@glomers/test-support/runs";
 import { brokenNodeCases, lessonCases } from "./runs.ts";
 
 export { type CheckedHistory, type HistoryCase } from "./history_case.ts";
-export { type CompletedRun, type RunCase } from "@glomers/test-support/runs";
+export { type CompletedRun } from "@glomers/test-support/runs";
 
 /** A case is named `GROUP/NAME`, and each group has one file in `data/`. */
 export type Case = RunCase | HistoryCase;
 
-export const runCases: readonly RunCase[] = [
+const runCases: readonly RunCase[] = [
   ...brokenNodeCases,
   ...lessonCases,
 ];

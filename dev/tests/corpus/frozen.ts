@@ -12,7 +12,7 @@ import { createHash } from "node:crypto";
 
 export type Json = null | boolean | number | string | Json[] | JsonRecord;
 
-export interface JsonRecord {
+interface JsonRecord {
   [name: string]: Json;
 }
 

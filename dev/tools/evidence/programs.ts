@@ -25,7 +25,7 @@ const FAULTS: readonly string[] = [
 ];
 
 /** A case for each claim of a lesson, including those about valid runs. */
-export const lessonPrograms: readonly RunCase[] = lessons.flatMap((lesson) =>
+const lessonPrograms: readonly RunCase[] = lessons.flatMap((lesson) =>
   lesson.steps.flatMap((step) => {
     return step.claims.map(({ flags, program = step.program }, index) =>
       runCase(

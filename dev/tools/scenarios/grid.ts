@@ -25,7 +25,7 @@ export interface Setting {
   readonly fault: Fault;
 }
 
-export type Spread = "constant" | "uniform" | "exponential";
+type Spread = "constant" | "uniform" | "exponential";
 
 /** The flags of each fault scenario. */
 const flagsOfFaults = {
@@ -38,7 +38,7 @@ const flagsOfFaults = {
   "all": "--p-loss 0.1 --nemesis partition,one-way,pause,kill",
 };
 export type Fault = keyof typeof flagsOfFaults;
-export const faults = Object.keys(flagsOfFaults) as readonly Fault[];
+const faults = Object.keys(flagsOfFaults) as readonly Fault[];
 
 /** The baseline setting. */
 export const baseline: Setting = {

@@ -289,7 +289,7 @@ async function formatted(root: string, text: string): Promise<string> {
 }
 
 /** Rewrites the outdated pages, and returns a summary for the user. */
-export async function updatePages(root: string): Promise<string> {
+async function updatePages(root: string): Promise<string> {
   const stale = (await pagesWithParts(root)).filter(({ isStale }) => isStale);
   for (const { path, text } of stale) writeFileSync(path, text);
   return stale.length === 0

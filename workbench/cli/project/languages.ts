@@ -41,7 +41,7 @@ export interface Toolchain {
 }
 
 /** How a node is built for machines on which the tracer is unavailable. */
-export interface WasiBuild {
+interface WasiBuild {
   /** Matches a source file that uses a node library that needs threads. */
   readonly threads?: RegExp;
   /** Returns the file or folder to compile. */

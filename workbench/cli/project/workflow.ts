@@ -13,7 +13,7 @@ import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
 import { type Language } from "./languages.ts";
 
 export const WORKFLOW_FILE = ".github/workflows/glomers.yml";
-export const ARCHIVE_FILE = ".github/glomers.tgz";
+const ARCHIVE_FILE = ".github/glomers.tgz";
 
 /** The files and folders that the commands need, besides the root's modules. */
 const ARCHIVED: ReadonlySet<string> = new Set([

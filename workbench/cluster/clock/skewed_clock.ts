@@ -63,7 +63,7 @@ const JUMP_INTERVAL = 5000;
  * ms. Timers follow this clock, so a timer that spans a jump fires early or
  * late by the size of the jump.
  */
-export class SkewedClock implements Clock {
+class SkewedClock implements Clock {
   #rate = 1;
   /** The local time at the true time `#since`. */
   #localTime: number;

@@ -73,7 +73,7 @@ export const workloadFlagNamed = (name: string): WorkloadFlag | undefined =>
   );
 
 /** Maps the name of each workload flag to the workloads that accept it. */
-export function flagsOfWorkloads(): Map<string, readonly string[]> {
+function flagsOfWorkloads(): Map<string, readonly string[]> {
   const owners = new Map<string, readonly string[]>();
   for (const { name, workloads } of workloadFlags) {
     owners.set(name, [...owners.get(name) ?? [], ...workloads]);

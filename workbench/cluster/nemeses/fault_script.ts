@@ -33,7 +33,7 @@ export interface NodeStep extends Step {
 }
 
 /** A step that cuts or heals the link between two nodes, in both directions. */
-export interface LinkStep extends Step {
+interface LinkStep extends Step {
   readonly do: "cut" | "heal";
   readonly link: readonly [string, string];
 }
@@ -92,7 +92,7 @@ export interface SkewStep extends Step {
 }
 
 /** A step that asks a node to change the cluster's membership. */
-export interface MembershipStep extends Step {
+interface MembershipStep extends Step {
   readonly do: "remove-member" | "add-member";
   /** The node to remove or add. */
   readonly node: string;
@@ -321,7 +321,7 @@ export const formatFaultScript = (steps: readonly FaultStep[]): string =>
   steps.map((step) => `${formatStep(step)}\n`).join("");
 
 /** Formats a step as a line of JSON, without a newline. */
-export function formatStep(step: FaultStep): string {
+function formatStep(step: FaultStep): string {
   const given = new Map<string, unknown>(Object.entries(step));
   const names = ["at", "do", ...fields[step.do]];
   return JSON.stringify(

@@ -15,7 +15,7 @@ export const minorityThird = (n: number) =>
  * random number of nodes, one node, fewer than a third, a minority, a majority,
  * or all nodes.
  */
-export function subset(ids: readonly string[], random: Random): string[] {
+function subset(ids: readonly string[], random: Random): string[] {
   const n = ids.length;
   const size = random.pick([
     1 + random.integer(n),

@@ -21,7 +21,7 @@ import { type KillKind, killMark } from "./kill_kind.ts";
 import { type Network } from "../network/network.ts";
 
 /** A message on which a step has acted. */
-export interface AffectedMessage {
+interface AffectedMessage {
   /** The index of the step in the script. */
   readonly step: number;
   /** The message, if it was sent after the load began. */

@@ -7,7 +7,7 @@
 import { type SourceLocation } from "@glomers/checkers/findings";
 
 /** The content of a stack trace. */
-export interface Trace {
+interface Trace {
   /** The exception's class and message. */
   readonly text: string;
   /** The innermost frame that belongs to the node's own code. */

@@ -5,6 +5,6 @@
  * @module
  */
 export { planIn, runOf } from "../run/plan.ts";
-export { type Answer, type Job, type JobResult } from "../run/protocol.ts";
-export { catalog, currentPrograms, playgroundFiles } from "../site/lab_page.ts";
+export { type Answer, type Job } from "../run/protocol.ts";
+export { currentPrograms, playgroundFiles } from "../site/lab_page.ts";
 export { languageScript } from "../site/language_script.ts";

@@ -50,7 +50,7 @@ const WARM_UP = 1500;
  * The displayed result. If `plan` failed to run, `outcome` is the outcome of
  * the last plan that ran.
  */
-export interface Shown {
+interface Shown {
   readonly plan: Plan;
   /**
    * A counter that increases with each run, except when the run differs from

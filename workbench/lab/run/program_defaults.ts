@@ -27,7 +27,7 @@ export interface ProgramFile {
  * Returns the workload that a program serves. The name comes from the program's
  * `serve()` call or, failing that, from the lesson that uses the program.
  */
-export function workloadOf({ path, text }: ProgramFile): string | undefined {
+function workloadOf({ path, text }: ProgramFile): string | undefined {
   const [, served = ""] = /\bserve\(\s*["'`]([\w-]+)["'`]/.exec(text) ?? [];
   if (knownWorkload(served) !== undefined) return served;
   const step = lessons.flatMap(({ steps }) => steps)

@@ -9,7 +9,7 @@ import { type ListedRun } from "@glomers/analysis";
  * The possible statuses of a run, starting with those that most need the user's
  * attention.
  */
-export const kinds = [
+const kinds = [
   "invalid",
   "unknown",
   "damaged",

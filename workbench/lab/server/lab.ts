@@ -92,7 +92,7 @@ const pages = ["runs", "app", "editor", "worker"] as const;
  * @throws {UsageError} if the store does not exist
  * @throws {RunError} if the port is in use
  */
-export async function labCommand(
+async function labCommand(
   args: readonly string[],
   signal: AbortSignal,
   syntax: ServerCommand = labSyntax,

@@ -10,7 +10,7 @@ import { type Files } from "../language/protocol.ts";
 import { programsIn } from "./program_files.ts";
 
 /** Returns the sources in `lib/`, which supply the types and doc comments. */
-export const nodeLibrary = (): Files =>
+const nodeLibrary = (): Files =>
   Object.fromEntries(
     programsIn(`${root}lib`)
       .map((path) => [path.slice(root.length), readFileSync(path, "utf8")]),

@@ -9,7 +9,7 @@ import { playgroundFiles } from "./lab_page.ts";
 import { languageScript } from "./language_script.ts";
 
 /** Writes the lab's files to a folder, creating it if necessary. */
-export async function buildSite(folder: string): Promise<void> {
+async function buildSite(folder: string): Promise<void> {
   mkdirSync(folder, { recursive: true });
   const files = {
     ...playgroundFiles("files"),

@@ -17,7 +17,7 @@ const MIN_DISTINCTIVE = 100;
 const MAX_PER_TERM = 4;
 
 /** Returns the terms of a value that is stored under a name. */
-export function termsIn(value: unknown, name = ""): string[] {
+function termsIn(value: unknown, name = ""): string[] {
   if (Array.isArray(value)) return value.flatMap((item) => termsIn(item, name));
   if (isObject(value)) {
     return Object.entries(value).flatMap(([key, item]) =>

@@ -11,7 +11,6 @@ export {
   factsOf,
   headlineWithoutFindings,
   tokensOf,
-  verdictLabel,
   verdictOf,
 } from "../report/summary.ts";
 export {

@@ -6,7 +6,7 @@
  */
 import { type RunDocument } from "@glomers/analysis";
 
-export interface Lane {
+interface Lane {
   /** The display name. */
   readonly name: string;
   readonly kind: "client" | "node" | "service";

@@ -125,7 +125,7 @@ function Message({ scene, at, actions }: {
 }
 
 /** Pretty-prints a message body if it is valid JSON. */
-export function pretty(body: string): string {
+function pretty(body: string): string {
   try {
     return JSON.stringify(JSON.parse(body), null, 1);
   } catch {

@@ -14,14 +14,14 @@ export interface Point {
 }
 
 /** A message to one recipient. */
-export interface Arrow {
+interface Arrow {
   readonly from: Point;
   readonly to: Point;
   readonly isLost: boolean;
 }
 
 /** A fault on one node's lane. */
-export interface FaultMark extends Point {
+interface FaultMark extends Point {
   readonly fault: number;
   /** The row at which the fault ended. */
   readonly endRow: number;

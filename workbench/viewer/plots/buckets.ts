@@ -29,7 +29,7 @@ export const bucketAt = ({ width, count }: Buckets, time: number): number =>
   Math.min(count - 1, Math.max(0, Math.floor(time / width)));
 
 /** Returns the width of a bucket, in ms. */
-export const lengthOf = ({ width, count, end }: Buckets, at: number): number =>
+const lengthOf = ({ width, count, end }: Buckets, at: number): number =>
   at === count - 1 ? end - at * width : width;
 
 /** Returns the midpoint of each bucket, in ms. */

@@ -10,7 +10,7 @@ import { bucketAt, type Buckets, ratesOf } from "./buckets.ts";
 /**
  * The outcomes of completed operations. Incomplete operations have no latency.
  */
-export const outcomes = ["ok", "info", "fail"] as const;
+const outcomes = ["ok", "info", "fail"] as const;
 export type Outcome = typeof outcomes[number];
 
 /** The operations that share a kind and an outcome. */

@@ -19,7 +19,7 @@ export interface NodeState {
 }
 
 /** A link that is partitioned in at least one direction. */
-export interface Cut {
+interface Cut {
   /** The endpoints that cannot receive from the other endpoint. */
   readonly blockedReceivers: readonly string[];
   /**

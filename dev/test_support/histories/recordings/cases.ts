@@ -54,7 +54,7 @@ export function plans(model: string): fc.Arbitrary<Plan> {
 }
 
 /** Chooses from each list. A counterexample shrinks toward the clean form. */
-export function chosen<T extends Choices>(choices: T): fc.Arbitrary<Chosen<T>> {
+function chosen<T extends Choices>(choices: T): fc.Arbitrary<Chosen<T>> {
   const entries = Object.entries(choices).map((
     [name, options],
   ) => [name, fc.constantFrom(...options)]);

@@ -55,7 +55,7 @@ export interface Implementation {
 }
 
 /** The sources of values for an implementation. */
-export interface Sources {
+interface Sources {
   readonly random: Random;
   /** Returns a positive integer that the history has not used yet. */
   readonly fresh: () => number;

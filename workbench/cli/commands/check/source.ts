@@ -35,7 +35,7 @@ import {
 import { type RunOptions } from "@glomers/cluster/options";
 
 /** A run that the workbench stored. */
-export interface WorkbenchRun {
+interface WorkbenchRun {
   readonly options: RunOptions;
   /**
    * The original result. Undefined if the run has no verdict, or if the folder
@@ -69,7 +69,7 @@ export interface SourceOptions extends Omit<ParseOptions, "converter"> {
  * A function that runs an action, and turns a `HistoryError` into a `RunError`
  * that names the file and the general way to resolve the problem.
  */
-export type Explainer = <T>(action: () => T) => T;
+type Explainer = <T>(action: () => T) => T;
 
 /** Returns the files of each history that the command line lists. */
 export const historiesOf = (

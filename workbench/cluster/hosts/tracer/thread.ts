@@ -36,7 +36,7 @@ export interface Wait {
   readonly polling?: "yield" | "nap";
 }
 
-export interface FutexWait {
+interface FutexWait {
   /** The address of the futex, which a requeue operation changes. */
   address: number;
   /** The location of the futex, if other processes can wake it. */

@@ -74,7 +74,7 @@ function combineInvalidFirst(...results: readonly CheckResult[]): CheckResult {
 }
 
 /** Counts the operations that clients invoked. */
-export const countOperations = (history: History): number =>
+const countOperations = (history: History): number =>
   history.reduce(
     (count, { type, process }) =>
       count + Number(type === "invoke" && process !== NEMESIS),

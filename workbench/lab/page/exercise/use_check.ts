@@ -11,8 +11,6 @@ import { type ProgramSource } from "../../run/protocol.ts";
 import { RunnerQueue } from "../simulate/runner_queue.ts";
 import { useWatched } from "../simulate/use_failure_search.ts";
 
-export { type LineMarker } from "../../run/check/line_marker.ts";
-
 /** The latest check of a stage and the actions that control it. */
 export interface Check {
   readonly state: CheckState;

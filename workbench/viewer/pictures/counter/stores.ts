@@ -9,7 +9,7 @@ import { type RunDocument } from "@glomers/analysis";
 import { countUntil, latestAt, type Timed } from "../parts/timeline.ts";
 import { keyText, valueText } from "../parts/value_text.ts";
 
-export interface Update extends Timed {
+interface Update extends Timed {
   readonly executed: StoreRequest;
 }
 
@@ -28,7 +28,7 @@ export interface StoreNow {
   readonly remark?: string;
 }
 
-export interface StoreRow {
+interface StoreRow {
   readonly location: string;
   readonly key: string;
   readonly value: string;

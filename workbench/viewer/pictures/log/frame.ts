@@ -25,7 +25,7 @@ export interface Capacity {
   readonly rows: number;
 }
 
-export interface Column {
+interface Column {
   readonly position: number;
   /** The index or offset. Absent after the last offset of the run. */
   readonly name?: string;
@@ -56,7 +56,7 @@ export interface Row
 }
 
 /** Consecutive columns whose entries have the same term, or no term. */
-export interface TermSpan {
+interface TermSpan {
   readonly term: number | undefined;
   length: number;
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-export interface Box {
+interface Box {
   readonly x: number;
   readonly y: number;
   readonly width: number;
@@ -13,7 +13,7 @@ export interface Box {
 }
 
 /** An arrow from one box to the next, with the position of its label. */
-export interface Arrow {
+interface Arrow {
   readonly x1: number;
   readonly y1: number;
   readonly x2: number;

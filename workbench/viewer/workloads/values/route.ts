@@ -10,7 +10,7 @@ import { LOST_AT } from "../../ring/flights.ts";
 import { Recorded } from "../../ring/recorded.ts";
 import { ValuesNow } from "../../ring/values_now.ts";
 
-export interface Lane {
+interface Lane {
   /**
    * The lane's nodes. In a large cluster, nodes with the same outcome share a
    * lane.
@@ -26,7 +26,7 @@ export interface Lane {
 }
 
 /** A message that carries the value. */
-export interface Hop {
+interface Hop {
   /** The index of the message in `run.messages`. */
   readonly message: number;
   readonly type: string;

@@ -15,7 +15,7 @@ import { redirectProgram } from "./paths.ts";
  * The number of cores that a node sees. Thread pools are sized by this number,
  * and a pool of one thread would deadlock programs that work on real machines.
  */
-export const VIRTUAL_CORES = 2;
+const VIRTUAL_CORES = 2;
 
 /** The parent that a node's first process reports, as if it were `init`. */
 const ROOT_PARENT = 1;

@@ -153,14 +153,14 @@ const guardedModules = new Map<string, object>();
  * Returns the guarded version of a built-in module, or undefined if it needs no
  * guard.
  */
-export const guardedModule = (name: string): object | undefined =>
+const guardedModule = (name: string): object | undefined =>
   guardedModules.get(name);
 
 /**
  * Returns the guarded version of a module's export, without triggering the
  * guard.
  */
-export function guardedExport(module: string, name: string): unknown {
+function guardedExport(module: string, name: string): unknown {
   const found = builtIns[module].find(([names]) => names.test(name));
   const copy = guardedModules.get(module) ?? {};
   const { value } = Object.getOwnPropertyDescriptor(copy, name) ?? {};

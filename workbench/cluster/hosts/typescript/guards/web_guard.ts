@@ -20,7 +20,7 @@ import { type Draft, textDraft } from "@glomers/checkers/findings";
 /**
  * The error thrown when a program uses a host API instead of its node's API.
  */
-export class MachineAccess extends Error {}
+class MachineAccess extends Error {}
 
 /** The alternative to a guarded API, or undefined if there is none. */
 export type Alternative = string | undefined;

@@ -80,7 +80,7 @@ export interface OwnModule {
 }
 
 /** A module that is evaluated once, for all nodes and runs. */
-export interface SharedModule {
+interface SharedModule {
   readonly namespace: Namespace;
 }
 
