@@ -121,7 +121,7 @@ export const documented: readonly Section[] = [
     method: "Our figures come from fly.io's commands in the simulator, with " +
       "11 seeds for challenges 3 and 5, 21 for challenge 4 and one " +
       "for 6c. [The other figures](#sources) come from Maelstrom, on " +
-      "which [ours differ a little](../results.md#on-maelstrom).",
+      "which [ours differ from these](../results.md#on-maelstrom).",
     selections: [
       ...broadcastRows(DEFAULT, published.star),
       ...broadcastRows(LOWEST_LATENCY, published.direct),
