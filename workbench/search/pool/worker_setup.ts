@@ -39,8 +39,10 @@ export async function prepareWorker(
   ]);
   const flags = [
     ...configFlags(config),
-    // A bundled worker already contains the locked packages.
-    ...module.endsWith(".ts") ? LOCK_FLAGS : [],
+    // A bundled worker already contains the locked packages. Other workers
+    // share modules with their parent but have different V8 flags, so the two
+    // would keep replacing each other's entries in the code cache.
+    ...module.endsWith(".ts") ? [...LOCK_FLAGS, "--no-code-cache"] : [],
     ...tracesExecutables
       ? ["--allow-all"]
       : permissionFlags([...files, ...compiler], storePath),
