@@ -5,27 +5,31 @@
  * @module
  */
 import { pathToFileURL } from "node:url";
+import { TRIES_ALL } from "../tries.ts";
 
 /** The test files that each generated module imports, by the module's path. */
 export type Threads = ReadonlyMap<string, readonly string[]>;
 
 /**
- * The number of files per thread. Browser tests are slow, so they get smaller
- * groups.
+ * The number of files per thread. Each thread spends over a second on loading
+ * modules, so the groups are large. Most browser tests need `TRIES=all`.
  */
-const SHARE = { pages: 5, others: 16 };
+const SHARE = { pages: TRIES_ALL ? 5 : 40, checkers: 16, others: 32 };
+
+function kindOf(path: string): keyof typeof SHARE {
+  if (path.endsWith("_page_test.ts")) return "pages";
+  return path.includes("checkers/tests/") ? "checkers" : "others";
+}
 
 /**
  * Groups test files by thread. Adjacent files stay together because they have
- * similar imports, and browser tests come first because they take longest.
+ * similar imports. Browser tests come first because they take longest. The
+ * checkers' short groups come last, so that all cores are busy until the end.
  */
 export function groupByThread(paths: readonly string[]): string[][] {
-  const all = paths.toSorted();
-  const isPage = (path: string) => path.endsWith("_page_test.ts");
-  return [
-    ...chunks(all.filter(isPage), SHARE.pages),
-    ...chunks(all.filter((file) => !isPage(file)), SHARE.others),
-  ];
+  const byKind = Object.groupBy(paths.toSorted(), kindOf);
+  return (["pages", "others", "checkers"] as const)
+    .flatMap((kind) => chunks(byKind[kind] ?? [], SHARE[kind]));
 }
 
 const chunks = <T>(all: readonly T[], size: number): T[][] =>
