@@ -28,6 +28,8 @@ case "$1" in
   mute) ;;
   orphan)
     setsid sleep 60 &
+    # Until the child has left this process group, it would be killed with it.
+    until [ "$(cut -d ' ' -f 5 "/proc/$!/stat")" = "$!" ]; do sleep 0.01; done
     say "p$!"
     exit 5 ;;
   garbage)
