@@ -12,7 +12,7 @@ import {
 } from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
 import { normalized } from "@glomers/test-support/system";
-import { assertSnapshot } from "@glomers/test-support";
+import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 // cspell:ignore simulat
@@ -169,7 +169,9 @@ Deno.test("commands: the value of --maelstrom is optional, and arguments after -
   assert.deepEqual([named.maelstrom, named.names], ["./m", ["1"]]);
 });
 
-Deno.test("commands: a usage error goes to stderr and exits with 2", async () => {
+Deno.test("commands: a usage error goes to stderr and exits with 2", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const messages: string[] = [];
   for (
     const [file, args] of [

@@ -44,6 +44,7 @@ import { simulate } from "@glomers/cluster/run";
 import { mutants } from "../tools/mutants/list.ts";
 import { parseBenchOptions, selectAreas } from "../bench/main.ts";
 import { measured, MESSAGES } from "./measured.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = new URL("../../", import.meta.url);
 const read = (page: string) => Deno.readTextFileSync(new URL(page, root));
@@ -284,6 +285,7 @@ for (const block of transcripts) {
   const args = command.split(" ").slice(2);
   Deno.test({
     name: `docs: the testing guide quotes the output of ${args.join(" ")}`,
+    ...args[0] === "fuzz" && needs("TRIES=all"),
     ...args.includes("--bin") && needs("linux-x64", "python3", "TRIES=all"),
   }, async () => {
     const cwd = await Deno.makeTempDir();
@@ -340,7 +342,9 @@ Deno.test("docs: the example of write skew prints the output below it", async ()
   assertShown(blocks(page, "console")[0], await findingsOf(command.slice(2)));
 });
 
-Deno.test("docs: the lin_kv command is valid, and fails with --wipe-on-kill", async () => {
+Deno.test("docs: the lin_kv command is valid, and fails with --wipe-on-kill", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const command = commandsOn("docs/beyond.md")
     .find((words) => words.includes("--disk"));
   assert.ok(command);

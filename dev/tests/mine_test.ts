@@ -86,7 +86,9 @@ Deno.test("mine/: a file is checked and tested when it is named explicitly", () 
     assert.match(failed.text, /it was run/);
   }));
 
-Deno.test("mine/: the project's own checks ignore the folder", () =>
+Deno.test("mine/: the project's own checks ignore the folder", {
+  ignore: !TRIES_ALL,
+}, () =>
   withProject(async (deno) => {
     for (
       const args of [

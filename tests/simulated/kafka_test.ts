@@ -5,7 +5,7 @@ import { stringifyJson } from "@glomers/common";
 import { parseRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
-import { tries } from "@glomers/test-support";
+import { tries, TRIES_ALL } from "@glomers/test-support";
 
 function run(seed: number, flags: string) {
   const options = parseRun([
@@ -496,17 +496,23 @@ for (const key of ["kafka/0", "kafka/segment/0"]) {
   }
 }
 
-Deno.test("kafka: at most 4 messages per operation with five nodes under partitions", async () => {
-  const seeds = [2, 3, 4];
-  let total = 0;
-  for (const seed of seeds) {
-    const { valid, net, explanation } = await run(
-      seed,
-      "--node-count 5 --rate 500 --time-limit 10 " +
-        "--nemesis partition --nemesis-interval 2",
-    );
-    assert.equal(valid, true, explanation.join("\n"));
-    total += net.servers.msgsPerOp ?? NaN;
-  }
-  assert.ok(total / seeds.length <= 4, `${total / seeds.length}`);
-});
+Deno.test(
+  "kafka: at most 4 messages per operation with five nodes under partitions",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const seeds = [2, 3, 4];
+    let total = 0;
+    for (const seed of seeds) {
+      const { valid, net, explanation } = await run(
+        seed,
+        "--node-count 5 --rate 500 --time-limit 10 " +
+          "--nemesis partition --nemesis-interval 2",
+      );
+      assert.equal(valid, true, explanation.join("\n"));
+      total += net.servers.msgsPerOp ?? NaN;
+    }
+    assert.ok(total / seeds.length <= 4, `${total / seeds.length}`);
+  },
+);

@@ -16,6 +16,7 @@ import {
   refusalAt,
 } from "@glomers/test-support/histories";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 const read = (path: string): string =>
@@ -101,19 +102,25 @@ async function record(
   }
 }
 
-Deno.test("docs: the TypeScript recorder produces a history that can be checked", async () => {
-  await record(
-    (file) => read(`examples/recorder/${file}`),
-    "ts",
-    Deno.execPath(),
-    [
-      "run",
-      "--check",
-      "-A",
-      "--quiet",
-    ],
-  );
-});
+Deno.test(
+  "docs: the TypeScript recorder produces a history that can be checked",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    await record(
+      (file) => read(`examples/recorder/${file}`),
+      "ts",
+      Deno.execPath(),
+      [
+        "run",
+        "--check",
+        "-A",
+        "--quiet",
+      ],
+    );
+  },
+);
 
 Deno.test({
   name: "docs: the Python recorder produces a history that can be checked",

@@ -15,6 +15,7 @@ import {
   runs,
   WORKLOADS,
 } from "@glomers/test-support/histories";
+import { triedOf, TRIES_ALL } from "@glomers/test-support";
 
 const NAMES = [
   ...ROLES,
@@ -40,8 +41,12 @@ function isValid(records: readonly Fields[], model: string): boolean {
   }
 }
 
-for (const model of Object.keys(WORKLOADS)) {
-  Deno.test(`${model}: zero-valued fields never make a violation valid`, () =>
+const MODELS = Object.keys(WORKLOADS);
+
+for (const model of MODELS) {
+  Deno.test(`${model}: zero-valued fields never make a violation valid`, {
+    ignore: !TRIES_ALL && !triedOf(MODELS).includes(model),
+  }, () =>
     fc.assert(
       fc.property(
         plans(model),

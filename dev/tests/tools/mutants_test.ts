@@ -55,7 +55,9 @@ Deno.test("mutants: a bug is caught by a run that passes without it", {
   assert.ok(seeds <= 20);
 });
 
-Deno.test("mutants: a harmless change is not caught", async () => {
+Deno.test("mutants: a harmless change is not caught", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const harmless = {
     ...named("ids-without-node"),
     from: "let count = 0;",

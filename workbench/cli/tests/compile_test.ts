@@ -97,7 +97,9 @@ Deno.test("compile: an executable that exits, hangs or prints something else fai
     assert.match(`${await checkInit(join(folder, "missing"))}`, /started/);
   }));
 
-Deno.test("compile: README's command embeds only the solution and lib/", () =>
+Deno.test("compile: README's command embeds only the solution and lib/", {
+  ignore: !TRIES_ALL,
+}, () =>
   withFolder(async (folder) => {
     const readme = await Deno.readTextFile(join(ROOT, "README.md"));
     const [command] = /(?<=^deno )compile .*?\.ts/m.exec(readme) ??

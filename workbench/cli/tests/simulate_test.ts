@@ -267,28 +267,37 @@ Deno.test("simulate: a program that cannot be loaded is reported once, with exit
   });
 });
 
-Deno.test("simulate: a program's console output is shown in a replay but not in a search", async () => {
-  const file = await Deno.makeTempFile({ suffix: ".ts" });
-  try {
-    const text = await Deno.readTextFile(
-      `${root}dev/test_support/nodes/forgetful.ts`,
-    );
-    await Deno.writeTextFile(
-      file,
-      text.replaceAll("../../../lib/", `file://${root}lib/`)
-        .replace("messages.push", 'console.error("here I am"); messages.push'),
-    );
-    const flags = `-w broadcast --program ${file} --time-limit 2 --rate 20`;
-    const replay = await inProcesses(`${flags} --seed print --json`);
-    assert.match(replay.err, /here I am/);
-    const { results: store } = JSON.parse(replay.out);
-    await Deno.remove(store, { recursive: true });
-    const many = await inProcesses(`${flags} --seeds 3`);
-    assert.doesNotMatch(many.err, /here I/);
-  } finally {
-    await Deno.remove(file);
-  }
-});
+Deno.test(
+  "simulate: a program's console output is shown in a replay but not in a search",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const file = await Deno.makeTempFile({ suffix: ".ts" });
+    try {
+      const text = await Deno.readTextFile(
+        `${root}dev/test_support/nodes/forgetful.ts`,
+      );
+      await Deno.writeTextFile(
+        file,
+        text.replaceAll("../../../lib/", `file://${root}lib/`)
+          .replace(
+            "messages.push",
+            'console.error("here I am"); messages.push',
+          ),
+      );
+      const flags = `-w broadcast --program ${file} --time-limit 2 --rate 20`;
+      const replay = await inProcesses(`${flags} --seed print --json`);
+      assert.match(replay.err, /here I am/);
+      const { results: store } = JSON.parse(replay.out);
+      await Deno.remove(store, { recursive: true });
+      const many = await inProcesses(`${flags} --seeds 3`);
+      assert.doesNotMatch(many.err, /here I/);
+    } finally {
+      await Deno.remove(file);
+    }
+  },
+);
 
 Deno.test("simulate: a program that throws fails its seeds with the error", async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });

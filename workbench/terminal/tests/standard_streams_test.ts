@@ -7,6 +7,7 @@ import {
   needs,
   read,
 } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const pathOf = (file: string): string =>
   fileURLToPath(new URL(`../../../${file}`, import.meta.url));
@@ -175,16 +176,22 @@ Deno.test("output: the log limit ends processes that flood stderr", async () => 
   assert.ok(size < 400 << 20, `${size} bytes`);
 });
 
-Deno.test("output: the log limit ends a simulated program that floods the console", async () => {
-  using desk = new CheckFolder();
-  desk.write(
-    "program.ts",
-    'export default () => { for (;;) console.log("x".repeat(60_000)); };',
-  );
-  const { code, out } = await shell(
-    desk,
-    `glomers simulate ${ECHO} --time-limit 1 --program program.ts --seeds 1`,
-  );
-  assert.equal(code, 1);
-  assert.match(out, /\b256 MiB/);
-});
+Deno.test(
+  "output: the log limit ends a simulated program that floods the console",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    using desk = new CheckFolder();
+    desk.write(
+      "program.ts",
+      'export default () => { for (;;) console.log("x".repeat(60_000)); };',
+    );
+    const { code, out } = await shell(
+      desk,
+      `glomers simulate ${ECHO} --time-limit 1 --program program.ts --seeds 1`,
+    );
+    assert.equal(code, 1);
+    assert.match(out, /\b256 MiB/);
+  },
+);

@@ -8,7 +8,7 @@ import {
   rejection,
 } from "@glomers/test-support/system";
 import { simulateAndStore } from "@glomers/test-support/browser";
-import { assertSnapshot } from "@glomers/test-support";
+import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
 import { exitCode } from "../../exit_code.ts";
 import { checkCommand } from "../../commands/check/check.ts";
 
@@ -37,20 +37,26 @@ const runs: readonly (readonly [string, Program, string])[] = [
 ];
 
 for (const [name, program, flags] of runs) {
-  Deno.test(`check: checking a stored run of ${name}.ts writes identical files`, async () => {
-    using kept = await simulateAndStore(program, flags);
-    using desk = new CheckFolder();
-    const { code, out, err } = await desk.check(kept.folder, "--no-report");
-    const { valid } = kept.result;
-    assert.equal(code, exitCode({ valid }), out + err);
-    for (const file of ["results.json", "results.edn", "history.jsonl"]) {
-      assert.equal(
-        Deno.readTextFileSync(`${desk.path}/store/latest/${file}`),
-        Deno.readTextFileSync(`${kept.folder}/${file}`),
-        file,
-      );
-    }
-  });
+  Deno.test(
+    `check: checking a stored run of ${name}.ts writes identical files`,
+    {
+      ignore: !TRIES_ALL && name !== "counter",
+    },
+    async () => {
+      using kept = await simulateAndStore(program, flags);
+      using desk = new CheckFolder();
+      const { code, out, err } = await desk.check(kept.folder, "--no-report");
+      const { valid } = kept.result;
+      assert.equal(code, exitCode({ valid }), out + err);
+      for (const file of ["results.json", "results.edn", "history.jsonl"]) {
+        assert.equal(
+          Deno.readTextFileSync(`${desk.path}/store/latest/${file}`),
+          Deno.readTextFileSync(`${kept.folder}/${file}`),
+          file,
+        );
+      }
+    },
+  );
 }
 
 Deno.test("check: a valid history exits with 0, and an invalid one exits with 1 and gets a report", async () => {

@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { needs } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
@@ -70,7 +71,9 @@ for (const [file, flags, valid] of cases) {
   const common = `--seed a --no-report ${flags}`;
   Deno.test(
     `differential, simulated: ${title}`,
-    isPython ? needs("linux-x64", "python3", "TRIES=all") : {},
+    isPython
+      ? needs("linux-x64", "python3", "TRIES=all")
+      : { ignore: !TRIES_ALL && file !== "top_level_set.ts" },
     () =>
       assertVerdict(
         `simulate ${isPython ? "--bin" : "--program"} ${file} ${common}`,

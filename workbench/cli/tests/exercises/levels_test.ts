@@ -19,17 +19,23 @@ async function expectExit(
   return text;
 }
 
-Deno.test("levels: a pass ends with its verdict and one line about the next stage", async () => {
-  using learner = new Learner("typescript");
-  learner.solve("echo.ts");
-  for (
-    const [args, level] of [["1 --as-maelstrom", "fly.io"], ["1", "strict"]]
-  ) {
-    const text = await expectExit(learner, args, 0);
-    assert.match(text.trimEnd(), /\nStage 1 passed.*\n.* task 2$/);
-    assert.equal(learner.project.levelOf("1"), level);
-  }
-});
+Deno.test(
+  "levels: a pass ends with its verdict and one line about the next stage",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    using learner = new Learner("typescript");
+    learner.solve("echo.ts");
+    for (
+      const [args, level] of [["1 --as-maelstrom", "fly.io"], ["1", "strict"]]
+    ) {
+      const text = await expectExit(learner, args, 0);
+      assert.match(text.trimEnd(), /\nStage 1 passed.*\n.* task 2$/);
+      assert.equal(learner.project.levelOf("1"), level);
+    }
+  },
+);
 
 Deno.test("levels: the progress of a release is read and kept", async () => {
   using learner = new Learner("typescript");

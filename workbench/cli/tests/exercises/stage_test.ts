@@ -14,6 +14,7 @@ import {
   needs,
   shell,
 } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 Deno.test("stage: a pass is saved, and the next stage becomes current", async () => {
   using learner = new Learner("typescript");
@@ -24,7 +25,9 @@ Deno.test("stage: a pass is saved, and the next stage becomes current", async ()
   assert.equal(learner.project.current, "2");
 });
 
-Deno.test("stage: a program that cannot be loaded fails with 2", async () => {
+Deno.test("stage: a program that cannot be loaded fails with 2", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using learner = new Learner("typescript");
   learner.write("echo.ts", "export default function (");
   const { code, text } = await learner.glomers("1");

@@ -175,19 +175,27 @@ Deno.test("fuzz: a type of request must succeed somewhere in the search, and the
     assert.match(text, /Unknown: no cas request succeeded in any run/);
   }));
 
-Deno.test("fuzz: --shrink-runs 0 prints a replay command without analyzing the failure", () =>
-  withStore({}, async (folder) => {
-    const { code, text } = await glomers(
-      folder,
-      `fuzz ${tellAll} --nemesis partition --shrink-runs 0 --no-report --json`,
-    );
-    const { path, shrinking, replay } = JSON.parse(text);
-    assert.deepEqual([code, path, shrinking], [1, undefined, undefined]);
-    const again = await glomers(folder, `${argumentsOf(replay)} --no-report`);
-    assert.equal(again.code, 1, again.text);
-  }));
+Deno.test(
+  "fuzz: --shrink-runs 0 prints a replay command without analyzing the failure",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () =>
+    withStore({}, async (folder) => {
+      const { code, text } = await glomers(
+        folder,
+        `fuzz ${tellAll} --nemesis partition --shrink-runs 0 --no-report --json`,
+      );
+      const { path, shrinking, replay } = JSON.parse(text);
+      assert.deepEqual([code, path, shrinking], [1, undefined, undefined]);
+      const again = await glomers(folder, `${argumentsOf(replay)} --no-report`);
+      assert.equal(again.code, 1, again.text);
+    }),
+);
 
-Deno.test("fuzz: --keep-going groups the failures by kind", () =>
+Deno.test("fuzz: --keep-going groups the failures by kind", {
+  ignore: !TRIES_ALL,
+}, () =>
   withStore({ "node.ts": picky }, async (folder) => {
     const { code, text } = await glomers(
       folder,

@@ -183,73 +183,82 @@ async function attach(url: string) {
   return { find, send, call, [Symbol.dispose]: () => socket.close() };
 }
 
-for (const isBundled of TRIES_ALL ? [false, true] : [false]) {
+for (const isBundled of [false, true]) {
   const name = isBundled ? "the bundle" : "the source";
-  Deno.test(`a debugger pauses in the user's code and resumes the same run (${name})`, async () => {
-    await using fixture = new Fixture();
-    const run = fixture.run();
-    const hash = shortHash(await fixture.pool.run({ run, want: "hash" }));
-    const child = spawn(RUN_SH, [
-      ...["workbench", "simulate"].concat(FLAGS, "--program", fixture.file),
-      `--journal-hash=${hash}`,
-      `--break-at=${idOf(3, "ping_ok")}`,
-      "--inspect-port=0",
-      ...TRIES_ALL ? ["--seed-timeout=2"] : [],
-    ], {
-      cwd: fixture.folder.path,
-      env: {
-        ...Deno.env.toObject(),
-        ...ENVIRONMENT,
-        GLOMERS_NO_BUNDLE: isBundled ? "" : "1",
-      },
-    });
-    const closed = once(child, "close");
-    const stdout = text(child.stdout);
-    try {
-      let url: string | undefined;
-      let stderr = "";
-      for await (const line of createInterface(child.stderr)) {
-        stderr += `${line}\n`;
-        url = /ws:\/\/127\.0\.0\.1:\S+/.exec(line)?.[0];
-        if (url !== undefined) break;
-      }
-      child.stderr.resume();
-      const line = lineOf("return reply.n");
-      assert(url && stderr.includes(`my node.ts:${line}`), stderr);
-      using inspector = await attach(url);
-      await inspector.call("Debugger.enable");
-      await inspector.call("Runtime.runIfWaitingForDebugger");
-      const { params: { callFrames: [{ callFrameId, location }] } } =
-        await inspector.find(({ method }) => method === "Debugger.paused");
-      const { params: { sourceMapURL } } = await inspector.find((message) =>
-        message.params?.scriptId === location.scriptId
-      );
-      const map = await (await fetch(sourceMapURL)).json();
-      assert.deepEqual(map.sourcesContent, [PROGRAM]);
-      assert.partialDeepStrictEqual(
-        new SourceMap(map).findEntry(
-          location.lineNumber,
-          location.columnNumber,
-        ),
-        {
-          originalSource: pathToFileURL(fixture.file).href,
-          originalLine: line - 1,
-          originalColumn: 2,
+  Deno.test(
+    `a debugger pauses in the user's code and resumes the same run (${name})`,
+    {
+      ignore: !TRIES_ALL,
+    },
+    async () => {
+      await using fixture = new Fixture();
+      const run = fixture.run();
+      const hash = shortHash(await fixture.pool.run({ run, want: "hash" }));
+      const child = spawn(RUN_SH, [
+        ...["workbench", "simulate"].concat(FLAGS, "--program", fixture.file),
+        `--journal-hash=${hash}`,
+        `--break-at=${idOf(3, "ping_ok")}`,
+        "--inspect-port=0",
+        ...TRIES_ALL ? ["--seed-timeout=2"] : [],
+      ], {
+        cwd: fixture.folder.path,
+        env: {
+          ...Deno.env.toObject(),
+          ...ENVIRONMENT,
+          GLOMERS_NO_BUNDLE: isBundled ? "" : "1",
         },
-      );
-      const { result } = await inspector.call("Debugger.evaluateOnCallFrame", {
-        callFrameId,
-        expression: "`${node.id} ${reply.type} ${reply.n}`",
       });
-      assert.equal(result.value, "n0 ping_ok 3");
-      // A worker is normally killed after ten times its CPU limit.
-      if (TRIES_ALL && isBundled) await sleep(23_000);
-      inspector.send("Debugger.resume");
-      // A different journal would make the exit code 1.
-      assert.equal((await closed)[0], 0, await stdout);
-    } finally {
-      child.kill();
-      await closed;
-    }
-  });
+      const closed = once(child, "close");
+      const stdout = text(child.stdout);
+      try {
+        let url: string | undefined;
+        let stderr = "";
+        for await (const line of createInterface(child.stderr)) {
+          stderr += `${line}\n`;
+          url = /ws:\/\/127\.0\.0\.1:\S+/.exec(line)?.[0];
+          if (url !== undefined) break;
+        }
+        child.stderr.resume();
+        const line = lineOf("return reply.n");
+        assert(url && stderr.includes(`my node.ts:${line}`), stderr);
+        using inspector = await attach(url);
+        await inspector.call("Debugger.enable");
+        await inspector.call("Runtime.runIfWaitingForDebugger");
+        const { params: { callFrames: [{ callFrameId, location }] } } =
+          await inspector.find(({ method }) => method === "Debugger.paused");
+        const { params: { sourceMapURL } } = await inspector.find((message) =>
+          message.params?.scriptId === location.scriptId
+        );
+        const map = await (await fetch(sourceMapURL)).json();
+        assert.deepEqual(map.sourcesContent, [PROGRAM]);
+        assert.partialDeepStrictEqual(
+          new SourceMap(map).findEntry(
+            location.lineNumber,
+            location.columnNumber,
+          ),
+          {
+            originalSource: pathToFileURL(fixture.file).href,
+            originalLine: line - 1,
+            originalColumn: 2,
+          },
+        );
+        const { result } = await inspector.call(
+          "Debugger.evaluateOnCallFrame",
+          {
+            callFrameId,
+            expression: "`${node.id} ${reply.type} ${reply.n}`",
+          },
+        );
+        assert.equal(result.value, "n0 ping_ok 3");
+        // A worker is normally killed after ten times its CPU limit.
+        if (TRIES_ALL && isBundled) await sleep(23_000);
+        inspector.send("Debugger.resume");
+        // A different journal would make the exit code 1.
+        assert.equal((await closed)[0], 0, await stdout);
+      } finally {
+        child.kill();
+        await closed;
+      }
+    },
+  );
 }

@@ -69,7 +69,7 @@ Deno.test(
 
 Deno.test(
   "hints: a script given to --program is replayed with --bin",
-  needs("linux-x64", "python3"),
+  needs("linux-x64", "python3", "TRIES=all"),
   () => {
     const first = `simulate ${FLAGS} --program 'my node.py' --seeds 1`;
     const [_, replay] = followHints(first, "1", [1, 1]);

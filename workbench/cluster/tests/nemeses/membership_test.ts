@@ -153,35 +153,41 @@ Deno.test("membership: a program without support gets one request and a note, an
   wording.assert(t, alone.notes.join("\n"));
 });
 
-Deno.test("membership: faults can be omitted individually, so a failure shrinks to one fault", async () => {
-  const folder = await Deno.makeTempDir();
-  const path = `${folder}/forgetful.ts`;
-  await Deno.writeTextFile(
-    path,
-    `import { members } from "${root}dev/test_support/nodes/members.ts";
+Deno.test(
+  "membership: faults can be omitted individually, so a failure shrinks to one fault",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const folder = await Deno.makeTempDir();
+    const path = `${folder}/forgetful.ts`;
+    await Deno.writeTextFile(
+      path,
+      `import { members } from "${root}dev/test_support/nodes/members.ts";
     export default members("g-set", { handsOver: false });`,
-  );
-  try {
-    const parsed = parseRun(flags(
-      `-w g-set --program ${path} --node-count 5 --rate 20 --time-limit 10 ` +
-        "--nemesis membership,pause --nemesis-interval 1 --seed shrink",
-    ));
-    await using pool = new SeedPool({ programs: [path], timeout: 60 });
-    const none = await pool.run({ run: { ...parsed, keepFaults: [] } });
-    assert.equal(none.valid, true, none.explanation.join("\n"));
-    assert.ok(none.faults > 5);
-    const verdict = await pool.run({ run: parsed });
-    assert.equal(verdict.valid, false);
-    const shrinker = new Shrinker(pool, { run: parsed, verdict });
-    await shrinker.shrink();
-    const { run: small } = shrinker.smallest;
-    assert.deepEqual(small.nemesis, ["membership"]);
-    assert.equal(shrinker.kept.faults, 1);
-    assert.ok(small.nodeIds.length < 5);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+    );
+    try {
+      const parsed = parseRun(flags(
+        `-w g-set --program ${path} --node-count 5 --rate 20 --time-limit 10 ` +
+          "--nemesis membership,pause --nemesis-interval 1 --seed shrink",
+      ));
+      await using pool = new SeedPool({ programs: [path], timeout: 60 });
+      const none = await pool.run({ run: { ...parsed, keepFaults: [] } });
+      assert.equal(none.valid, true, none.explanation.join("\n"));
+      assert.ok(none.faults > 5);
+      const verdict = await pool.run({ run: parsed });
+      assert.equal(verdict.valid, false);
+      const shrinker = new Shrinker(pool, { run: parsed, verdict });
+      await shrinker.shrink();
+      const { run: small } = shrinker.smallest;
+      assert.deepEqual(small.nemesis, ["membership"]);
+      assert.equal(shrinker.kept.faults, 1);
+      assert.ok(small.nodeIds.length < 5);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  },
+);
 
 Deno.test("membership: the nemesis also works with real processes", {
   ignore: !TRIES_ALL,

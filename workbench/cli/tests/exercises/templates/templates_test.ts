@@ -12,6 +12,7 @@ import { type Verdict } from "@glomers/search";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import { needs, TOOLS_BY_LANGUAGE } from "@glomers/test-support/system";
 import { fixture, TemporaryProject } from "./project.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 type Body = Readonly<Record<string, unknown>>;
 
@@ -179,7 +180,9 @@ for (const language of languages.filter(({ isTraced }) => isTraced)) {
   });
 }
 
-Deno.test("the README's example compiles in each TypeScript starter", async () => {
+Deno.test("the README's example compiles in each TypeScript starter", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using project = new TemporaryProject(
     languages.find(({ id }) => id === "typescript")!,
   );

@@ -11,7 +11,7 @@ import {
 } from "@glomers/test-support/system";
 
 /** The runtimes that start quickly enough to be shrunk by default. */
-const QUICK_TO_START: readonly RuntimeName[] = ["Rust", "Go"];
+const QUICK_TO_START: readonly RuntimeName[] = ["Rust"];
 /** The number of seeds within which a planted bug must be found. */
 const SEARCHED_SEEDS = 10;
 const REPLAYED_SEEDS = 20;
@@ -82,14 +82,14 @@ async function loadCore(): Promise<AsyncDisposable> {
 
 for (const runtime of RUNTIMES) {
   const { name } = runtime;
-  const quick = needs(...runtime.tools);
   const slow = needs(...runtime.tools, "TRIES=all");
+  // Compiling these nodes with an empty cache takes many seconds.
+  const quick = ["Go", "Java"].includes(name) ? slow : needs(...runtime.tools);
 
   // The nodes keep values in memory, so only their IDs tolerate kills.
   Deno.test(
     `${name}: broadcast tolerates partitions and pauses`,
-    // Compiling a node with an empty cache takes many seconds.
-    ["Go", "Rust", "Java"].includes(name) ? slow : quick,
+    quick,
     () =>
       assertValid(
         tracedRun(runtime, `${BROADCAST} --nemesis partition,pause --seed 0`),

@@ -180,6 +180,7 @@ for (
       assert.ok(delays.length >= 8, `${delays}`);
       assert.ok(Math.max(...delays) <= 11, `${delays}`);
     },
+    { isSlow: way !== "poll" },
   );
 }
 

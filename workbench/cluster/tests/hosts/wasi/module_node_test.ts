@@ -84,16 +84,28 @@ Deno.test("module: a loop that only yields is a limit of the simulator", async (
   });
 });
 
-Deno.test("module: a node that never waits reaches the time limit without hanging the search", () =>
-  withModule("spin", async (_, file) => {
-    const message = await rejection(() =>
-      simulate(
-        "-w echo --nodes north --time-limit 1 --seeds 1 --seed-timeout 2",
-        file,
-      )
-    );
-    assertMentions(message, "2 s", "Node north", "busy loop", "--bin my_node");
-  }));
+Deno.test(
+  "module: a node that never waits reaches the time limit without hanging the search",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () =>
+    withModule("spin", async (_, file) => {
+      const message = await rejection(() =>
+        simulate(
+          "-w echo --nodes north --time-limit 1 --seeds 1 --seed-timeout 2",
+          file,
+        )
+      );
+      assertMentions(
+        message,
+        "2 s",
+        "Node north",
+        "busy loop",
+        "--bin my_node",
+      );
+    }),
+);
 
 Deno.test("module: the seed determines how long the nodes run before the load begins", async () => {
   const module = new WebAssembly.Module(wasmNode("echo"));
@@ -125,7 +137,7 @@ const simulate = (flags: string, node = program) =>
 Deno.test({
   name:
     "module: a node in C tolerates message loss but loses its values when killed",
-  ...needs("clang-wasi"),
+  ...needs("clang-wasi", "TRIES=all"),
 }, async () => {
   const run = (faults: string) =>
     simulate(

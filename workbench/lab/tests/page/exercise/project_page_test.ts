@@ -9,6 +9,7 @@ import {
   write,
 } from "@glomers/test-support/browser";
 import { folderWith, Learner, shell } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 /** An answer without a shebang line, a name or a call of `run`. */
 const ECHO = `export default function (node) {
@@ -94,8 +95,12 @@ testPage("project: the answers work outside the browser", async (t) => {
     assert.match(await succeed(line, folder.path), /"echo_ok".*"hello"/);
   });
 
-  await t.step("the answers pass their stages", async () => {
-    await succeed('"$GLOMERS" 1 --jobs 1', root);
-    await succeed('"$GLOMERS" 3a --jobs 1', root);
+  await t.step({
+    name: "the answers pass their stages",
+    ignore: !TRIES_ALL,
+    async fn() {
+      await succeed('"$GLOMERS" 1 --jobs 1', root);
+      await succeed('"$GLOMERS" 3a --jobs 1', root);
+    },
   });
 }, { tools: ["unzip"] });

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { places, runProgram } from "@glomers/test-support/guarded-program";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 
 const wording = loadWording(import.meta.url);
@@ -118,15 +118,21 @@ Deno.test("machine guard: nondeterministic APIs are blocked, however they are re
 });
 
 for (const [place, programOf] of Object.entries(places)) {
-  Deno.test(`machine guard: using the network in ${place} reports the alternative`, async (t) => {
-    const message = await wording.rejects(
-      t,
-      runProgram(programOf("fetch('data:,')")),
-      { name: "UnusableProgram" },
-    );
-    assertMentions(message, "fetch()", "node.send()");
-    assert.match(message, /program\.ts:\d+/);
-  });
+  Deno.test(
+    `machine guard: using the network in ${place} reports the alternative`,
+    {
+      ignore: !TRIES_ALL && place !== "a handler",
+    },
+    async (t) => {
+      const message = await wording.rejects(
+        t,
+        runProgram(programOf("fetch('data:,')")),
+        { name: "UnusableProgram" },
+      );
+      assertMentions(message, "fetch()", "node.send()");
+      assert.match(message, /program\.ts:\d+/);
+    },
+  );
 }
 
 Deno.test("machine guard: MessageChannel has its own advice", async (t) => {
