@@ -289,6 +289,7 @@ testPage(
     assert.deepEqual(text?.split("\n"), await inDeno());
     assert.deepEqual(problems, []);
   },
+  { isForCi: true, tools: ["node", "npm"] },
 );
 
 testPage(

@@ -342,7 +342,7 @@ testPage("glomers: the checkers can be bundled for a browser", async () => {
   await using shown = await show(`${there.folder}/index.html`);
   await shown.page.waitForFunction('document.title === "false"');
   assert.deepEqual(shown.problems, []);
-});
+}, { isForCi: true, tools: ["node", "npm"] });
 
 testPage("glomers: the archive's lab plays a run in a browser", async () => {
   await using there = await installed();
