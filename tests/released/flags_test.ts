@@ -4,6 +4,10 @@
  */
 import assert from "node:assert/strict";
 import { flagsIn, outputOf } from "./flags.ts";
+import { TRIES_ALL } from "@glomers/test-support";
+
+/** The commands that are tested by default. Each test starts a process. */
+const MAIN_COMMANDS = ["test", "simulate", "check"];
 
 const released = ["79bc596", "9ad586c", "d4a792c", "10443e1e", "ba08fa6a"]
   .flatMap((commit) =>
@@ -17,7 +21,9 @@ const released = ["79bc596", "9ad586c", "d4a792c", "10443e1e", "ba08fa6a"]
 for (
   const [command, releases] of Map.groupBy(released, ({ command }) => command)
 ) {
-  Deno.test(`released: the command ${command} keeps its flags`, () => {
+  Deno.test(`released: the command ${command} keeps its flags`, {
+    ignore: !TRIES_ALL && !MAIN_COMMANDS.includes(command),
+  }, () => {
     const current = flagsIn(outputOf(command, "--help"));
     const gone = releases.flatMap(({ commit, flags }) =>
       flags.filter((flag) => !current.includes(flag))

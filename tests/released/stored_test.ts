@@ -11,6 +11,7 @@ import { type TestResult } from "@glomers/cluster";
 import { CheckFolder } from "@glomers/test-support/system";
 import { storedOptions } from "@glomers/store";
 import { readStoredRun } from "@glomers/store/stored-run";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = new URL("../../", import.meta.url).pathname;
 const linKv = `${root}tests/released/9ad586c/lin-kv`;
@@ -124,29 +125,35 @@ const runs = [
 ];
 
 for (const { of, name, operations, messages } of runs) {
-  Deno.test(`released: a run of ${of} renders fully and keeps its verdict, ${name}`, async () => {
-    const folder = `${root}tests/released/${of}/${name}`;
-    const run = await readStoredRun(folder);
-    assert.deepEqual([run.valid, run.notes], [true, []]);
-    assert.equal(run.operations.length, operations);
-    assert.equal(run.messages?.count, messages);
+  Deno.test(
+    `released: a run of ${of} renders fully and keeps its verdict, ${name}`,
+    {
+      ignore: !TRIES_ALL && of !== runs[0].of,
+    },
+    async () => {
+      const folder = `${root}tests/released/${of}/${name}`;
+      const run = await readStoredRun(folder);
+      assert.deepEqual([run.valid, run.notes], [true, []]);
+      assert.equal(run.operations.length, operations);
+      assert.equal(run.messages?.count, messages);
 
-    using desk = new CheckFolder();
-    const { code, out } = await desk.check(folder, "--no-report");
-    assert.equal(code, 0, out);
-    const resultsIn = (folder: string): TestResult =>
-      JSON.parse(Deno.readTextFileSync(`${folder}/results.json`));
-    const then = resultsIn(folder);
-    const now = resultsIn(`${desk.path}/store/latest`);
-    assert.partialDeepStrictEqual(
-      now.workload,
-      withoutEmptyExplanation(then.workload),
-    );
-    assert.partialDeepStrictEqual(
-      now.stats,
-      withoutEmptyExplanation(then.stats),
-    );
-  });
+      using desk = new CheckFolder();
+      const { code, out } = await desk.check(folder, "--no-report");
+      assert.equal(code, 0, out);
+      const resultsIn = (folder: string): TestResult =>
+        JSON.parse(Deno.readTextFileSync(`${folder}/results.json`));
+      const then = resultsIn(folder);
+      const now = resultsIn(`${desk.path}/store/latest`);
+      assert.partialDeepStrictEqual(
+        now.workload,
+        withoutEmptyExplanation(then.workload),
+      );
+      assert.partialDeepStrictEqual(
+        now.stats,
+        withoutEmptyExplanation(then.stats),
+      );
+    },
+  );
 }
 
 /** Drops an empty explanation, which the first release included in results. */

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import broadcast from "../../broadcast.ts";
 import { type Run, type VersionVector } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
+import { TRIES_ALL } from "@glomers/test-support";
 
 /** The time within which all nodes converge after the last fault, in ms. */
 const RECOVERY = 10_000;
@@ -99,24 +100,30 @@ const BACKLOG = 12_000;
 
 for (const latency of [10, 500]) {
   for (const [role, restarted] of [["follower", "n2"], ["root", "n0"]]) {
-    Deno.test(`broadcast: a restarted ${role} receives each value about once at latency ${latency}`, async () => {
-      const observed = new Observed({ nodes: 5, latency });
-      const { cluster, copies } = observed;
-      await observed.load(["n1", "n3"], BACKLOG);
-      cluster.kill(restarted);
-      cluster.start(restarted);
-      copies.clear();
-      // Steady traffic makes the root send a batch every 115 ms.
-      for (let time = 0; time < RECOVERY; time += 100) {
-        cluster.request("n1", { type: "broadcast", message: time });
-        await cluster.pass(100);
-      }
-      assert.ok((await observed.read(restarted)).length >= BACKLOG);
-      for (const [id, count] of copies) {
-        const needed = id === restarted ? BACKLOG : 0;
-        assert.ok(count < needed + BACKLOG / 10, `${id} received ${count}`);
-      }
-    });
+    Deno.test(
+      `broadcast: a restarted ${role} receives each value about once at latency ${latency}`,
+      {
+        ignore: !TRIES_ALL && latency !== 10,
+      },
+      async () => {
+        const observed = new Observed({ nodes: 5, latency });
+        const { cluster, copies } = observed;
+        await observed.load(["n1", "n3"], BACKLOG);
+        cluster.kill(restarted);
+        cluster.start(restarted);
+        copies.clear();
+        // Steady traffic makes the root send a batch every 115 ms.
+        for (let time = 0; time < RECOVERY; time += 100) {
+          cluster.request("n1", { type: "broadcast", message: time });
+          await cluster.pass(100);
+        }
+        assert.ok((await observed.read(restarted)).length >= BACKLOG);
+        for (const [id, count] of copies) {
+          const needed = id === restarted ? BACKLOG : 0;
+          assert.ok(count < needed + BACKLOG / 10, `${id} received ${count}`);
+        }
+      },
+    );
   }
 }
 

@@ -12,6 +12,7 @@ import { check } from "../../mod.ts";
 import { Random } from "@glomers/common/random";
 import { type Event, history, op } from "@glomers/test-support/histories";
 import { randomIntervals } from "../oracles/intervals.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 for (
   const [model, put, take] of [
@@ -74,7 +75,9 @@ function randomQueue(random: Random): Interval<ElementOperation>[] {
   });
 }
 
-Deno.test("empty takes: the shortcuts agree with the search", () => {
+Deno.test("empty takes: the shortcuts agree with the search", {
+  ignore: !TRIES_ALL,
+}, () => {
   const random = new Random("empty takes");
   const counts = { valid: 0, invalidByEmpty: 0 };
   for (let i = 0; i < 4000; i++) {

@@ -9,7 +9,7 @@ import { formatFindings } from "@glomers/checkers/findings";
 import { formats, models } from "@glomers/checkers";
 import { findingsIn, verifyOutcome } from "../evidence/outcome.ts";
 import { formatProblem } from "@glomers/test-support/evidence";
-import { assertSnapshot } from "@glomers/test-support";
+import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
 import { type Case, cases, historyCases } from "./cases.ts";
 import { extract, withoutProse } from "./extract.ts";
 import {
@@ -23,6 +23,9 @@ import {
 } from "./frozen.ts";
 
 const groups = Map.groupBy(cases, ({ name }) => groupOf(name));
+
+/** The groups whose runs take seconds. Other tests run the same programs. */
+const SLOW_GROUPS = ["kafka", "lessons"];
 
 /** The parts of a case's outcome that the tests need. */
 interface Summary {
@@ -48,10 +51,11 @@ async function summarize(members: readonly Case[]): Promise<Summary[]> {
 }
 
 for (const [group, members] of groups) {
+  const options = { ignore: !TRIES_ALL && SLOW_GROUPS.includes(group) };
   let cached: Promise<Summary[]> | undefined;
   const summaries = (): Promise<Summary[]> => cached ??= summarize(members);
 
-  Deno.test(`corpus: the data of ${group} is unchanged`, async () => {
+  Deno.test(`corpus: the data of ${group} is unchanged`, options, async () => {
     const frozen = parseCases(Deno.readTextFileSync(dataFile(group)));
     assert.deepEqual(members.map(({ name }) => name), [...frozen.keys()]);
     const differences: string[] = [];
@@ -66,19 +70,27 @@ for (const [group, members] of groups) {
     );
   });
 
-  Deno.test(`corpus: the findings of ${group} are backed by evidence`, async () => {
-    const problems = (await summaries()).flatMap(({ name, problems }) =>
-      problems.map((problem) => `${name}: ${problem}`)
-    );
-    assert.ok(problems.length === 0, problems.join("\n"));
-  });
+  Deno.test(
+    `corpus: the findings of ${group} are backed by evidence`,
+    options,
+    async () => {
+      const problems = (await summaries()).flatMap(({ name, problems }) =>
+        problems.map((problem) => `${name}: ${problem}`)
+      );
+      assert.ok(problems.length === 0, problems.join("\n"));
+    },
+  );
 
-  Deno.test(`corpus: the findings of ${group} match their snapshot`, async () => {
-    const texts = (await summaries())
-      .filter(({ paragraphs }) => paragraphs.length > 0)
-      .map(({ name, paragraphs }) => [`# ${name}`, ...paragraphs].join("\n"));
-    assertSnapshot(import.meta.url, `corpus/${group}`, texts.join("\n\n"));
-  });
+  Deno.test(
+    `corpus: the findings of ${group} match their snapshot`,
+    options,
+    async () => {
+      const texts = (await summaries())
+        .filter(({ paragraphs }) => paragraphs.length > 0)
+        .map(({ name, paragraphs }) => [`# ${name}`, ...paragraphs].join("\n"));
+      assertSnapshot(import.meta.url, `corpus/${group}`, texts.join("\n\n"));
+    },
+  );
 }
 
 /** Describes each section of a case that differs from its frozen form. */

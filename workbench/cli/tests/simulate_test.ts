@@ -455,7 +455,9 @@ Deno.test({
   }
 });
 
-Deno.test("simulate: a seed produces the same journal in two processes", async (t) => {
+Deno.test("simulate: a seed produces the same journal in two processes", {
+  ignore: !TRIES_ALL,
+}, async (t) => {
   const solutions = [
     ["broadcast.ts", "-w broadcast --rate 50 -- --durable"],
     ["counter.ts", "-w pn-counter --rate 50"],

@@ -118,7 +118,9 @@ Deno.test("output: hostile text cannot inject workflow commands or terminal esca
   }
 });
 
-Deno.test("output: a closed pipe ends a command quietly, with exit code 141", async (test) => {
+Deno.test("output: a closed pipe ends a command quietly, with exit code 141", {
+  ignore: !TRIES_ALL,
+}, async (test) => {
   using desk = new CheckFolder();
   desk.write("history.jsonl", '{"process":0,"type":"invoke","f":"read"}');
   const echo = `'${pathOf("echo.ts")}'`;

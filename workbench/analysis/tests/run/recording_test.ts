@@ -4,7 +4,7 @@ import { pack, unpack } from "../../run/pack.ts";
 import { compose } from "../../run/compose.ts";
 import { type Op } from "@glomers/checkers/history";
 import { Recording } from "../../run/recording.ts";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, TRIES_ALL } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -118,21 +118,29 @@ function recordMany(count: number, clients: number): Recording {
   return recording;
 }
 
-Deno.test("recording: a run with only client messages is never sampled", () => {
+Deno.test("recording: a run with only client messages is never sampled", {
+  ignore: !TRIES_ALL,
+}, () => {
   const { count, sampling } = recordMany(500_000, 10).messages();
   assert.deepEqual({ count, sampling }, { count: 500_000, sampling: 1 });
 });
 
-Deno.test("recording: many client messages do not crowd out the server messages", () => {
-  const { count, sampling, from, names } = recordMany(500_000, 4).messages();
-  const clients = from.filter((index) => names[index] === "c1").length;
-  assert.equal(clients, 200_000);
-  assert.equal(sampling, 2);
-  assert.ok(
-    count - clients > clients / 2,
-    `${count - clients} server messages`,
-  );
-});
+Deno.test(
+  "recording: many client messages do not crowd out the server messages",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () => {
+    const { count, sampling, from, names } = recordMany(500_000, 4).messages();
+    const clients = from.filter((index) => names[index] === "c1").length;
+    assert.equal(clients, 200_000);
+    assert.equal(sampling, 2);
+    assert.ok(
+      count - clients > clients / 2,
+      `${count - clients} server messages`,
+    );
+  },
+);
 
 Deno.test("recording: a huge body is truncated and marked with its length", (t) => {
   const [body] = record([0, "send", 0, "n0 n1", `"${"x".repeat(5e6)}"`])

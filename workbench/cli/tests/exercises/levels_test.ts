@@ -52,7 +52,9 @@ Deno.test("levels: the progress of a release is read and kept", async () => {
   );
 });
 
-Deno.test("levels: --as-maelstrom needs a test of fly.io's to run", async () => {
+Deno.test("levels: --as-maelstrom needs a test of fly.io's to run", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using learner = new Learner("typescript");
   await expectExit(learner, "7a --as-maelstrom", 2);
   await expectExit(learner, "status --as-maelstrom", 2);

@@ -14,6 +14,7 @@ import { languages } from "../../project/languages.ts";
 import { Project } from "../../project/project.ts";
 import { RunError } from "@glomers/common";
 import { folderWith, Learner, shell } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 /** Removes line breaks, so that a wrapped paragraph can be searched. */
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, " ");
@@ -51,7 +52,9 @@ Deno.test("new: the printed commands work when they are pasted", async () => {
   assert.ok(unwrapped(text).includes(allStages[0].stage.task[0]), text);
 });
 
-Deno.test("new: a usage error exits with 2 and writes nothing", async () => {
+Deno.test("new: a usage error exits with 2 and writes nothing", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using folder = folderWith({ "full/notes": "" });
   for (const args of ["go full", "go full/notes", "java empty", "go"]) {
     const { code, text } = await shell(`"$GLOMERS" new ${args}`, folder.path);

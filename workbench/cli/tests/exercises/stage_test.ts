@@ -36,7 +36,9 @@ Deno.test("stage: a program that cannot be loaded fails with 2", {
   assert.deepEqual(learner.project.progressOf("1"), { failing: true });
 });
 
-Deno.test("stage: a usage error exits with 2 and never runs our solution", async () => {
+Deno.test("stage: a usage error exits with 2 and never runs our solution", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using learner = new Learner("typescript");
   for (const args of ["3z", "1 2", "1 --full"]) {
     const { code, text } = await learner.glomers(args);

@@ -164,16 +164,22 @@ const picky = `export default function (node) {
   });
 }`;
 
-Deno.test("fuzz: a type of request must succeed somewhere in the search, and the summary has its share", () =>
-  withStore({ "node.ts": picky }, async (folder) => {
-    const { code, text } = await glomers(
-      folder,
-      "fuzz -w lin-kv --program node.ts --node-count 1 --runs 8 --seed test",
-    );
-    assert.equal(code, 2);
-    assert.match(text, /% succeeded \(cas 0%, read \d+%, write 100%\)/);
-    assert.match(text, /Unknown: no cas request succeeded in any run/);
-  }));
+Deno.test(
+  "fuzz: a type of request must succeed somewhere in the search, and the summary has its share",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () =>
+    withStore({ "node.ts": picky }, async (folder) => {
+      const { code, text } = await glomers(
+        folder,
+        "fuzz -w lin-kv --program node.ts --node-count 1 --runs 8 --seed test",
+      );
+      assert.equal(code, 2);
+      assert.match(text, /% succeeded \(cas 0%, read \d+%, write 100%\)/);
+      assert.match(text, /Unknown: no cas request succeeded in any run/);
+    }),
+);
 
 Deno.test(
   "fuzz: --shrink-runs 0 prints a replay command without analyzing the failure",

@@ -66,7 +66,8 @@ const stagesOf = (ids: readonly string[]): Stage[] =>
 for (const { stages, name, program } of correctAnswers) {
   for (const stage of stagesOf(stages)) {
     Deno.test(`stage ${stage.id}: "${name}" passes`, {
-      ignore: isSkipped(stage),
+      // A pass takes all of a stage's runs, which are long in these two.
+      ignore: isSkipped(stage) || !TRIES_ALL && ["3c", "7b"].includes(stage.id),
     }, async () => assertPassed(await check(stage, program)));
   }
 }

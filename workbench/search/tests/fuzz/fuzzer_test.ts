@@ -14,7 +14,7 @@ import { drawJob } from "../../fuzz/swarm.ts";
 import { simulate } from "@glomers/cluster/run";
 import { abortedVerdict, type SeedJob, type Verdict } from "../../verdict.ts";
 import { sequentialRunner } from "@glomers/test-support/runs";
-import { tries } from "@glomers/test-support";
+import { tries, TRIES_ALL } from "@glomers/test-support";
 
 const spaceOf = (flags: string) =>
   parseSearchSpace([
@@ -56,35 +56,41 @@ const clientEvents = ({ history }: Simulation) =>
   history.filter(({ process }) => process !== "nemesis");
 
 for (const [name, program, flags] of subjects) {
-  Deno.test(`fuzzer: the recorded script reproduces every message of a run of ${name}`, async () => {
-    let steps = 0;
-    for (let number = 1; number <= tries(100); number++) {
-      const { run, faultPlan } = drawJob(
-        spaceOf(flags),
-        `replay/${number}`,
-        2 * number - 1,
-        [200],
-      );
-      const live = await simulate(run, program, {
-        faultPlan,
-        keepJournal: true,
-      });
-      const script = parseFaultScript(
-        formatFaultScript(live.adversary?.steps ?? []),
-        run.nodeIds,
-      );
-      const scripted = { ...run, faultScript: { file: "", steps: script } };
-      const replay = await simulate(scripted, program, { keepJournal: true });
-      const expected = [...live.journal.lines()];
-      const actual = [...replay.journal.lines()];
-      const index = expected.findIndex((line, i) => line !== actual[i]);
-      assert.equal(actual.at(index), expected.at(index), run.seed);
-      assert.deepEqual(clientEvents(replay), clientEvents(live));
-      assert.deepEqual(replay.script?.skippedSteps ?? [], []);
-      steps += script.length;
-    }
-    assert.ok(steps > 100);
-  });
+  Deno.test(
+    `fuzzer: the recorded script reproduces every message of a run of ${name}`,
+    {
+      ignore: !TRIES_ALL && name === "Kafka",
+    },
+    async () => {
+      let steps = 0;
+      for (let number = 1; number <= tries(100); number++) {
+        const { run, faultPlan } = drawJob(
+          spaceOf(flags),
+          `replay/${number}`,
+          2 * number - 1,
+          [200],
+        );
+        const live = await simulate(run, program, {
+          faultPlan,
+          keepJournal: true,
+        });
+        const script = parseFaultScript(
+          formatFaultScript(live.adversary?.steps ?? []),
+          run.nodeIds,
+        );
+        const scripted = { ...run, faultScript: { file: "", steps: script } };
+        const replay = await simulate(scripted, program, { keepJournal: true });
+        const expected = [...live.journal.lines()];
+        const actual = [...replay.journal.lines()];
+        const index = expected.findIndex((line, i) => line !== actual[i]);
+        assert.equal(actual.at(index), expected.at(index), run.seed);
+        assert.deepEqual(clientEvents(replay), clientEvents(live));
+        assert.deepEqual(replay.script?.skippedSteps ?? [], []);
+        steps += script.length;
+      }
+      assert.ok(steps > 100);
+    },
+  );
 }
 
 const announce = message("announce", { count: integer });

@@ -233,22 +233,28 @@ Deno.test("machine guard: APIs that are nondeterministic but harmless work", asy
   assert.equal(valid, true, explanation.join());
 });
 
-Deno.test("machine guard: a caught guard error is reported only if the run fails", async () => {
-  const quiet = "try { Deno.cwd(); } catch { /* ignored */ }";
-  for (const place of ["import", "a handler"]) {
-    const other = places[place](quiet).replace(
-      "export default () => {};",
-      places["a timer"](""),
+Deno.test(
+  "machine guard: a caught guard error is reported only if the run fails",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const quiet = "try { Deno.cwd(); } catch { /* ignored */ }";
+    for (const place of ["import", "a handler"]) {
+      const other = places[place](quiet).replace(
+        "export default () => {};",
+        places["a timer"](""),
+      );
+      const { valid, explanation } = await runProgram(other);
+      assert.equal(valid, true, explanation.join());
+    }
+    const { valid, explanation } = await runProgram(
+      places["a handler"](`${quiet} return { type: "echo_ok", echo: "?" }`),
     );
-    const { valid, explanation } = await runProgram(other);
-    assert.equal(valid, true, explanation.join());
-  }
-  const { valid, explanation } = await runProgram(
-    places["a handler"](`${quiet} return { type: "echo_ok", echo: "?" }`),
-  );
-  assert.equal(valid, false);
-  assertMentions(explanation.join("\n"), "Deno.cwd()");
-});
+    assert.equal(valid, false);
+    assertMentions(explanation.join("\n"), "Deno.cwd()");
+  },
+);
 
 Deno.test("machine guard: a search prints the error once and exits with 2", async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
