@@ -671,6 +671,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "full",
     "maelstrom", // a flag of the challenges
     "text", // dev/tools/evidence/show.ts
+    "fix", // .ci/unused
     "filter",
     "reporter",
     "dry-run",
