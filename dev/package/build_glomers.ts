@@ -16,7 +16,7 @@ import {
 import process from "node:process";
 import ts from "typescript";
 import { RunError } from "@glomers/common";
-import { bundle, writeBundle } from "@glomers/bundles";
+import { appendLicenses, bundle, writeBundle } from "@glomers/bundles";
 import { INSTALLATION as root } from "@glomers/bundles/installation";
 import { bundleCheckers } from "./bundle_checkers.ts";
 import { declareTypes } from "./declare_types.ts";
@@ -47,10 +47,13 @@ export function buildGlomers(): void {
   );
   bundleEntries(["dev/package/quick_check.ts"], ["--minify"]);
   for (const name of readdirSync(`${dist}/bin`)) {
-    // The compiler supports Node.js already, and is slow to transpile.
-    if (name.startsWith("typescript-")) continue;
+    if (name.endsWith(".map")) continue;
     const path = `${dist}/bin/${name}`;
-    writeFileSync(path, forNode(name, readFileSync(path, "utf8")));
+    // The compiler supports Node.js already, and is slow to transpile.
+    if (!name.startsWith("typescript-")) {
+      writeFileSync(path, forNode(name, readFileSync(path, "utf8")));
+    }
+    appendLicenses(path);
   }
   writeBundle(`${root}dev/package/polyfills.ts`, `${dist}/bin/polyfills.js`);
   bundleCheckers(`${dist}/bin/checkers.js`);
@@ -87,6 +90,7 @@ function bundleEntries(
     // The TypeScript compiler names this package but does not need it.
     "--external=source-map-support",
     "--code-splitting",
+    "--sourcemap=external",
     "--outdir",
     `${dist}/bin`,
     ...flags,

@@ -33,6 +33,16 @@ export function writeBundle(
     `--output=${output}`,
     entry,
   ], { root: INSTALLATION });
+  return appendLicenses(output);
+}
+
+/**
+ * Appends the licenses of the packages that a bundle's source map lists, and
+ * deletes the map.
+ *
+ * @returns the folders of those packages
+ */
+export function appendLicenses(output: string): string[] {
   const map = `${output}.map`;
   const { sources }: { sources: readonly string[] } = JSON.parse(
     readFileSync(map, "utf8"),

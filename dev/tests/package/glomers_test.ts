@@ -286,6 +286,31 @@ testPackage("the archive has no script that needs a clone", async () => {
   assert.ok(existsSync(`${folder}/${manifest.bin.glomers}`));
 });
 
+testPackage("the solutions pass without Deno on PATH", async () => {
+  await using there = await installed();
+  const { code, out, err } = await there.run("npx glomers 1 --time-limit 1");
+  assert.equal(code, 0, out + err);
+});
+
+testPackage("a maintainer's command says that it needs a clone", async () => {
+  await using there = await installed();
+  for (const name of ["compile", "soak", "bench"]) {
+    const { code, err } = await there.run(`npx glomers ${name}`);
+    assert.equal(code, 2, err);
+    assert.match(err, /only in a clone/);
+  }
+});
+
+testPackage("the commands carry the licenses of their packages", async () => {
+  await using there = await installed();
+  const { out } = await there.run(
+    "grep -rhE '^[a-z]+ [0-9.]+, license ' node_modules/glomers/dist/bin",
+  );
+  for (const name of ["acorn", "marked", "sucrase", "typescript"]) {
+    assert.match(out, new RegExp(`^${name} `, "m"));
+  }
+});
+
 testPackage("the documented extensions need no clone", async (test) => {
   await using there = await installed();
   const files = [

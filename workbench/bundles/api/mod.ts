@@ -6,5 +6,5 @@
  */
 export { type Recipe, runDeno } from "../build.ts";
 export { bundle, escapeInlineScript, isBundled } from "../bundle.ts";
-export { writeBundle } from "../bundler.ts";
+export { appendLicenses, writeBundle } from "../bundler.ts";
 export { cachedBundle } from "../cache.ts";

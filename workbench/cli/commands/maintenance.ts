@@ -16,7 +16,8 @@ export function maintain(
   args: readonly string[],
   signal: AbortSignal,
 ): Promise<number> {
-  if (!existsSync(`${INSTALLATION}dev`)) {
+  // The npm package has a folder `dev` too, but no benchmarks.
+  if (!existsSync(`${INSTALLATION}dev/bench`)) {
     throw new RunError(`${name} works only in a clone of the repository.`);
   }
   if (name === "deno") return handOver(process.execPath, args, signal);

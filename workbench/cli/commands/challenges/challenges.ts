@@ -25,6 +25,7 @@ import {
   timeLimit,
 } from "@glomers/cluster/workloads";
 import { exitCode } from "../../exit_code.ts";
+import { givenProgram } from "../../given_file.ts";
 import { ReportQueue } from "../../report_queue.ts";
 import { prepareOutput, printResult } from "../../terminal/output.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
@@ -99,7 +100,7 @@ async function run(
   { pace, bin, maelstrom, asMaelstrom, nodeArguments }: Request,
   signal: AbortSignal,
 ): Promise<ChallengeResult> {
-  const path = bin ?? join(INSTALLATION, challenge.script);
+  const path = bin ?? givenProgram(join(INSTALLATION, challenge.script));
   const args = testArguments(challenge, pace, path, nodeArguments);
   if (maelstrom) return await runMaelstrom(maelstrom, args, Deno.cwd(), signal);
   const result = await runTest({
