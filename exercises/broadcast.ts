@@ -187,7 +187,7 @@ export const broadcast: Exercise = {
         flags: heavyLoad,
         seeds: 4,
         limits: { msgsPerOp: 30, median: 400, max: 600 },
-        reference: { msgsPerOp: 2.7, median: 115, max: 196 },
+        reference: { msgsPerOp: 2.73, median: 115, max: 196 },
       },
     },
     {
@@ -218,7 +218,7 @@ export const broadcast: Exercise = {
         flags: heavyLoad,
         seeds: 4,
         limits: { msgsPerOp: 20, median: 1000, max: 2000 },
-        reference: { msgsPerOp: 2.7, median: 115, max: 196 },
+        reference: { msgsPerOp: 2.73, median: 115, max: 196 },
       },
     },
   ],

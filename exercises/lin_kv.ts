@@ -115,7 +115,7 @@ export const linKv: Exercise = {
       benchmark: {
         flags: threeNodes,
         seeds: 1,
-        reference: { msgsPerOp: 4.8, median: 40, max: 336.2 },
+        reference: { msgsPerOp: 4.84, median: 40, max: 336.2 },
       },
     },
   ],

@@ -33,12 +33,12 @@ function assertPassed({ status, first, figures }: StageResult): void {
   assert.equal(status, "passed", reason ?? JSON.stringify(figures));
 }
 
-/** Checks that figures agree to the one decimal place that a stage lists. */
+/** Checks that figures agree to the decimal places that a stage lists. */
 function assertFigures(measured: Figures, listed: Figures): void {
-  const tolerance = 0.051;
+  const tolerances = { msgsPerOp: 0.0051, median: 0.051, max: 0.051 };
   for (const name of ["msgsPerOp", "median", "max"] as const) {
     assert.ok(
-      Math.abs(measured[name] - listed[name]) <= tolerance,
+      Math.abs(measured[name] - listed[name]) <= tolerances[name],
       `update benchmark.reference to ${JSON.stringify(measured)}`,
     );
   }
