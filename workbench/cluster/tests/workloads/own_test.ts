@@ -1,6 +1,7 @@
 /** Tests of custom workloads, using the example in docs/extending.md. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { INSTALLATION } from "@glomers/bundles/installation";
 import { fileURLToPath } from "node:url";
 import {
   faultPeriods,
@@ -126,6 +127,7 @@ Deno.test("custom workload: test runs it against real processes", {
 }, async () => {
   const cwd = await folder({
     "node.sh": `#!/bin/sh\nexec ${Deno.execPath()} run ` +
+      `--config "${INSTALLATION}deno.json" ` +
       `"$(dirname "$0")/max_register_node.ts"\n`,
   });
   await Deno.chmod(join(cwd, "node.sh"), 0o755);

@@ -31,7 +31,7 @@ testPage(
     await page.getByRole("button", { name: "Check", exact: true }).click();
     const result = page.getByRole("region", { name: "Result" });
     await result.getByText(FLY_IO_CREDIT).waitFor({ timeout: 120_000 });
-    assert.equal(await result.getAttribute("data-status"), "failed");
+    await result.and(page.locator("[data-status=failed]")).waitFor();
     await page.getByRole("link", { name: /^Next.*6c/ }).click();
     await page.reload();
     await page.getByRole("link", { name: /^6b.*passes fly\.io's test/ })
