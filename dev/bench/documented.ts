@@ -441,8 +441,15 @@ export const documented: readonly Section[] = [
     method: "Bugs are planted one at a time, and a bug counts as found if " +
       "at least three of five searches find it in time. A false alarm " +
       "is a failure of the correct program. The fuzzer was tuned on " +
-      "the first two protocols, but not on Multi-Paxos.",
-    selections: ["Raft", "Viewstamped Replication", "Multi-Paxos"]
+      "every protocol but Multi-Paxos.",
+    selections: [
+      "Raft",
+      "Viewstamped Replication",
+      "CASPaxos",
+      "Kafka's ISR",
+      "Percolator",
+      "Multi-Paxos",
+    ]
       .flatMap((name) => protocolRows("fuzzing", name, 30)),
   },
   {
