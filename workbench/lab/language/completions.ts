@@ -55,7 +55,7 @@ export function completionsAt(
     ),
   );
   return {
-    from: found.optionalReplacementSpan?.start ?? at,
+    from: found.optionalReplacementSpan?.start ?? wordStart(file.text, at),
     options: [
       ...entries.filter(({ name }) => !imports.has(name))
         .map((entry) => ({ label: entry.name, boost: boostOf(entry, isNode) })),
@@ -66,6 +66,13 @@ export function completionsAt(
       })),
     ],
   };
+}
+
+/** The compiler gives no span for a prefix that is a keyword, such as `in`. */
+function wordStart(text: string, at: number): number {
+  let start = at;
+  while (/\w/.test(text.charAt(start - 1))) start--;
+  return start;
 }
 
 function boostOf(

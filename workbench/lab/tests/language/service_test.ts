@@ -172,3 +172,12 @@ test("the tasks' examples of messaging have no problems", (language) => {
     ${messagingCalls.map(({ code }) => code).join(";")}`;
   assert.deepEqual(underlined(language, body), []);
 });
+
+test("a completion replaces a prefix that is a keyword", (language) => {
+  for (const prefix of ["in", "do", "int"]) {
+    const before = "Math.random(); ";
+    const text = before + prefix;
+    const found = language.completions({ path: "main.ts", text }, text.length);
+    assert.equal(found?.from, before.length, prefix);
+  }
+});
