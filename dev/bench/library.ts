@@ -88,8 +88,8 @@ function checkReplies(output: string, inOrder: boolean): void {
 
 /**
  * Builds an echo node with Maelstrom's Go library. The library comes from the
- * checkout at `$MAELSTROM_SOURCE` if that is set, and otherwise from Go's
- * module proxy.
+ * checkout at `$MAELSTROM_SOURCE` if that is set, and is otherwise the version
+ * that the exercises use.
  */
 function buildGoEcho(): string[] | undefined {
   const folder = Deno.makeTempDirSync();
@@ -98,25 +98,30 @@ function buildGoEcho(): string[] | undefined {
       args,
       cwd: folder,
       stdout: "null",
-      stderr: "null",
+      stderr: "inherit",
     });
-    if (!command.outputSync().success) throw new Error(args.join(" "));
+    if (!command.outputSync().success) throw new Error(`go ${args[0]} failed`);
   };
   const library = "github.com/jepsen-io/maelstrom/demo/go";
   const source = Deno.env.get("MAELSTROM_SOURCE");
   try {
     Deno.copyFileSync(path("nodes/go_echo/main.go"), `${folder}/main.go`);
-    go("mod", "init", "echo");
-    if (source === undefined) go("get", `${library}@latest`);
-    else {
+    for (const name of ["go.mod", "go.sum"]) {
+      Deno.copyFileSync(
+        path(`../../exercises/templates/go/${name}`),
+        `${folder}/${name}`,
+      );
+    }
+    if (source !== undefined) {
       go("mod", "edit", `-replace=${library}=${source}/demo/go`);
       go("mod", "tidy");
     }
     go("build", "-o", "echo", ".");
     return [`${folder}/echo`];
-  } catch {
+  } catch (error) {
     Deno.removeSync(folder, { recursive: true });
-    return undefined; // Go or the library is unavailable.
+    console.error(`Skipping the comparison with the Go library. ${error}`);
+    return undefined;
   }
 }
 
