@@ -9,7 +9,14 @@ import { TRIES_ALL } from "@glomers/test-support";
 /** The commands that are tested by default. Each test starts a process. */
 const MAIN_COMMANDS = ["test", "simulate", "check"];
 
-const released = ["79bc596", "9ad586c", "d4a792c", "10443e1e", "ba08fa6a"]
+const released = [
+  "79bc596",
+  "9ad586c",
+  "d4a792c",
+  "10443e1e",
+  "ba08fa6a",
+  "44478b2c",
+]
   .flatMap((commit) =>
     Deno.readTextFileSync(new URL(`${commit}/flags.txt`, import.meta.url))
       .trim().split("\n").map((line) => {

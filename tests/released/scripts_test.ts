@@ -52,6 +52,7 @@ const released = {
   "d4a792c": withBeyond,
   "10443e1e": withBeyond,
   "ba08fa6a": withBeyond,
+  "44478b2c": withBeyond,
 };
 
 const FAULTS =

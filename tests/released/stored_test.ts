@@ -88,6 +88,7 @@ const disks = [
   { commit: "d4a792c", lastWrite: 1 },
   { commit: "10443e1e", lastWrite: 2 },
   { commit: "ba08fa6a", lastWrite: 1 },
+  { commit: "44478b2c", lastWrite: 1 },
 ];
 
 for (const { commit, lastWrite } of disks) {
@@ -122,6 +123,8 @@ const runs = [
   { of: "10443e1e", name: "broadcast", operations: 21, messages: 103 },
   { of: "ba08fa6a", name: "lin-kv", operations: 49, messages: 308 },
   { of: "ba08fa6a", name: "broadcast", operations: 18, messages: 89 },
+  { of: "44478b2c", name: "lin-kv", operations: 46, messages: 298 },
+  { of: "44478b2c", name: "broadcast", operations: 18, messages: 93 },
 ];
 
 for (const { of, name, operations, messages } of runs) {

@@ -81,7 +81,9 @@ const wider: ReadonlySet<string> = new Set([
   "own.ts: function quantiles(values: readonly number[]): Quantiles | undefined",
 ]);
 
-for (const commit of ["9ad586c", "d4a792c", "10443e1e", "ba08fa6a"]) {
+for (
+  const commit of ["9ad586c", "d4a792c", "10443e1e", "ba08fa6a", "44478b2c"]
+) {
   Deno.test(`released: the API and commands of ${commit} keep their signatures`, () => {
     const signatures = new Set([...now].map(withoutParameterNames));
     const gone = releasedBy(commit).filter((line) =>
