@@ -136,16 +136,17 @@ for (const { of, name, operations, messages } of runs) {
     async () => {
       const folder = `${root}tests/released/${of}/${name}`;
       const run = await readStoredRun(folder);
-      assert.deepEqual([run.valid, run.notes], [true, []]);
+      const resultsIn = (folder: string): TestResult =>
+        JSON.parse(Deno.readTextFileSync(`${folder}/results.json`));
+      const then = resultsIn(folder);
+      // Reading adds a note if any part of the run is missing.
+      assert.deepEqual([run.valid, run.notes], [true, then.notes ?? []]);
       assert.equal(run.operations.length, operations);
       assert.equal(run.messages?.count, messages);
 
       using desk = new CheckFolder();
       const { code, out } = await desk.check(folder, "--no-report");
       assert.equal(code, 0, out);
-      const resultsIn = (folder: string): TestResult =>
-        JSON.parse(Deno.readTextFileSync(`${folder}/results.json`));
-      const then = resultsIn(folder);
       const now = resultsIn(`${desk.path}/store/latest`);
       assert.partialDeepStrictEqual(
         now.workload,
