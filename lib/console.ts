@@ -7,20 +7,15 @@ import { object, string } from "./shapes.ts";
 
 const envelope = object({ src: string, dest: string, body: object({}) });
 
-/** The methods that format their own output, and those that share their state. */
-const OTHER_METHODS = [
-  "count",
-  "countReset",
-  "dir",
-  "dirxml",
-  "group",
-  "groupCollapsed",
-  "groupEnd",
-  "table",
-  "time",
-  "timeEnd",
-  "timeLog",
-] as const;
+/** The methods that never write to stdout. All others are redirected. */
+const SAFE_METHODS = [
+  "assert",
+  "context",
+  "createTask",
+  "error",
+  "trace",
+  "warn",
+];
 
 /**
  * Sends the output of `console` to the log, except for the protocol messages of
@@ -33,17 +28,21 @@ export function redirectConsole(
   nodeId: () => string,
 ): void {
   const print = console.log.bind(console);
+  let onStderr: Console | undefined;
+  for (const [name, member] of Object.entries(console)) {
+    // A capitalized member is a class.
+    const isMethod = typeof member === "function" && /^[a-z]/.test(name);
+    if (!isMethod || SAFE_METHODS.includes(name)) continue;
+    Reflect.set(console, name, (...values: unknown[]): unknown => {
+      onStderr ??= createStderrConsole();
+      const method = Reflect.get(onStderr ?? {}, name) ?? log;
+      return Reflect.apply(method, onStderr, values);
+    });
+  }
   console.log = console.info = console.debug = (...values: unknown[]) => {
     if (printedMessages(values, nodeId())) print(...values);
     else log(...values);
   };
-  let onStderr: Console | undefined;
-  for (const method of OTHER_METHODS) {
-    console[method] = (...values: unknown[]) => {
-      onStderr ??= createStderrConsole();
-      Reflect.apply(onStderr?.[method] ?? log, onStderr, values);
-    };
-  }
 }
 
 /**

@@ -105,7 +105,8 @@ export {
   StateMachine,
   type StateMachineOptions,
 } from "./blocks/state_machine.ts";
-export { parseMessage, run } from "./stdio.ts";
+export { parseMessage } from "./lines.ts";
+export { run } from "./stdio.ts";
 export {
   type AppendOp,
   type Awaitable,

@@ -57,3 +57,14 @@ Deno.test("released: a program can print protocol messages with console.log", ()
   );
   assert.equal(stderr, "setting up\n");
 });
+
+Deno.test("lib: no method of console writes to stdout", () => {
+  const { stdout, stderr } = outputOf(`
+    for (const name in console) {
+      const isMethod = typeof console[name] === "function" && name !== "Console";
+      if (isMethod) console[name]("text");
+    }
+    node.log("called all");`);
+  assert.equal(stdout, "");
+  assert.match(stderr, /called all/);
+});

@@ -17,6 +17,7 @@ interface Graph {
 /** The modules that are called only when a node runs as a separate process. */
 const PROCESS_ONLY_MODULES = [
   "lib/stdio.ts",
+  "lib/lines.ts",
   "lib/console.ts",
   "lib/file_disk.ts",
   "lib/file_lock.ts",

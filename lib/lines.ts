@@ -1,0 +1,223 @@
+/**
+ * Reads and writes messages as lines of JSON, on any stream of bytes.
+ *
+ * @module
+ */
+import { messageOf } from "./errors.ts";
+import { parseExact } from "./json.ts";
+import { type Message } from "./messages.ts";
+import { type Node } from "./node.ts";
+import { integer, object, optional, string } from "./shapes.ts";
+
+/** A source of bytes, such as `Deno.stdin`. */
+export interface Input {
+  /** Returns the number of bytes read, or null at the end of the input. */
+  read(buffer: Uint8Array): Promise<number | null>;
+}
+
+/** A destination for bytes, such as `Deno.stdout`. */
+export interface Output {
+  /** Returns the number of bytes written. */
+  writeSync(bytes: Uint8Array): number;
+}
+
+/**
+ * Parses a line as a message, without rounding any number. Integers outside the
+ * safe range become bigints. Any other number that a double cannot preserve,
+ * such as `1e-400`, becomes `NaN`, or an infinity if it is too large. The
+ * library's validators reject both, so the request fails with error 12
+ * (malformed request).
+ *
+ * @throws {TypeError} if the line is not a message
+ *
+ * @example
+ * ```ts
+ * import assert from "node:assert/strict";
+ * import { parseMessage } from "glomers";
+ *
+ * const line = '{"src":"c1","dest":"n0","body":{"type":"echo","echo":1}}';
+ * assert.equal(parseMessage(line).body.echo, 1);
+ * assert.throws(() => parseMessage("hello"), /not JSON/);
+ * ```
+ */
+export function parseMessage(line: string): Message {
+  let value: unknown;
+  try {
+    value = parseExact(line);
+  } catch (error) {
+    const isDeep = error instanceof RangeError; // The stack overflowed.
+    throw new TypeError(isDeep ? "nested too deeply" : "not JSON");
+  }
+  if (!envelope.test(value)) {
+    throw new TypeError(`not a message: expected ${envelope.expected}`);
+  }
+  return value as Message;
+}
+
+const envelope = object({
+  src: string,
+  dest: string,
+  body: object({
+    type: string,
+    msg_id: optional(integer),
+    in_reply_to: optional(integer),
+  }),
+});
+
+/** Passes messages to a node, and logs the lines that are not messages. */
+export function receiveLines(node: Node, lines: readonly string[]): void {
+  for (const line of lines) {
+    try {
+      node.receive(parseMessage(line));
+    } catch (error) {
+      if (line.trim() === "") continue;
+      const excerpt = line.length > 200 ? `${line.slice(0, 200)}…` : line;
+      node.log(`skipped a line that is ${messageOf(error)}: ${excerpt}`);
+    }
+  }
+}
+
+/** Reads in chunks, and yields the complete lines of each chunk as one array. */
+export async function* readLines(input: Input): AsyncGenerator<string[]> {
+  const decoder = new TextDecoder();
+  let buffer = new Uint8Array(1 << 18);
+  /**
+   * The number of bytes at the start of the buffer that belong to an incomplete
+   * line.
+   */
+  let partialLength = 0;
+  for (;;) {
+    const size = await input.read(buffer.subarray(partialLength));
+    if (size === null) break;
+    const filled = partialLength + size;
+    const end = buffer.subarray(partialLength, filled).lastIndexOf(NEWLINE);
+    if (end >= 0) {
+      const next = partialLength + end + 1;
+      yield decoder.decode(buffer.subarray(0, next - 1)).split("\n");
+      buffer.copyWithin(0, next, filled);
+      partialLength = filled - next;
+    } else {
+      partialLength = filled;
+      if (partialLength === buffer.length) {
+        const full = buffer;
+        buffer = new Uint8Array(2 * full.length);
+        buffer.set(full);
+      }
+    }
+  }
+  if (partialLength > 0) {
+    yield [decoder.decode(buffer.subarray(0, partialLength))];
+  }
+}
+
+const NEWLINE = 10;
+
+interface WriterHooks {
+  /** Runs a write, which blocks for as long as the output is full. */
+  aroundWrite?(write: () => void): void;
+  /** Reports that the output has failed. Later messages are discarded. */
+  onClosed(error: unknown): void;
+}
+
+/** A writer that batches the messages of one tick into one write. */
+export class MessageWriter {
+  readonly #encoder = new TextEncoder();
+  /**
+   * The encoding buffer, sized for the worst case of three UTF-8 bytes per
+   * UTF-16 code unit.
+   */
+  readonly #bytes = new Uint8Array(3 * MAX_BATCH);
+  #text = "";
+  #closed = false;
+  /** A cache of node IDs in JSON. */
+  readonly #quoted = new Map<string, string>();
+  readonly #output: Output;
+  readonly #hooks: WriterHooks;
+
+  constructor(output: Output, hooks: WriterHooks) {
+    this.#output = output;
+    this.#hooks = hooks;
+  }
+
+  /** Queues a message whose body is JSON text. */
+  send(src: string, dest: string, body: string): void {
+    const from = this.#quote(src);
+    const to = this.#quote(dest);
+    const line = `{"src":${from},"dest":${to},"body":${body}}\n`;
+    if (this.#text.length + line.length > MAX_BATCH) this.flush();
+    if (this.#text === "") queueMicrotask(() => this.flush());
+    this.#text += line;
+  }
+
+  #quote(name: string): string {
+    let text = this.#quoted.get(name);
+    if (text === undefined) {
+      if (this.#quoted.size === 1000) this.#quoted.clear();
+      text = JSON.stringify(name);
+      this.#quoted.set(name, text);
+    }
+    return text;
+  }
+
+  #encode(text: string): Uint8Array {
+    if (text.length > MAX_BATCH) return this.#encoder.encode(text);
+    const { written } = this.#encoder.encodeInto(text, this.#bytes);
+    return this.#bytes.subarray(0, written);
+  }
+
+  flush(): void {
+    if (this.#text === "") return;
+    const bytes = this.#encode(this.#text);
+    this.#text = "";
+    const { aroundWrite } = this.#hooks;
+    if (aroundWrite) aroundWrite(() => this.#write(bytes));
+    else this.#write(bytes);
+  }
+
+  #write(bytes: Uint8Array): void {
+    for (let done = 0; done < bytes.length && !this.#closed;) {
+      try {
+        done += this.#output.writeSync(
+          bytes.subarray(done, pieceEnd(bytes, done)),
+        );
+      } catch (error) {
+        if (error instanceof Deno.errors.WouldBlock) {
+          waitSync(FULL_PIPE_WAIT);
+          continue;
+        }
+        this.#closed = true;
+        this.#hooks.onClosed(error);
+      }
+    }
+  }
+}
+
+/**
+ * Returns the end of the chunk that begins at `start`. A nonblocking pipe
+ * accepts up to PIPE_BUF bytes atomically or not at all. It may accept only
+ * part of a longer chunk, and Deno does not report how much, so chunks are
+ * limited to that size. A chunk also ends at its last newline, because Deno
+ * would buffer any bytes after it.
+ */
+function pieceEnd(bytes: Uint8Array, start: number): number {
+  const end = Math.min(start + PIPE_BUF, bytes.length);
+  const newline = bytes.subarray(start, end).lastIndexOf(NEWLINE);
+  return newline < 0 ? end : start + newline + 1;
+}
+
+/** The size of the largest atomic write to a pipe on Linux, in bytes. */
+const PIPE_BUF = 4096;
+
+/**
+ * Blocks this process, so that no more output piles up. Writing to a full pipe
+ * normally blocks in the same way, but not if another process that shares the
+ * pipe has made it nonblocking.
+ */
+function waitSync(ms: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+}
+
+/** The maximum number of characters per write, which bounds memory use. */
+const MAX_BATCH = 1 << 18;
+/** The pause before the next write to a full pipe, in ms. */
+const FULL_PIPE_WAIT = 2;
