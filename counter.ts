@@ -9,7 +9,7 @@
  * Even under partitions, message loss, duplication, reordering, pauses and
  * kills, an acknowledged add is durable and is counted exactly once, and any
  * other add is counted at most once. A read includes every add that the same
- * node has acknowledged. It includes another node's adds once they arrive
+ * node has acknowledged. A read includes another node's adds once they arrive
  * through gossip or seq-kv.
  */
 import {

@@ -3,6 +3,9 @@
  * Echo: https://fly.io/dist-sys/1/
  *
  * Replies to each request with the value that the request contains.
+ *
+ * Even under partitions, message loss, duplication, reordering, pauses and
+ * kills, a running node returns any JSON value unchanged.
  */
 import { type Node, run } from "./lib/maelstrom.ts";
 

@@ -11,8 +11,8 @@
  * Even under partitions, message loss, duplication, reordering and pauses,
  * every transaction is answered immediately, transactions are causally
  * consistent ("Cure", ICDCS 2016), and all copies converge. A killed node loses
- * the writes that it has not sent yet. It restarts as a new incarnation, and
- * writes from before the kill never override later ones.
+ * the writes that it has not sent yet. A node restarts as a new incarnation,
+ * and writes from before the kill never override later ones.
  *
  * The function `transactions` follows a write through three steps:
  *

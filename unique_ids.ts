@@ -5,11 +5,12 @@
  * An ID consists of the node's incarnation (its name and a random tag chosen at
  * startup) and a counter. The name distinguishes nodes, the tag distinguishes
  * restarts, and the counter distinguishes the IDs of one incarnation. This
- * needs no coordination, disk or clock.
+ * needs no coordination, disk or clock. After a million restarts, the
+ * probability that any two tags collide is still below 10^-19.
  *
- * IDs are unique under every fault. Two incarnations of a node choose the same
- * 104-bit tag with a probability of 2^-104. After a million restarts, the
- * probability of any collision is still below 10^-19.
+ * Even under partitions, message loss, duplication, reordering, pauses and
+ * kills, IDs are unique. Two incarnations of a node choose the same 104-bit tag
+ * with a probability of 2^-104.
  */
 import { type Node, run } from "./lib/maelstrom.ts";
 

@@ -78,9 +78,12 @@ export function receiveLines(node: Node, lines: readonly string[]): void {
 }
 
 /** Reads in chunks, and yields the complete lines of each chunk as one array. */
-export async function* readLines(input: Input): AsyncGenerator<string[]> {
+export async function* readLines(
+  input: Input,
+  initialBufferSize: number = 1 << 18,
+): AsyncGenerator<string[]> {
   const decoder = new TextDecoder();
-  let buffer = new Uint8Array(1 << 18);
+  let buffer = new Uint8Array(initialBufferSize);
   /**
    * The number of bytes at the start of the buffer that belong to an incomplete
    * line.
@@ -123,10 +126,10 @@ interface WriterHooks {
 export class MessageWriter {
   readonly #encoder = new TextEncoder();
   /**
-   * The encoding buffer, sized for the worst case of three UTF-8 bytes per
+   * The encoding buffer. It grows for the worst case of three UTF-8 bytes per
    * UTF-16 code unit.
    */
-  readonly #bytes = new Uint8Array(3 * MAX_BATCH);
+  #bytes = new Uint8Array(0);
   #text = "";
   #closed = false;
   /** A cache of node IDs in JSON. */
@@ -161,6 +164,9 @@ export class MessageWriter {
 
   #encode(text: string): Uint8Array {
     if (text.length > MAX_BATCH) return this.#encoder.encode(text);
+    if (this.#bytes.length < 3 * text.length) {
+      this.#bytes = new Uint8Array(3 * Math.min(2 * text.length, MAX_BATCH));
+    }
     const { written } = this.#encoder.encodeInto(text, this.#bytes);
     return this.#bytes.subarray(0, written);
   }

@@ -1,17 +1,15 @@
 import assert from "node:assert/strict";
 import echo from "../echo.ts";
-import { Cluster, NETWORKS } from "./support/cluster.ts";
+import { Cluster } from "./support/cluster.ts";
+import { ALL_FAULTS, underFaults } from "./support/faults.ts";
 
-for (const [network, fault] of NETWORKS) {
-  Deno.test(`echo: any payload is returned unchanged ${network}`, async () => {
-    const cluster = await Cluster.start(echo);
-    cluster.fault = fault;
-    for (const payload of ["hello", "", 0, null, { list: [1.5, true] }]) {
-      const reply = await cluster.request("n0", {
-        type: "echo",
-        echo: payload,
-      });
-      assert.deepEqual(reply.echo, payload);
-    }
+const VALUES = ["", "é 🐢\n", 0, -1.5, 2n ** 70n, false, null, [], { a: [{}] }];
+
+Deno.test("echo: a running node returns any JSON value unchanged", async () => {
+  const cluster = await Cluster.start(echo);
+  await underFaults(cluster, ALL_FAULTS, async (id, step) => {
+    const value = VALUES[step % VALUES.length];
+    const reply = await cluster.request(id, { type: "echo", echo: value });
+    assert.deepEqual(reply.echo, value);
   });
-}
+});

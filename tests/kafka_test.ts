@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import kafka from "../kafka.ts";
 import { Cluster, NETWORKS, NODES } from "./support/cluster.ts";
+import { ALL_FAULTS, clustersOf, underFaults } from "./support/faults.ts";
 
 type Entry = [offset: number, message: string];
 
@@ -30,7 +31,7 @@ async function assertLog(
   key: string,
   expected: Entry[],
 ): Promise<void> {
-  for (const id of NODES) {
+  for (const id of cluster.ids) {
     const log: Entry[] = [];
     while (log.length <= expected.length) {
       const [lastOffset] = log.at(-1) ?? [-1];
@@ -43,6 +44,127 @@ async function assertLog(
     assert.deepEqual(log, expected);
   }
 }
+
+async function poll(cluster: Cluster, id: string, from = 0): Promise<Entry[]> {
+  const { msgs } = await cluster.request(id, {
+    type: "poll",
+    offsets: { a: from },
+  });
+  return (msgs as Record<string, Entry[]>).a ?? [];
+}
+
+const LIST = { type: "list_committed_offsets", keys: ["a"] };
+
+Deno.test("kafka: an acknowledged send or commit is durable and is applied exactly once", async () => {
+  for await (const cluster of clustersOf(kafka, 4)) {
+    const sent: Entry[] = [];
+    const committed: Record<string, number> = {};
+    await underFaults(cluster, ALL_FAULTS, async (id, step) => {
+      const msg = `message ${step}`;
+      const send = await cluster.submit(id, { type: "send", key: "a", msg })
+        .first();
+      if (send?.type === "send_ok") sent.push([Number(send.offset), msg]);
+      if (step % 10 !== 0) return;
+      const offsets = { [`key ${step}`]: step };
+      const commit = await cluster.submit(id, {
+        type: "commit_offsets",
+        offsets,
+      }).first();
+      if (commit?.type === "commit_offsets_ok") {
+        Object.assign(committed, offsets);
+      }
+    });
+    assert.ok(sent.length > 50);
+    await cluster.restart(cluster.ids);
+    for (const id of cluster.ids) {
+      const log = await poll(cluster, id);
+      assert.deepEqual(sent.map(([offset]) => log[offset]), sent);
+      assert.equal(new Set(log.map(([, msg]) => msg)).size, log.length);
+      const { offsets } = await cluster.request(id, {
+        ...LIST,
+        keys: Object.keys(committed),
+      });
+      assert.deepEqual(offsets, committed);
+    }
+  }
+});
+
+Deno.test("kafka: offsets have no gaps and identify the same message on every node", async () => {
+  for await (const cluster of clustersOf(kafka, 4, { latency: 40 })) {
+    const pages: Entry[][] = [];
+    await underFaults(cluster, ALL_FAULTS, async (id, step) => {
+      cluster.submit(id, { type: "send", key: "a", msg: `message ${step}` });
+      if (step % 5 !== 0) return;
+      const reply = await cluster.submit(id, {
+        type: "poll",
+        offsets: { a: 0 },
+      }).first();
+      if (reply) pages.push((reply.msgs as Record<string, Entry[]>).a ?? []);
+    });
+    const log = await poll(cluster, "n0");
+    assert.ok(log.length > 50);
+    assert.deepEqual(log.map(([offset]) => offset), [...log.keys()]);
+    for (const page of pages) assert.deepEqual(page, log.slice(0, page.length));
+    await assertLog(cluster, "a", log);
+  }
+});
+
+Deno.test("kafka: committed offsets never decrease", async () => {
+  const cluster = await Cluster.start(kafka);
+  const commit = (id: string, a: number) =>
+    cluster.request(id, { type: "commit_offsets", offsets: { a } });
+  await commit("n2", 0);
+  assert.deepEqual((await cluster.request("n2", LIST)).offsets, { a: 0 });
+  // n2 accepts the lower offset because it has not heard of the higher one.
+  cluster.fault = { isolated: "n2" };
+  await commit("n0", 7);
+  await commit("n2", 3);
+  await cluster.recover();
+  for (const { offsets } of await cluster.requestEach(() => LIST)) {
+    assert.deepEqual(offsets, { a: 7 });
+  }
+});
+
+Deno.test("kafka: a poll may omit messages that the node has not received yet", async () => {
+  const cluster = await Cluster.start(kafka);
+  await cluster.pass(1000);
+  cluster.isLost = (_src, dest) => dest === "n2";
+  await cluster.request("n0", { type: "send", key: "a", msg: "new" });
+  assert.deepEqual(await poll(cluster, "n2"), []);
+  await cluster.recover();
+  assert.deepEqual(await poll(cluster, "n2"), [[0, "new"]]);
+});
+
+Deno.test("kafka: if a node gets no reply from the owner, it writes to the log directly", async () => {
+  const cluster = await Cluster.start(kafka);
+  cluster.fault = { isolated: "n0" };
+  const log = await sendMessages(cluster, "a");
+  await cluster.pass(5000);
+  await assertLog(cluster, "a", log);
+});
+
+Deno.test("kafka: the owner normally writes for the whole cluster", async () => {
+  const cluster = new Cluster(kafka, { nodes: 3, latency: 10 });
+  await cluster.pass(1000);
+  cluster.sent.length = 0;
+  const log = await sendMessages(cluster, "a");
+  await cluster.pass(150);
+  await assertLog(cluster, "a", log);
+  const writes = cluster.sent.filter(({ body }) =>
+    body.type === "cas" && body.create_if_not_exists
+  );
+  assert.deepEqual(new Set(writes.map(({ src }) => src)), new Set(["n0"]));
+});
+
+Deno.test("kafka: a poll returns up to 512 messages from its offset", async () => {
+  const cluster = new Cluster(kafka);
+  for (let msg = 0; msg < 600; msg++) {
+    cluster.submit("n0", { type: "send", key: "a", msg });
+  }
+  await cluster.pass(1000);
+  const page = await poll(cluster, "n0", 50);
+  assert.deepEqual([page[0], page.at(-1)], [[50, 50], [561, 561]]);
+});
 
 for (const [network, fault] of NETWORKS) {
   Deno.test(`kafka: every node has each message at its offset ${network}`, async () => {

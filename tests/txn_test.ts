@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import txn from "../txn.ts";
 import { Cluster, NETWORKS, NODES } from "./support/cluster.ts";
+import {
+  ALL_BUT_KILLS,
+  ALL_FAULTS,
+  clustersOf,
+  underFaults,
+} from "./support/faults.ts";
 
 type Operation = [kind: "r" | "w", key: number, value: number | null];
 
@@ -19,10 +25,134 @@ async function transact(
     .map(([, , value]) => value);
 }
 
+Deno.test("txn: every transaction is answered immediately, transactions are causally consistent, and all copies converge", async () => {
+  for await (const cluster of clustersOf(txn, 4)) {
+    // Each transaction reads ten keys of every node, and increases one of its own.
+    const keys = [...Array(10 * cluster.ids.length).keys()];
+    /** For each written value, the values that its transaction read. */
+    const causes = new Map<number | null, (number | null)[]>();
+    const latest: (number | null)[] = keys.map(() => null);
+    await underFaults(cluster, ALL_BUT_KILLS, async (id, step) => {
+      const start = cluster.now();
+      const key = 10 * cluster.ids.indexOf(id) + step % 10;
+      latest[key] = step;
+      const seen = await transact(
+        cluster,
+        id,
+        ...keys.map(read),
+        write(key, step),
+      );
+      assert.equal(cluster.now(), start);
+      causes.set(step, seen);
+      for (const value of seen) {
+        const lacksCause = causes.get(value)?.some((cause, i) =>
+          (cause ?? -1) > (seen[i] ?? -1)
+        );
+        if (lacksCause) assert.fail(`${id} read ${value} without its causes.`);
+      }
+    });
+    for (const id of cluster.ids) {
+      assert.deepEqual(await transact(cluster, id, ...keys.map(read)), latest);
+    }
+  }
+});
+
+Deno.test("txn: a killed node loses the writes that it has not sent yet", async () => {
+  const cluster = await Cluster.start(txn);
+  await transact(cluster, "n0", write(1, 1));
+  await cluster.pass(200);
+  await transact(cluster, "n0", write(2, 2));
+  await cluster.restart(["n0"]);
+  assert.deepEqual(await transact(cluster, "n0", read(1), read(2)), [1, null]);
+});
+
+Deno.test("txn: a node restarts as a new incarnation, and writes from before the kill never override later ones", async () => {
+  const cluster = await Cluster.start(txn);
+  for (let value = 0; value < 200; value++) {
+    await transact(cluster, "n0", write(1, value));
+  }
+  await cluster.pass(1000);
+  const oldMessages = [...cluster.sent];
+  // The new incarnation reaches no peer, and lin-tso only after two seconds.
+  cluster.partition(["n0"], ["n1", "n2", "lin-tso"]);
+  cluster.start("n0");
+  const written = transact(cluster, "n0", write(1, -1));
+  await cluster.pass(2000);
+  cluster.partition(["n0"], ["n1", "n2"]);
+  await written;
+  await cluster.recover();
+  for (const { src, dest, body } of oldMessages) cluster.send(src, dest, body);
+  await cluster.recover();
+  for (const id of NODES) {
+    assert.deepEqual(await transact(cluster, id, read(1)), [-1]);
+  }
+});
+
+Deno.test("txn: transactions stay atomic and copies converge when nodes are killed", async () => {
+  for await (const cluster of clustersOf(txn, 4)) {
+    // Keys k and k + 20 are always written together.
+    const readAll = Array.from({ length: 40 }, (_, key) => read(key));
+    await underFaults(cluster, ALL_FAULTS, async (id, step) => {
+      const key = cluster.random.integer(20);
+      const seen = await transact(
+        cluster,
+        id,
+        ...readAll,
+        write(key, step),
+        write(key + 20, step),
+      );
+      assert.deepEqual(seen.slice(0, 20), seen.slice(20));
+    });
+    const expected = await transact(cluster, "n0", ...readAll);
+    for (const id of cluster.ids) {
+      assert.deepEqual(await transact(cluster, id, ...readAll), expected);
+    }
+  }
+});
+
+Deno.test("txn: a delta for an earlier incarnation is rejected, because it omits that incarnation's writes", async () => {
+  const cluster = new Cluster(txn, { nodes: 2 });
+  await transact(cluster, "n0", write(1, 1));
+  await cluster.pass(50);
+  await transact(cluster, "n1", read(1), write(2, 2));
+  await cluster.pass(50);
+  const delayed = cluster.sent.filter(({ src }) => src === "n1");
+  cluster.kill("n1");
+  await cluster.restart(["n0"]);
+  for (const { src, dest, body } of delayed) cluster.send(src, dest, body);
+  assert.deepEqual(await transact(cluster, "n0", read(1), read(2)), [
+    null,
+    null,
+  ]);
+});
+
+Deno.test("txn: about every 20 ms, a node passes its new changes on to peers", async () => {
+  const cluster = new Cluster(txn, { nodes: 8 });
+  await cluster.ready();
+  await transact(cluster, "n5", write(1, 1));
+  await cluster.pass(3 * 25); // A change reaches eight nodes in three hops.
+  for (const id of cluster.ids) {
+    assert.deepEqual(await transact(cluster, id, read(1)), [1]);
+  }
+});
+
+Deno.test("txn: only equal JSON values are the same key, and any value can be stored", async () => {
+  const cluster = new Cluster(txn);
+  const writes = [["w", 1, 0], ["w", "1", false], ["w", { a: 1, b: 2 }, ""]];
+  await cluster.request("n0", { type: "txn", txn: writes });
+  const reads = [1, "1", { b: 2, a: 1 }].map((key) => ["r", key, null]);
+  const reply = await cluster.request("n0", { type: "txn", txn: reads });
+  assert.deepEqual((reply.txn as unknown[][]).map(([, , value]) => value), [
+    0,
+    false,
+    "",
+  ]);
+});
+
 Deno.test("txn: a transaction reads its own writes", async () => {
   const cluster = await Cluster.start(txn);
-  const values = await transact(cluster, "n0", read(1), write(1, 5), read(1));
-  assert.deepEqual(values, [null, 5]);
+  const values = await transact(cluster, "n0", read(1), write(1, 0), read(1));
+  assert.deepEqual(values, [null, 0]);
 });
 
 for (const [network, fault] of NETWORKS) {
@@ -41,6 +171,7 @@ for (const [network, fault] of NETWORKS) {
         write(2, value),
         write(1, value),
       );
+      await cluster.pass(10);
     }
     await cluster.recover();
     const [winner] = await transact(cluster, "n0", read(1));
@@ -60,6 +191,7 @@ for (const [network, fault] of NETWORKS) {
     const keys = Array.from({ length: 90 }, (_, key) => key);
     for (const key of keys) {
       await transact(cluster, NODES[key % NODES.length], write(key, key));
+      await cluster.pass(10);
     }
     await cluster.recover();
     for (const id of NODES) {
@@ -67,17 +199,6 @@ for (const [network, fault] of NETWORKS) {
     }
   });
 }
-
-Deno.test("txn: a restarted node catches up and overwrites older values", async () => {
-  const cluster = await Cluster.start(txn);
-  for (const value of [1, 2, 3]) await transact(cluster, "n0", write(1, value));
-  await cluster.recover();
-  await cluster.restart(["n0"]);
-  await cluster.recover();
-  assert.deepEqual(await transact(cluster, "n0", read(1), write(1, 4)), [3]);
-  await cluster.recover();
-  assert.deepEqual(await transact(cluster, "n1", read(1)), [4]);
-});
 
 Deno.test("txn: a write replaces a value that came from another node", async () => {
   const cluster = await Cluster.start(txn);
@@ -90,13 +211,29 @@ Deno.test("txn: a write replaces a value that came from another node", async () 
   }
 });
 
-Deno.test("txn: a write is kept if its node has restarted and not yet caught up", async () => {
-  const cluster = await Cluster.start(txn);
-  for (const value of [1, 2, 3]) await transact(cluster, "n0", write(1, value));
-  await cluster.recover();
-  cluster.fault = { isolated: "n0" };
-  await cluster.restart(["n0"]);
-  await transact(cluster, "n0", write(1, 4));
-  await cluster.recover();
-  assert.deepEqual(await transact(cluster, "n1", read(1)), [4]);
+Deno.test("txn: a large lost delta is resent promptly, and only once", async () => {
+  for (const isBusy of [false, true]) {
+    const cluster = new Cluster(txn, { nodes: 2, latency: 100 });
+    await cluster.pass(2000);
+    cluster.fault = { loss: 1 };
+    await transact(
+      cluster,
+      "n0",
+      ...Array.from({ length: 200 }, (_, key) => write(key, key)),
+    );
+    await cluster.pass(100);
+    cluster.fault = {};
+    cluster.sent.length = 0;
+    // The next delta reveals the gap. Without one, it takes a poll.
+    for (let time = 0; time < (isBusy ? 350 : 1100); time += 50) {
+      if (isBusy) await transact(cluster, "n0", write(0, time));
+      await cluster.pass(50);
+    }
+    assert.deepEqual(await transact(cluster, "n1", read(199)), [199]);
+    await cluster.recover();
+    assert.equal(
+      cluster.sent.filter(({ line }) => line.length > 5000).length,
+      1,
+    );
+  }
 });

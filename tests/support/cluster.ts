@@ -1,7 +1,7 @@
 /**
- * A cluster of three nodes in memory, for the tests of a bare `deno test`. It
- * needs only the node library, so it runs on every Deno that the solutions
- * support. Time is virtual and randomness is seeded, so tests are repeatable.
+ * A cluster in memory, for the tests of a bare `deno test`. It needs only the
+ * node library, so it runs on every Deno that the solutions support. Time is
+ * virtual and randomness is seeded, so tests are repeatable.
  *
  * @module
  */
@@ -9,23 +9,31 @@ import assert from "node:assert/strict";
 import {
   type Body,
   type Message,
-  Node,
+  type OutgoingRequest,
   type Program,
 } from "@glomers/maelstrom";
+import { parse, stringify } from "@glomers/maelstrom/basics";
 import { Clock } from "./clock.ts";
-import { KeyValueStore, type Service, TimestampOracle } from "./services.ts";
+import { Process } from "./process.ts";
+import { Random } from "./random.ts";
+import {
+  LinearizableStore,
+  SequentialStore,
+  type Service,
+  TimestampOracle,
+} from "./services.ts";
 
+/** The nodes of a cluster from `Cluster.start`. */
 export const NODES: readonly string[] = ["n0", "n1", "n2"];
-const CLIENT = "c0";
 
-/** The longest delay of a message, in ms. Random delays reorder messages. */
-const MAX_LATENCY = 20;
 /** The time that Maelstrom's clients wait for a reply, in ms. */
 const CLIENT_TIMEOUT = 5000;
 /** The time that Maelstrom waits before its final reads, in ms. */
 const RECOVERY_TIME = 10_000;
+/** The longest extra delay of a straggler, in ms. */
+const STRAGGLER_DELAY = 3000;
 
-/** A fault of the network. It never affects the client's messages. */
+/** A fault of the network. It never affects the clients' messages. */
 export interface Fault {
   /** A node that can reach the services, but no other node. */
   readonly isolated?: string;
@@ -33,6 +41,8 @@ export interface Fault {
   readonly loss?: number;
   /** The probability that a message arrives twice. */
   readonly duplication?: number;
+  /** The probability that a message takes seconds, and may outlive its sender. */
+  readonly stragglers?: number;
 }
 
 /** The networks on which every solution must work, by description. */
@@ -44,132 +54,267 @@ export const NETWORKS: ReadonlyMap<string, Fault> = new Map<string, Fault>([
   ["when messages are duplicated", { duplication: 0.5 }],
 ]);
 
+/** A message together with its text. */
+interface Packet extends Message {
+  readonly line: string;
+}
+
+export interface ClusterOptions {
+  /** The number of nodes, by default 1. */
+  readonly nodes?: number;
+  readonly args?: readonly string[];
+  /** The mean delay between servers in ms, by default 0. Clients have none. */
+  readonly latency?: number;
+  /** Whether delays are exponentially distributed instead of constant. */
+  readonly reorders?: boolean;
+  readonly fault?: Fault;
+  readonly seed?: number;
+  /** A receiver for log lines. With it, a logged exception is no failure. */
+  readonly log?: (text: string) => void;
+  readonly onDelivery?: (packet: Packet) => void;
+}
+
+/** The replies to a request. */
+export interface Answer {
+  readonly replies: readonly Body[];
+  /** Waits for the first reply. Returns undefined if the client times out. */
+  first(): Promise<Body | undefined>;
+}
+
 export class Cluster {
-  fault: Fault = {};
+  readonly ids: readonly string[];
+  readonly random: Random;
+  /** All messages that nodes and services have sent to each other. */
+  readonly sent: Packet[] = [];
+  /** The nodes' log lines. A logged exception also fails the test. */
+  readonly log: string[] = [];
+  fault: Fault;
+  /** A filter that drops chosen messages between servers. */
+  isLost?: (src: string, dest: string, body: Body) => boolean;
+
   readonly #clock = new Clock();
-  readonly #nodes = new Map<string, Node>();
+  readonly #processes = new Map<string, Process>();
   readonly #services = new Map<string, Service>([
     ["lin-tso", new TimestampOracle()],
-    ["lin-kv", new KeyValueStore()],
-    ["seq-kv", new KeyValueStore()],
+    ["lin-kv", new LinearizableStore()],
+    ["seq-kv", new SequentialStore()],
   ]);
-  readonly #replies = new Map<unknown, Body>();
-  readonly #log: string[] = [];
-  #lastMessageId = 0;
-  #seed = 1;
+  /** The callbacks of the test's requests, by sender and message ID. */
+  readonly #onReply = new Map<string, (reply: Body) => void>();
+  readonly #inits = new Map<string, Answer>();
+  #groups: readonly (readonly string[])[] = [];
 
-  private constructor(
+  constructor(
     private readonly program: Program,
-    private readonly args: readonly string[],
-  ) {}
+    private readonly options: ClusterOptions = {},
+  ) {
+    this.ids = Array.from({ length: options.nodes ?? 1 }, (_, i) => `n${i}`);
+    this.random = new Random(options.seed ?? 0);
+    this.fault = options.fault ?? {};
+    for (const id of this.ids) this.start(id);
+  }
 
-  /** Starts a program on every node, with the given command-line arguments. */
+  /** Starts three nodes on a fast network that reorders messages. */
   static async start(program: Program, ...args: string[]): Promise<Cluster> {
-    const cluster = new Cluster(program, args);
-    await cluster.restart(NODES);
+    const options = { nodes: NODES.length, latency: 10, reorders: true, args };
+    const cluster = new Cluster(program, options);
+    await cluster.ready();
     return cluster;
   }
 
-  /** Replaces nodes with new ones, which remember nothing. */
-  async restart(ids: readonly string[]): Promise<void> {
-    for (const id of ids) this.#startNode(id);
-    await this.requestEach(
-      (id) => ({ type: "init", node_id: id, node_ids: NODES }),
-      ids,
-    );
+  // ---------------------------------------------------------------------- time
+
+  now(): number {
+    return this.#clock.now;
   }
 
-  /** Ends the fault, and gives the nodes time to converge. */
-  async recover(): Promise<void> {
-    this.fault = {};
-    await this.#clock.advance(RECOVERY_TIME);
+  async pass(ms: number): Promise<void> {
+    await this.#clock.advance(ms);
   }
+
+  /** Waits until every node that is alive has answered `init`. */
+  async ready(): Promise<void> {
+    for (const [id, init] of this.#inits) {
+      assert.equal(
+        (await init.first())?.type,
+        "init_ok",
+        `${id} is not ready.`,
+      );
+    }
+  }
+
+  // ------------------------------------------------------------------ requests
 
   /** Sends a request that must succeed, and returns the reply. */
   async request(id: string, body: Body): Promise<Body> {
-    const [reply] = await this.requestEach(() => body, [id]);
-    return reply;
+    const reply = await this.submit(id, body).first();
+    if (reply?.type === `${body.type}_ok`) return reply;
+    return assert.fail(
+      `${id} answered ${stringify(body)} with ` +
+        `${stringify(reply) ?? "nothing"}.\n${this.log.join("\n")}`,
+    );
   }
 
   /** Sends concurrent requests that must succeed, and returns the replies. */
-  async requestEach(
+  requestEach(
     bodyFor: (id: string) => Body,
-    ids: readonly string[] = NODES,
+    ids: readonly string[] = this.ids,
   ): Promise<Body[]> {
-    const requests = ids.map((dest) => ({
-      src: CLIENT,
-      dest,
-      body: { ...bodyFor(dest), msg_id: ++this.#lastMessageId },
-    }));
-    for (const request of requests) this.#send(request);
-    await this.#clock.advance(
-      CLIENT_TIMEOUT,
-      () => requests.every(({ body }) => this.#replies.has(body.msg_id)),
-    );
-    return requests.map(({ dest, body }) => {
-      const reply = this.#replies.get(body.msg_id);
-      if (reply?.type === `${body.type}_ok`) return reply;
-      return assert.fail(
-        `${dest} answered ${JSON.stringify(body)} with ` +
-          `${JSON.stringify(reply) ?? "nothing"}.\n${this.#log.join("\n")}`,
-      );
-    });
+    return Promise.all(ids.map((id) => this.request(id, bodyFor(id))));
   }
 
-  #startNode(id: string): void {
-    const node: Node = new Node({
-      args: this.args,
-      now: () => this.#clock.now,
-      random: () => this.#random(),
-      setTimer: (callback, ms) =>
-        this.#clock.setTimer(() => {
-          // A node's timers end when it is replaced.
-          if (this.#nodes.get(id) === node) callback();
-        }, ms),
-      send: (src, dest, body) =>
-        this.#send({ src, dest, body: JSON.parse(body) }),
-      log: (text) => this.#log.push(text),
-    });
-    this.#nodes.set(id, node);
-    node.start(this.program);
+  /** Sends a typed request that must succeed, and returns the typed reply. */
+  async call<R extends Body>(
+    id: string,
+    request: OutgoingRequest<R>,
+  ): Promise<R> {
+    const reply = await this.request(id, request.body);
+    assert.ok(request.answer.test(reply), stringify(reply));
+    return reply;
   }
 
-  #send(message: Message): void {
-    for (let copies = this.#copiesOf(message); copies > 0; copies--) {
-      const copy = structuredClone(message);
-      const latency = this.#random() * MAX_LATENCY;
-      this.#clock.setTimer(() => this.#deliver(copy), latency);
+  /** Sends a request that may fail, as a body or its JSON, without waiting. */
+  submit(dest: string, body: Body | string, src = "c0"): Answer {
+    const id = this.#onReply.size + 1;
+    const deadline = this.now() + CLIENT_TIMEOUT;
+    const replies: Body[] = [];
+    const { promise, resolve } = Promise.withResolvers<Body>();
+    this.#onReply.set(`${src} ${id}`, (reply) => {
+      replies.push(reply);
+      resolve(reply);
+    });
+    const text = typeof body === "string" ? body : stringify(body);
+    this.send(src, dest, `${text.slice(0, -1)},"msg_id":${id}}`);
+    const first = () => this.#clock.advance(deadline - this.now(), promise);
+    return { replies, first };
+  }
+
+  /** Sends a message in the name of any sender. */
+  send(src: string, dest: string, body: Body | string): void {
+    const text = typeof body === "string" ? body : stringify(body);
+    this.#transmit(`{"src":"${src}","dest":"${dest}","body":${text}}`);
+  }
+
+  // -------------------------------------------------------------------- faults
+
+  /** Replaces a node with a new incarnation, and sends it `init`. */
+  start(id: string): Answer {
+    this.kill(id);
+    const process = new Process(this.program, {
+      args: this.options.args ?? [],
+      clock: this.#clock,
+      random: this.random,
+      onLine: (line) => this.#transmit(line),
+      log: (text) => {
+        this.log.push(text);
+        if (this.options.log) return this.options.log(text);
+        const hasStackTrace = /\n\s+at /.test(text);
+        if (hasStackTrace) this.#clock.fail(new Error(text));
+      },
+    });
+    this.#processes.set(id, process);
+    const init = this.submit(id, {
+      type: "init",
+      node_id: id,
+      node_ids: this.ids,
+    });
+    this.#inits.set(id, init);
+    return init;
+  }
+
+  /** Replaces nodes with new incarnations, and waits until they are ready. */
+  async restart(ids: readonly string[]): Promise<void> {
+    for (const id of ids) this.start(id);
+    await this.ready();
+  }
+
+  kill(...ids: readonly string[]): void {
+    for (const id of ids) {
+      this.#processes.get(id)?.kill();
+      this.#inits.delete(id);
     }
   }
 
-  /** Decides how many times a message arrives under the current fault. */
-  #copiesOf({ src, dest }: Message): number {
-    const { isolated, loss = 0, duplication = 0 } = this.fault;
-    if (src === CLIENT || dest === CLIENT) return 1;
-    const isBetweenNodes = NODES.includes(src) && NODES.includes(dest);
-    if (isBetweenNodes && (src === isolated) !== (dest === isolated)) return 0;
-    if (this.#random() < loss) return 0;
-    return this.#random() < duplication ? 2 : 1;
+  pause(id: string): void {
+    this.#processes.get(id)?.pause();
   }
 
-  #deliver({ src, dest, body }: Message): void {
-    const service = this.#services.get(dest);
-    if (service !== undefined) {
-      const reply = { ...service.apply(body), in_reply_to: body.msg_id };
-      this.#send({ src: dest, dest: src, body: reply });
-    } else if (dest === CLIENT) {
-      this.#replies.set(body.in_reply_to, body);
-    } else {
-      const node = this.#nodes.get(dest) ??
-        assert.fail(`${dest} does not exist.`);
-      node.receive({ src, dest, body });
+  resume(id: string): void {
+    this.#processes.get(id)?.resume();
+  }
+
+  /** Checks whether a node has answered `init` and is not paused or killed. */
+  isUp(id: string): boolean {
+    return this.#inits.get(id)?.replies.length === 1 &&
+      this.#processes.get(id)?.isRunning === true;
+  }
+
+  /** Separates groups. A server that is in no group still reaches them all. */
+  partition(...groups: readonly (readonly string[])[]): void {
+    this.#groups = groups;
+  }
+
+  heal(): void {
+    this.partition();
+  }
+
+  /** Ends all faults of the network, and gives the nodes time to converge. */
+  async recover(): Promise<void> {
+    this.fault = {};
+    this.isLost = undefined;
+    this.heal();
+    await this.pass(RECOVERY_TIME);
+  }
+
+  // ------------------------------------------------------------------- network
+
+  #transmit(line: string): void {
+    const { src, dest, body } = parse(line) as Message;
+    const packet = { src, dest, body, line };
+    const deliver = (): void => this.#deliver(packet);
+    if (src.startsWith("c") || dest.startsWith("c")) {
+      this.#clock.setDelivery(deliver, 0);
+      return;
+    }
+    this.sent.push(packet);
+    if (this.isLost?.(src, dest, body) || this.#occurs("loss")) return;
+    this.#clock.setDelivery(deliver, this.#delay());
+    if (this.#occurs("duplication")) {
+      this.#clock.setDelivery(deliver, this.#delay());
     }
   }
 
-  /** Returns a number between 0 and 1 from the Park-Miller generator. */
-  #random(): number {
-    const modulus = 2 ** 31 - 1;
-    this.#seed = this.#seed * 48_271 % modulus;
-    return this.#seed / modulus;
+  #occurs(fault: "loss" | "duplication" | "stragglers"): boolean {
+    return this.random.float() < (this.fault[fault] ?? 0);
+  }
+
+  #delay(): number {
+    const { latency = 0, reorders } = this.options;
+    const draw = this.random.float();
+    if (this.#occurs("stragglers")) return latency + draw * STRAGGLER_DELAY;
+    return reorders ? latency * -Math.log(draw) : latency;
+  }
+
+  #isCut({ src, dest }: Message): boolean {
+    const from = this.#groups.find((group) => group.includes(src));
+    const to = this.#groups.find((group) => group.includes(dest));
+    if (from && to && from !== to) return true;
+    const { isolated } = this.fault;
+    return (src === isolated) !== (dest === isolated) &&
+      this.ids.includes(src) && this.ids.includes(dest);
+  }
+
+  #deliver(packet: Packet): void {
+    if (this.#isCut(packet)) return;
+    this.options.onDelivery?.(packet);
+    const { src, dest, body, line } = packet;
+    const onReply = this.#onReply.get(`${dest} ${body.in_reply_to}`);
+    if (onReply) return onReply(body);
+    const process = this.#processes.get(dest);
+    if (process) return process.writeLine(line);
+    const service = this.#services.get(dest) ??
+      assert.fail(`Nobody expects ${line}.`);
+    const reply = service.apply(body, src);
+    this.send(dest, src, { ...reply, in_reply_to: body.msg_id });
   }
 }

@@ -1,27 +1,21 @@
 import assert from "node:assert/strict";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import {
-  bigInteger,
   type Body,
-  canonicalJson,
   ErrorCode,
-  exactSum,
   integer,
   isCode,
-  type Message,
   message,
   Node,
-  optional,
-  parseMessage,
   type Program,
   RpcError,
-  string,
 } from "@glomers/maelstrom";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
 import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 import { needs } from "@glomers/test-support/system";
+import { harness, INIT } from "../support/harness.ts";
 
 // cspell:ignore ehco wiat żółw
 
@@ -29,8 +23,6 @@ const wording = loadWording(import.meta.url);
 
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 const PROBE = path("../../dev/test_support/nodes/probe.ts");
-const INIT = '{"src":"c0","dest":"n0","body":{"type":"init","msg_id":1,' +
-  '"node_id":"n0","node_ids":["n0"]}}';
 
 interface Run {
   readonly code: number;
@@ -214,46 +206,6 @@ Deno.test("lib: JSON that cannot be serialized back unchanged is rejected", asyn
   const [skipped] = err.split("\n");
   assertMentions(skipped, '"msg_id":6');
   wording.assert(t, skipped);
-});
-
-Deno.test("lib: exactSum returns a bigint only outside the safe integer range", () => {
-  const max = Number.MAX_SAFE_INTEGER;
-  assert.equal(exactSum([]), 0);
-  assert.equal(exactSum([1, -3]), -2);
-  assert.equal(exactSum([max, 0]), max);
-  assert.equal(exactSum([max, 1]), 2n ** 53n);
-  assert.equal(exactSum([2n ** 53n, -1]), max);
-  assert.equal(exactSum([-max, -max, -max]), -3n * BigInt(max));
-});
-
-Deno.test("lib: canonicalJson gives the same text only for equal values", () => {
-  const texts = [
-    '{"b":[1,{"y":null,"x":"1"}],"a":12345678901234567890}',
-    '{"b":[1,{"y":null,"x":1}],"a":12345678901234567890}',
-    '{"b":[1,{"y":null,"x":"1"}],"a":12345678901234567891}',
-    '{"__proto__":1}',
-    "{}",
-  ].map((json) =>
-    canonicalJson(
-      parseMessage(`{"src":"","dest":"","body":{"type":"","x":${json}}}`)
-        .body.x,
-    )
-  );
-  assert.equal(
-    texts[0],
-    '{"a":12345678901234567890,"b":[1,{"x":"1","y":null}]}',
-  );
-  assert.equal(new Set(texts).size, texts.length);
-});
-
-Deno.test("lib: the integer shapes accept only exact integers", () => {
-  for (const n of [0, -0, -1, 2 ** 53 - 1]) {
-    assert.ok(integer.test(n) && bigInteger.test(n));
-  }
-  for (const n of [0.5, 2 ** 53, 1e20, 1e300, Infinity, NaN, "1", null]) {
-    assert.ok(!integer.test(n) && !bigInteger.test(n));
-  }
-  assert.ok(!integer.test(2n ** 53n) && bigInteger.test(2n ** 53n));
 });
 
 Deno.test("lib: an RpcError from another copy of the library is recognized", async () => {
@@ -628,228 +580,6 @@ for (
   });
 }
 
-const ping = message("ping", {}, {
-  x: optional(integer),
-  text: optional(string),
-});
-
-/** Creates a node whose clock and network the test controls. */
-function harness({ chance = 0.5, init = true } = {}) {
-  const clock = { now: 0 };
-  const waits: number[] = [];
-  const sent: Message[] = [];
-  const timers = new Map<number, () => void>();
-  let lastTimer = 0;
-  const node = new Node({
-    args: [],
-    now: () => clock.now,
-    random: () => chance,
-    setTimer: (callback, ms) => {
-      waits.push(ms);
-      const id = ++lastTimer;
-      timers.set(id, callback);
-      return { cancel: () => timers.delete(id) };
-    },
-    send: (src, dest, body) => sent.push({ src, dest, body: JSON.parse(body) }),
-    log: () => {},
-  });
-  if (init) node.receive(parseMessage(INIT.replace('["n0"]', '["n0","n1"]')));
-  sent.length = 0;
-  const fire = () => {
-    const due = [...timers.values()];
-    timers.clear();
-    due.forEach((callback) => callback());
-  };
-  const receive = (src: string, body: Body) =>
-    node.receive({ src, dest: "n0", body });
-  return { node, sent, timers, fire, receive, clock, waits };
-}
-
-Deno.test("lib: client requests are held until the node is ready, but peer requests are not", async () => {
-  const { node, sent, receive, clock } = harness();
-  node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
-  const ready = Promise.withResolvers<void>();
-  const more = Promise.withResolvers<void>();
-  node.holdRequests(ready.promise);
-  node.holdRequests(more.promise);
-  const echo = (src: string, echo: unknown) =>
-    receive(src, { type: "echo", msg_id: 1, echo });
-  const takeReplies = () =>
-    sent.splice(0).map(({ body }) => body.echo ?? body.code);
-  echo("c1", "too old");
-  clock.now = 3000;
-  echo("c1", 1);
-  echo("n1", "peer");
-  echo("c2", 2);
-  receive("c3", { type: "init", msg_id: 1 });
-  assert.deepEqual(takeReplies(), ["peer", ErrorCode.malformedRequest]);
-  ready.resolve();
-  await node.sleep(0, AbortSignal.abort()).catch(() => {});
-  assert.deepEqual(takeReplies(), []);
-  clock.now = 5000;
-  more.resolve();
-  await node.settled();
-  assert.deepEqual(takeReplies(), [1, 2]);
-  echo("c1", 3);
-  assert.deepEqual(takeReplies(), [3]);
-});
-
-Deno.test("lib: a client that has timed out gets no reply, not even an error", async () => {
-  const { node, sent, receive, clock } = harness();
-  const work: PromiseWithResolvers<void>[] = [];
-  const answer = async () => {
-    const pending = Promise.withResolvers<void>();
-    work.push(pending);
-    await pending.promise;
-    return { type: "slow_ok" } as const;
-  };
-  node.on(message("slow", {}, {}), answer);
-  const ready = Promise.withResolvers<void>();
-  node.holdRequests(ready.promise);
-  receive("c1", { type: "slow", msg_id: 1 });
-  clock.now = 1000;
-  ready.resolve();
-  await node.sleep(0, AbortSignal.abort()).catch(() => {});
-  receive("c1", { type: "slow", msg_id: 2 });
-  receive("n1", { type: "slow", msg_id: 3 });
-  receive("c1", { type: "slow", msg_id: 4 });
-  receive("c1", { type: "slow", msg_id: 5 });
-  const [held, inTime, peers, failing, failsLate] = work;
-  assert.equal(work.length, 5);
-  clock.now = 4600;
-  const takeReplies = async () => {
-    await node.sleep(0, AbortSignal.abort()).catch(() => {});
-    return sent.splice(0).map(({ body }) => body.in_reply_to);
-  };
-  held.resolve(); // This request is 4.6 s old, including the time it was held.
-  inTime.resolve();
-  failing.reject(new Error("in time"));
-  assert.deepEqual((await takeReplies()).sort(), [2, 4]);
-  clock.now = 60_000;
-  failsLate.reject(new Error("late"));
-  peers.resolve();
-  assert.deepEqual(await takeReplies(), [3]);
-});
-
-Deno.test("lib: a node that never becomes ready rejects requests when its queue is full", async () => {
-  const { node, sent, receive } = harness();
-  node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
-  node.holdRequests(Promise.reject(new Error("broken")));
-  await node.settled();
-  for (let i = 0; i <= 10_000; i++) {
-    receive("c1", { type: "echo", msg_id: i, echo: i });
-  }
-  assert.deepEqual(
-    sent.map(({ body }) => [body.in_reply_to, body.code]),
-    [[10_000, ErrorCode.temporarilyUnavailable]],
-  );
-});
-
-Deno.test("lib: requests that come before init_ok are handled after it", async () => {
-  const { node, sent, fire, receive } = harness({ init: false });
-  let isReady = false;
-  node.onInit(async () => {
-    await node.sleep(100);
-    isReady = true;
-  });
-  node.serve("echo", { echo: () => ({ type: "echo_ok", echo: isReady }) });
-  node.receive(parseMessage(INIT));
-  receive("c1", { type: "echo", msg_id: 2, echo: 1 });
-  assert.deepEqual(sent, []);
-  fire();
-  await node.settled();
-  const replies = sent.map(({ body: { type, echo } }) => [type, echo]);
-  assert.deepEqual(replies.sort(), [["echo_ok", true], ["init_ok", undefined]]);
-});
-
-Deno.test("lib: a node whose onInit hook throws or rejects serves no client", async () => {
-  const fail = () => assert.fail("no state");
-  for (const hook of [fail, () => Promise.resolve().then(fail)]) {
-    const { node, sent, receive } = harness({ init: false });
-    node.onInit(hook);
-    node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
-    node.receive(parseMessage(INIT));
-    await node.settled();
-    receive("c1", { type: "echo", msg_id: 2, echo: 1 });
-    assert.deepEqual(
-      sent.map(({ dest, body }) => [dest, body.code]),
-      [["c0", ErrorCode.crash]],
-    );
-  }
-});
-
-Deno.test("lib: a late reply lengthens the next timeout for that peer", async () => {
-  const { node, sent, fire, receive, clock, waits } = harness();
-  const first = node.rpc("n1", ping());
-  first.catch(() => {});
-  fire();
-  await assert.rejects(first);
-  const silent = node.rpc("n1", ping());
-  silent.catch(() => {});
-  clock.now = 1200;
-  receive("n1", { type: "ping_ok", in_reply_to: sent[0].body.msg_id });
-  const slow = node.rpc("n1", ping());
-  const other = node.rpc("n2", ping());
-  assert.deepEqual(waits, [1000, 1000, 3600, 1000]);
-  clock.now = 1210;
-  receive("n1", { type: "ping_ok", in_reply_to: sent[2].body.msg_id });
-  receive("n2", { type: "ping_ok", in_reply_to: sent[3].body.msg_id });
-  await Promise.all([slow, other]);
-  node.rpc("n1", ping()).catch(() => {});
-  assert.equal(waits.at(-1), 1000, "the network is fast again");
-});
-
-Deno.test("lib: a reply to an earlier incarnation is ignored", async () => {
-  const dead = harness({ chance: 0.1 });
-  dead.node.rpc("n1", ping()).catch(() => {});
-  const living = harness({ chance: 0.2 });
-  const result = living.node.rpc("n1", ping());
-  const reply = (of: typeof dead, text: string) =>
-    living.receive("n1", {
-      type: "ping_ok",
-      in_reply_to: of.sent[0].body.msg_id,
-      text,
-    });
-  reply(dead, "old");
-  reply(living, "new");
-  assert.equal((await result).text, "new");
-});
-
-Deno.test("lib: an rpc resolves with the first reply and cancels its timer", async () => {
-  const { node, sent, timers, receive } = harness();
-  const reply = node.rpc("n1", ping());
-  const in_reply_to = sent[0].body.msg_id;
-  receive("n1", { type: "ping_ok", in_reply_to, x: 1 });
-  receive("n1", { type: "ping_ok", in_reply_to, x: 2 }); // a duplicate
-  assert.equal((await reply).x, 1);
-  assert.equal(timers.size, 0);
-});
-
-Deno.test("lib: an rpc rejects with the error's code, a timeout, or an abort", async () => {
-  const { node, sent, fire, receive } = harness();
-  const refused = node.rpc("n1", ping());
-  const in_reply_to = sent[0].body.msg_id;
-  receive("n1", { type: "error", in_reply_to, code: 22, text: "no" });
-  await assert.rejects(
-    refused,
-    (error) => error instanceof RpcError && error.code === 22 && error.definite,
-  );
-
-  const late = node.rpc("n1", ping());
-  fire();
-  await assert.rejects(
-    late,
-    (error) =>
-      error instanceof RpcError && error.code === ErrorCode.timeout &&
-      !error.definite,
-  );
-
-  const abort = new AbortController();
-  const called = node.rpc("n1", ping(), { signal: abort.signal });
-  abort.abort(new Error("enough"));
-  await assert.rejects(called, /enough/);
-});
-
 Deno.test("lib: a reply that does not match the declared shape is an error", async (t) => {
   const ask = message("ask", {}, { total: integer });
   const { node, sent, receive } = harness();
@@ -873,41 +603,4 @@ Deno.test("lib: a reply that does not match the declared shape is an error", asy
     receive("n1", { ...reply, in_reply_to: sent.at(-1)?.body.msg_id });
     assert.equal(await result, expected);
   }
-});
-
-Deno.test("lib: retry continues after timeouts and stops at a definite error", async () => {
-  const { node, sent, fire, receive } = harness();
-  const reply = node.retry("n1", ping());
-  const settled = reply.catch((error) => error);
-  for (let i = 0; i < 3; i++) {
-    fire(); // the timeout
-    await Promise.resolve().then(() => {}).then(() => {});
-    fire(); // the pause
-    await Promise.resolve().then(() => {}).then(() => {});
-  }
-  assert.ok(sent.length >= 3, `${sent.length} attempts`);
-  const in_reply_to = sent.at(-1)?.body.msg_id;
-  receive("n1", { type: "error", in_reply_to, code: 14, text: "stop" });
-  assert.ok(isCode(await settled, 14));
-});
-
-Deno.test("lib: the service clients follow the Maelstrom protocol", async () => {
-  const { node, sent, receive } = harness();
-  const answer = (body: Record<string, unknown>) => {
-    const { dest, body: { msg_id } } = sent.at(-1) ?? assert.fail("none sent");
-    receive(dest, { type: "ok", in_reply_to: msg_id, ...body });
-  };
-  const read = node.seqKv.readOr("k", 0);
-  answer({ type: "error", code: 20, text: "" });
-  assert.equal(await read, 0);
-
-  const cas = node.linKv.cas("k", 1, 2, { create: true });
-  assert.equal(sent.at(-1)?.dest, "lin-kv");
-  assert.equal(sent.at(-1)?.body.create_if_not_exists, true);
-  answer({ type: "cas_ok" });
-  await cas;
-
-  const ts = node.timestamp();
-  answer({ type: "ts_ok", ts: 5 });
-  assert.equal(await ts, 5);
 });

@@ -2,46 +2,10 @@
 import fc from "@glomers/test-support/fast-check";
 import assert from "node:assert/strict";
 import echo from "../../../echo.ts";
-import { mayBeInexact, parse, stringify } from "@glomers/maelstrom/basics";
-import { ErrorCode, json, parseMessage } from "@glomers/maelstrom";
+import { parse, stringify } from "@glomers/maelstrom/basics";
+import { ErrorCode, json } from "@glomers/maelstrom";
 import { TestCluster } from "@glomers/cluster/testing";
-
-const accepted = [
-  "0.1",
-  "1.0",
-  "1e3",
-  "1E+3",
-  "1.50",
-  "-0.0",
-  "0e-400",
-  "5e-324",
-  "0.30000000000000004",
-  "9007199254740992.0",
-  "9007199254740993",
-  "1.7976931348623157e308",
-  "1.000000000000000000000000",
-  "1e-0001",
-];
-const refused = [
-  "1e-400",
-  "-1E-400",
-  "3e-324",
-  "1.23456789e-320",
-  "1e400",
-  "9007199254740993.0",
-  "9007199254740993e0",
-  "90071992.54740993e8",
-  "0.12345678901234567890123",
-  "0.10000000000000001",
-  "1.0000000000000000001",
-  `0.${"0".repeat(400)}1`,
-];
-
-/** Returns the value that a node receives, at some offset within the line. */
-function receive(number: string, padding = 0): unknown {
-  const body = `{"type":"echo","echo":${" ".repeat(padding)}${number}}`;
-  return parseMessage(`{"src":"c1","dest":"n0","body":${body}}`).body.echo;
-}
+import { accepted, receive, refused } from "../../support/numbers.ts";
 
 /**
  * Compares two JSON numbers by integer arithmetic, as an independent oracle.
@@ -108,24 +72,5 @@ Deno.test("json: a simulated node refuses inexact numbers with error 12", async 
       const reply = await send(number);
       assert.equal(reply?.code, ErrorCode.malformedRequest, number);
     }
-  }
-});
-
-Deno.test("json: strings that resemble inexact numbers are unchanged", () => {
-  for (const number of refused) {
-    assert.equal(receive(`"[${number}]"`), `[${number}]`);
-  }
-});
-
-Deno.test("json: the parser for other programs' output rounds numbers", () => {
-  for (const number of refused) assert.equal(parse(number), Number(number));
-});
-
-Deno.test("json: a long number is detected at every position in a text", () => {
-  for (let padding = 0; padding < 40; padding++) {
-    const prefix = "1,".repeat(padding >> 1) + " ".repeat(padding % 2);
-    assert.ok(mayBeInexact(`${prefix}${"9".repeat(16)}`));
-    assert.ok(mayBeInexact(`[${prefix}0.${"9".repeat(14)}]`));
-    assert.ok(!mayBeInexact(`[${prefix}${"9".repeat(15)},${"9".repeat(15)}]`));
   }
 });

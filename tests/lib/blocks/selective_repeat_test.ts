@@ -3,7 +3,7 @@ import {
   SelectiveRepeat,
   type SelectiveRepeatOptions,
 } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
+import { Cluster } from "../../support/cluster.ts";
 
 /** Creates a sender and records the time and items of each transmission. */
 async function createSender(
@@ -11,7 +11,7 @@ async function createSender(
 ) {
   const sent: [ms: number, items: number[], count?: number][] = [];
   const { promise, resolve } = Promise.withResolvers<SelectiveRepeat<number>>();
-  const cluster = new TestCluster((node) => {
+  const cluster = new Cluster((node) => {
     const start = node.now();
     resolve(
       new SelectiveRepeat<number>(node, {

@@ -8,10 +8,7 @@ import {
   message,
   type Node,
 } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
-import { assertMentions, loadWording } from "@glomers/test-support";
-
-const wording = loadWording(import.meta.url);
+import { Cluster } from "../support/cluster.ts";
 
 /**
  * Creates a node that handles an `ask` message by calling `ask` and replying
@@ -39,22 +36,22 @@ interface Answer extends Body {
 /** Runs `ask` on a node and returns its result with the elapsed time in ms. */
 async function runOnNode(
   ask: (node: Node) => Promise<unknown>,
-  configure: (cluster: TestCluster) => void = () => {},
+  configure: (cluster: Cluster) => void = () => {},
   latency = 10,
 ): Promise<Answer> {
-  const cluster = new TestCluster(asking(ask), { nodes: 1, latency });
+  const cluster = new Cluster(asking(ask), { nodes: 1, latency });
   await cluster.ready();
   const write = { type: "write", key: "n", value: 7 };
-  await cluster.request("lin-kv", write).first();
+  await cluster.submit("lin-kv", write).first();
   configure(cluster);
   const start = cluster.now();
-  const reply = await cluster.request("n0", { type: "ask" }).first();
+  const reply = await cluster.submit("n0", { type: "ask" }).first();
   assert.ok(reply, "no answer in 5 s");
   return { ...reply, took: cluster.now() - start };
 }
 
 /** Drops the first `count` replies from lin-kv. */
-const dropReplies = (count: number) => (cluster: TestCluster) => {
+const dropReplies = (count: number) => (cluster: Cluster) => {
   cluster.isLost = (src) => src === "lin-kv" && count-- > 0;
 };
 const retry = { retry: true };
@@ -87,7 +84,7 @@ Deno.test("kv: the retry delay adapts gradually to the measured reply time", asy
 });
 
 Deno.test("kv: requests to a slow service are resent, and the first reply is used", async () => {
-  const cluster = new TestCluster(
+  const cluster = new Cluster(
     asking(({ linKv }) => linKv.read("n", integer, retry)),
     {
       nodes: 1,
@@ -95,22 +92,22 @@ Deno.test("kv: requests to a slow service are resent, and the first reply is use
     },
   );
   await cluster.ready();
-  await cluster.request("lin-kv", { type: "write", key: "n", value: 7 })
+  await cluster.submit("lin-kv", { type: "write", key: "n", value: 7 })
     .first();
-  const before = cluster.journal.stats(0).servers.sendCount;
+  const before = cluster.sent.length;
   const start = cluster.now();
-  const reply = await cluster.request("n0", { type: "ask" }).first();
+  const reply = await cluster.submit("n0", { type: "ask" }).first();
   assert.equal(reply?.value, 7);
   assert.equal(cluster.now() - start, 1000);
   assert.ok(
-    cluster.journal.stats(0).servers.sendCount - before <= 20,
-    `${cluster.journal.stats(0).servers.sendCount - before}`,
+    cluster.sent.length - before <= 20,
+    `${cluster.sent.length - before}`,
   );
 });
 
 Deno.test("kv: a dead service costs 35 requests in 10 s, then one a second", async () => {
   const sent: number[] = [];
-  const cluster = new TestCluster(
+  const cluster = new Cluster(
     asking(({ linKv }) => linKv.read("n", integer, retry)),
     {
       nodes: 1,
@@ -121,7 +118,7 @@ Deno.test("kv: a dead service costs 35 requests in 10 s, then one a second", asy
     return true;
   };
   await cluster.ready();
-  cluster.request("n0", { type: "ask" });
+  cluster.submit("n0", { type: "ask" });
   await cluster.pass(10_000);
   assert.ok(sent.length <= 35, `${sent.length}`);
   const before = sent.length;
@@ -179,27 +176,6 @@ Deno.test("kv: update never retries an indeterminate compare-and-set", async () 
   assert.equal(answer.value, 8, `${answer.error}`);
 });
 
-Deno.test("kv: the error for a value of the wrong shape names the key and the value", async (t) => {
-  const write = (node: Node) => node.linKv.write("sum", { n: [2n ** 60n] });
-  const errors = new Set<unknown>();
-  for (const options of [{}, retry]) {
-    const read = await runOnNode(async (node) => {
-      await write(node);
-      return node.linKv.read("sum", integer, options);
-    });
-    errors.add(read.error);
-    const readOr = await runOnNode(async (node) => {
-      await write(node);
-      return node.linKv.readOr("sum", 0, integer, options);
-    });
-    errors.add(readOr.error);
-  }
-  const [error, ...others] = errors;
-  assert.deepEqual(others, []);
-  assertMentions(error, "TypeError", "sum", '{"n":[1152921504606846976]}');
-  wording.assert(t, error);
-});
-
 Deno.test("kv: readOr returns a default of any type for a missing key", async () => {
   const answer = await runOnNode(async ({ linKv }) => {
     const none: number | undefined = await linKv.readOr(
@@ -224,4 +200,26 @@ Deno.test("lib: timestamp requests are retried until a reply arrives", async () 
   });
   const [a, b, c] = answer.value as number[];
   assert.ok(a < b && b < c, `${answer.value}`);
+});
+
+Deno.test("kv: the error for a value of the wrong shape names the key and the value", async () => {
+  const write = (node: Node) => node.linKv.write("sum", { n: [2n ** 60n] });
+  const errors = new Set<unknown>();
+  for (const options of [{}, retry]) {
+    const read = await runOnNode(async (node) => {
+      await write(node);
+      return node.linKv.read("sum", integer, options);
+    });
+    errors.add(read.error);
+    const readOr = await runOnNode(async (node) => {
+      await write(node);
+      return node.linKv.readOr("sum", 0, integer, options);
+    });
+    errors.add(readOr.error);
+  }
+  const [error, ...others] = errors;
+  assert.deepEqual(others, []);
+  for (const fact of ["TypeError", "sum", '{"n":[1152921504606846976]}']) {
+    assert.ok(`${error}`.includes(fact), fact);
+  }
 });

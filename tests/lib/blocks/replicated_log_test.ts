@@ -8,7 +8,7 @@ import {
   ReplicatedLog,
   string,
 } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
+import { Cluster } from "../../support/cluster.ts";
 
 const LATENCY = 10;
 const askMessage = message("ask", {}, { value: json });
@@ -37,18 +37,18 @@ function createCluster(nodes = 3, latency = LATENCY) {
       return { type: "ask_ok", value: value ?? "nothing" };
     });
   };
-  const cluster = new TestCluster(program, { nodes, latency });
+  const cluster = new Cluster(program, { nodes, latency });
   /**
    * Runs `action` on a node. Pass a peer as `src` to run it during recovery,
    * when client requests are held.
    */
   const ask = async (node: string, action: Action, src?: string) => {
     next.set(node, action);
-    return (await cluster.request(node, { type: "ask" }, src).first())?.value;
+    return (await cluster.submit(node, { type: "ask" }, src).first())?.value;
   };
   const state = (node: string) => ask(node, (_, applied) => applied);
   const get = async (key: string) =>
-    (await cluster.request("lin-kv", { type: "read", key }).first())?.value;
+    (await cluster.submit("lin-kv", { type: "read", key }).first())?.value;
   return { cluster, ask, state, get };
 }
 
@@ -109,7 +109,7 @@ Deno.test("replicated log: an earlier incarnation's entry is not mistaken for th
   await cluster.start("n0").first();
   await cluster.pass(5 * LATENCY);
   const result = ask("n0", (log) => log.propose(["same"]));
-  cluster.request("lin-kv", late[0]);
+  cluster.submit("lin-kv", late[0]);
   assert.deepEqual(await result, { slot: 0, isChosen: false });
   assert.deepEqual(await state("n0"), ["same"]);
 });
@@ -121,7 +121,7 @@ Deno.test("replicated log: entries learned out of order wait until the gap is fe
   await ask("n1", (log) => log.learn(2, ["c"]));
   await ask("n1", (log) => log.learn(1, ["b"]));
   assert.deepEqual(await state("n1"), []);
-  await cluster.pass(100 + 2 * LATENCY);
+  await cluster.pass(100 + 2 * LATENCY + 1);
   assert.deepEqual(await state("n1"), ["a", "b", "c"]);
 });
 
@@ -130,7 +130,7 @@ Deno.test("replicated log: a gap that closes quickly is not fetched", async () =
   await cluster.ready();
   await ask("n0", (log) => proposeAll(log, ["a", "b"]));
   const reads = () =>
-    cluster.journal.events.filter(({ packet }) =>
+    cluster.sent.filter((packet) =>
       packet.src === "n1" && packet.body.type === "read"
     ).length;
   const before = reads();
@@ -263,15 +263,15 @@ Deno.test("replicated log: learning a later slot during recovery does not repeat
   const entries = words(20);
   await ask("n0", (log) => proposeAll(log, entries));
   cluster.kill("n1");
-  const before = cluster.journal.events.length;
+  const before = cluster.sent.length;
   cluster.start("n1");
   await cluster.pass(100);
   await ask("n1", (log) => log.learn(19, [entries[19]]), "n0");
   assert.deepEqual(await state("n1"), entries);
-  const reads = cluster.journal.events.slice(before).filter((
-    { type, packet: { src, body } },
-  ) => type === "send" && src === "n1" && body.type === "read")
-    .map(({ packet }) => `${packet.body.key}`);
+  const reads = cluster.sent.slice(before).filter((
+    { src, body },
+  ) => src === "n1" && body.type === "read")
+    .map((packet) => `${packet.body.key}`);
   for (const [i] of entries.entries()) {
     assert.equal(reads.filter((key) => key === `log/${i}`).length, 1, `${i}`);
   }
@@ -301,7 +301,7 @@ Deno.test("replicated log: catchUp applies every earlier entry, even with gaps o
 
 Deno.test("replicated log: catchUp during recovery includes all segments", async () => {
   const found: number[] = [];
-  const cluster = new TestCluster((node) => {
+  const cluster = new Cluster((node) => {
     const applied: string[] = [];
     const log = new ReplicatedLog<string[]>(node, "log", {
       shape: array(string),
@@ -326,7 +326,7 @@ Deno.test("replicated log: catchUp during recovery includes all segments", async
 Deno.test("replicated log: a node that cannot apply a segment logs the error and serves no clients", async () => {
   const logged: string[] = [];
   let isBroken = false;
-  const cluster = new TestCluster((node) => {
+  const cluster = new Cluster((node) => {
     const log = new ReplicatedLog<string[]>(node, "log", {
       shape: array(string),
       apply(words) {
@@ -344,7 +344,7 @@ Deno.test("replicated log: a node that cannot apply a segment logs the error and
   cluster.kill("n0");
   isBroken = true;
   cluster.start("n0");
-  const { replies } = cluster.request("n0", { type: "ask" });
+  const { replies } = cluster.submit("n0", { type: "ask" });
   await cluster.pass(3000);
   assert.deepEqual(replies, []);
   assert.match(logged.join(), /Error: no room/);
@@ -364,7 +364,7 @@ Deno.test("replicated log: every node skips a stored value that is not a valid e
   const { cluster, ask, state } = createCluster();
   await cluster.ready();
   const write = { type: "write", key: "log/1", value: { not: "an entry" } };
-  await cluster.request("lin-kv", write).first();
+  await cluster.submit("lin-kv", write).first();
   const results = await ask("n0", (log) => proposeAll(log, ["a", "b", "c"]));
   assert.deepEqual(
     (results as { isChosen: boolean }[]).map((result) => result.isChosen),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { AntiEntropy, integer, Sequences } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
+import { Cluster } from "../../support/cluster.ts";
 
 /**
  * Creates three replicas. n0 and n1 start with `count` values, n2 with none.
@@ -10,7 +10,7 @@ async function replicas(count: number, latency: number) {
   const byId = new Map<string, AntiEntropy<number>>();
   /** The size and kind of every delivery to n2. */
   const received: { count: number; isBulk: boolean }[] = [];
-  const cluster = new TestCluster((node) => {
+  const cluster = new Cluster((node) => {
     const known = new Sequences<number>();
     const antiEntropy = new AntiEntropy(node, known, {
       value: integer,

@@ -6,7 +6,7 @@ import {
   StateMachine,
   string,
 } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
+import { type Answer, Cluster } from "../../support/cluster.ts";
 
 const say = message("say", { word: string }, { place: json });
 const hear = message("hear", {}, { words: json });
@@ -27,19 +27,17 @@ function program(node: Node): void {
 }
 
 Deno.test("state machine: every node applies each command once, despite kills and partitions", async () => {
-  const cluster = new TestCluster(program, {
+  const cluster = new Cluster(program, {
     nodes: 3,
     latency: 10,
-    latencyDist: "exponential",
-    pLoss: 0.05,
-    pDuplicate: 0.05,
-    seed: "words",
+    reorders: true,
+    fault: { loss: 0.05, duplication: 0.05 },
   });
   await cluster.ready();
-  const requests: [string, ReturnType<typeof cluster.request>][] = [];
+  const requests: [string, Answer][] = [];
   for (let i = 0; i < 300; i++) {
     const id = cluster.random.pick(cluster.ids);
-    requests.push([`${i}`, cluster.request(id, say({ word: `${i}` }).body)]);
+    requests.push([`${i}`, cluster.submit(id, say({ word: `${i}` }).body)]);
     if (i === 50) cluster.partition(["n0"], ["n1", "n2"]);
     if (i === 150) cluster.heal();
     if (i === 200) cluster.kill("n0"); // the owner
@@ -65,7 +63,7 @@ Deno.test("state machine: every node applies each command once, despite kills an
 
 Deno.test("state machine: commands submitted at startup are applied in every incarnation", async () => {
   const places: number[][] = [];
-  const cluster = new TestCluster((node) => {
+  const cluster = new Cluster((node) => {
     const words: string[] = [];
     const machine = new StateMachine(node, "words", {
       command: string,

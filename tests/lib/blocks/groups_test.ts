@@ -6,10 +6,7 @@ import {
   Node,
   type Program,
 } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
-import { loadWording } from "@glomers/test-support";
-
-const wording = loadWording(import.meta.url);
+import { Cluster } from "../../support/cluster.ts";
 
 /**
  * Starts a one-node cluster that runs `program` and returns the node and the
@@ -17,9 +14,9 @@ const wording = loadWording(import.meta.url);
  */
 async function startNode(
   program: Program = () => {},
-): Promise<[Node, TestCluster]> {
+): Promise<[Node, Cluster]> {
   const nodes: Node[] = [];
-  const cluster = new TestCluster((node) => {
+  const cluster = new Cluster((node) => {
     nodes.push(node);
     program(node);
   });
@@ -113,18 +110,6 @@ Deno.test("groupCommit: a synchronous throw rejects the group", async () => {
   for (const { status } of await results) assert.equal(status, "rejected");
 });
 
-Deno.test("groupCommit: a commit that returns the wrong number of results is an error", async (t) => {
-  const [node, cluster] = await startNode();
-  const commit = groupCommit(
-    node,
-    10,
-    (_: readonly string[]) => Promise.resolve([1, 2]),
-  );
-  const result = wording.rejects(t, commit("a"));
-  await cluster.pass(30);
-  await result;
-});
-
 Deno.test("groupCommit: a full queue rejects new values and still commits the queued values", async () => {
   const [node, cluster] = await startNode();
   const { groups, commit } = slowCommit(node);
@@ -140,7 +125,7 @@ Deno.test("groupCommit: a full queue rejects new values and still commits the qu
 
 Deno.test("incarnation: starts with the node ID and is unique across restarts", async () => {
   const names: string[] = [];
-  const cluster = new TestCluster((node) => {
+  const cluster = new Cluster((node) => {
     assert.throws(() => node.incarnation, /node\.incarnation/);
     node.onInit(() => {
       assert.ok(node.incarnation.startsWith(`${node.id}.`));
@@ -225,4 +210,16 @@ Deno.test("groupCommit: a commit that throws synchronously releases its slot", a
     await refused;
   }
   assert.deepEqual(places, [0, 0, 0]);
+});
+
+Deno.test("groupCommit: a commit that returns the wrong number of results is an error", async () => {
+  const [node, cluster] = await startNode();
+  const commit = groupCommit(
+    node,
+    10,
+    (_: readonly string[]) => Promise.resolve([1, 2]),
+  );
+  const result = assert.rejects(commit("a"), /2\b.*\b1/);
+  await cluster.pass(30);
+  await result;
 });

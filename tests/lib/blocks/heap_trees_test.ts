@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import fc from "@glomers/test-support/fast-check";
 import { HeapTrees } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
+import { Cluster } from "../../support/cluster.ts";
 
 /**
  * Starts a cluster and returns each node's `HeapTrees`, ordered by node index.
@@ -11,7 +10,7 @@ async function createTrees(
   fanOut: number,
 ): Promise<HeapTrees[]> {
   const byNode: HeapTrees[] = [];
-  const cluster = new TestCluster((node) => {
+  const cluster = new Cluster((node) => {
     const trees = new HeapTrees(node, fanOut);
     node.onInit(() => {
       byNode[trees.self] = trees;
@@ -20,44 +19,6 @@ async function createTrees(
   await cluster.ready();
   return byNode;
 }
-
-const indexOf = (id: string) => Number(id.slice(1));
-
-/** Returns each node's distance in hops from the root of a tree. */
-function depths(byNode: readonly HeapTrees[], tree: number): number[] {
-  const depths: number[] = [];
-  const visit = (node: number, depth: number) => {
-    assert.equal(depths[node], undefined, `n${node} is reached twice`);
-    depths[node] = depth;
-    for (const child of byNode[node].children(tree)) {
-      assert.equal(byNode[indexOf(child)].parent(tree), `n${node}`);
-      visit(indexOf(child), depth + 1);
-    }
-  };
-  visit(tree, 0);
-  return depths;
-}
-
-Deno.test("heap trees: each tree reaches every node once and has the depth of a heap", async () => {
-  await fc.assert(
-    fc.asyncProperty(
-      fc.integer({ min: 1, max: 30 }),
-      fc.integer({ min: 1, max: 40 }),
-      async (nodes, fanOut) => {
-        const byNode = await createTrees(nodes, fanOut);
-        for (let tree = 0; tree < nodes; tree++) {
-          assert.equal(byNode[tree].parent(tree), undefined);
-          const reached = depths(byNode, tree);
-          assert.equal(reached.filter((hops) => hops >= 0).length, nodes);
-          let depth = 0;
-          for (let size = 1; size < nodes; size += fanOut ** depth) depth++;
-          assert.equal(Math.max(...reached), depth);
-        }
-      },
-    ),
-    { numRuns: 20 },
-  );
-});
 
 Deno.test("heap trees: a disjoint tree shares no inner nodes and is not rooted at the caller", async () => {
   for (const [nodes, fanOut] of [[25, 24], [25, 4], [9, 2], [100, 24]]) {
@@ -93,5 +54,38 @@ Deno.test("heap trees: the index schema accepts only the indexes of existing nod
   for (const good of [0, 2]) assert(index.test(good), `${good}`);
   for (const bad of [3, -1, 0.5, "0", null, 2n ** 60n]) {
     assert(!index.test(bad), `${bad}`);
+  }
+});
+
+const indexOf = (id: string) => Number(id.slice(1));
+
+/** Returns each node's distance in hops from the root of a tree. */
+function depths(byNode: readonly HeapTrees[], tree: number): number[] {
+  const depths: number[] = [];
+  const visit = (node: number, depth: number) => {
+    assert.equal(depths[node], undefined, `n${node} is reached twice`);
+    depths[node] = depth;
+    for (const child of byNode[node].children(tree)) {
+      assert.equal(byNode[indexOf(child)].parent(tree), `n${node}`);
+      visit(indexOf(child), depth + 1);
+    }
+  };
+  visit(tree, 0);
+  return depths;
+}
+
+Deno.test("heap trees: each tree reaches every node once and has the depth of a heap", async () => {
+  for (const nodes of [1, 2, 7, 8, 25, 26]) {
+    for (const fanOut of [1, 2, 3, 24, 40]) {
+      const byNode = await createTrees(nodes, fanOut);
+      for (let tree = 0; tree < nodes; tree++) {
+        assert.equal(byNode[tree].parent(tree), undefined);
+        const reached = depths(byNode, tree);
+        assert.equal(reached.filter((hops) => hops >= 0).length, nodes);
+        let depth = 0;
+        for (let size = 1; size < nodes; size += fanOut ** depth) depth++;
+        assert.equal(Math.max(...reached), depth);
+      }
+    }
   }
 });

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { json, message, type Node, SlotLog, string } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
-import { assertMentions } from "@glomers/test-support";
+import { Cluster } from "../../support/cluster.ts";
 
 const LATENCY = 10;
 const askMessage = message("ask", {}, { value: json });
@@ -19,16 +18,16 @@ function createCluster(nodes = 1) {
       return { type: "ask_ok", value: value ?? "nothing" };
     });
   };
-  const cluster = new TestCluster(program, { nodes, latency: LATENCY });
+  const cluster = new Cluster(program, { nodes, latency: LATENCY });
   const ask = async (
     node: string,
     action: (log: SlotLog<string, null>, node: Node) => unknown,
   ) => {
     next = action;
-    return (await cluster.request(node, { type: "ask" }).first())?.value;
+    return (await cluster.submit(node, { type: "ask" }).first())?.value;
   };
   const put = (index: number, value: unknown) =>
-    cluster.request("lin-kv", { type: "write", key: `log/${index}`, value });
+    cluster.submit("lin-kv", { type: "write", key: `log/${index}`, value });
   return { cluster, ask, put };
 }
 
@@ -75,9 +74,9 @@ Deno.test("slots: reading takes at most two requests per slot plus a small const
   const { cluster, ask, put } = createCluster();
   await cluster.ready();
   for (let i = 0; i < 100; i++) await put(i, `${i}`);
-  const before = cluster.journal.stats(0).servers.sendCount;
+  const before = cluster.sent.length;
   await ask("n0", (log) => log.readFrom(0));
-  const requests = (cluster.journal.stats(0).servers.sendCount - before) / 2;
+  const requests = (cluster.sent.length - before) / 2;
   assert.ok(requests <= 2 * 100 + 21, `${requests}`);
 });
 
@@ -99,7 +98,7 @@ Deno.test("slots: all slots are read despite message loss", async () => {
   const { cluster, ask, put } = createCluster();
   await cluster.ready();
   for (let i = 0; i < 300; i++) await put(i, `${i}`);
-  cluster.pLoss = 0.2;
+  cluster.fault = { loss: 0.2 };
   const slots = await ask("n0", (log) => log.readFrom(0));
   assert.equal((slots as string[]).length, 300);
 });
@@ -119,7 +118,9 @@ Deno.test("slots: a value of the wrong shape yields the fallback, or an error if
     "n0",
     (_, { linKv }) => new SlotLog(linKv, "log", string).read(1),
   );
-  assertMentions(`${strict}`, "log/1", "lin-kv", '{"not":"mine"}');
+  for (const fact of ["log/1", "lin-kv", '{"not":"mine"}']) {
+    assert.ok(`${strict}`.includes(fact), fact);
+  }
 });
 
 Deno.test("slots: a claim never overwrites a value, even the one that an earlier claim expected", async () => {
@@ -139,7 +140,7 @@ Deno.test("slots: a claim never overwrites a value, even the one that an earlier
     assert.notEqual(await ask("n0", (log) => log.claim(slot, "mine")), "mine");
     const read = { type: "read", key: `log/${slot}` };
     assert.deepEqual(
-      (await cluster.request("lin-kv", read).first())?.value,
+      (await cluster.submit("lin-kv", read).first())?.value,
       value,
     );
   }

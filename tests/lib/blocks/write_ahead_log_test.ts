@@ -6,7 +6,7 @@ import {
   string,
   WriteAheadLog,
 } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
+import { Cluster } from "../../support/cluster.ts";
 
 const append = message("append", { value: string }, {});
 const read = message("read", {}, { values: json });
@@ -29,7 +29,7 @@ function program(node: Node): void {
   });
 }
 
-class LogCluster extends TestCluster {
+class LogCluster extends Cluster {
   constructor(nodes = 1) {
     super(program, { nodes, latency: 10 });
   }
@@ -44,7 +44,7 @@ class LogCluster extends TestCluster {
     return (await this.call(node, read())).values;
   }
 
-  restart() {
+  reopen() {
     this.kill("n0");
     this.start("n0");
   }
@@ -54,10 +54,10 @@ Deno.test("write-ahead log: a restarted node replays its log in order and append
   const cluster = new LogCluster();
   await cluster.append("a");
   await cluster.append("b", "c");
-  cluster.restart();
+  cluster.reopen();
   assert.deepEqual(await cluster.read(), ["a", "b", "c"]);
   await cluster.append("d");
-  cluster.restart();
+  cluster.reopen();
   assert.deepEqual(await cluster.read(), ["a", "b", "c", "d"]);
 });
 
@@ -76,9 +76,7 @@ Deno.test("write-ahead log: nothing is applied before it is written", async () =
 Deno.test("write-ahead log: values appended during a write share the next slot", async () => {
   const cluster = new LogCluster();
   await cluster.append("a", "b", "c", "d");
-  const writes = cluster.journal.events.filter(({ type, packet }) =>
-    type === "send" && packet.body.type === "cas"
-  );
+  const writes = cluster.sent.filter((packet) => packet.body.type === "cas");
   assert.equal(writes.length, 2);
 });
 
@@ -86,11 +84,11 @@ Deno.test("write-ahead log: a late write by an earlier incarnation is applied, a
   const cluster = new LogCluster();
   await cluster.append("a");
   const value = { by: "n0.an-earlier-life", values: ["late"] };
-  await cluster.request("lin-kv", { type: "write", key: "log/n0/1", value })
+  await cluster.submit("lin-kv", { type: "write", key: "log/n0/1", value })
     .first();
   await cluster.append("b");
   assert.deepEqual(await cluster.read(), ["a", "late", "b"]);
-  cluster.restart();
+  cluster.reopen();
   assert.deepEqual(await cluster.read(), ["a", "late", "b"]);
 });
 

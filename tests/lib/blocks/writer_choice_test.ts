@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { integer, message, StateMachine } from "@glomers/maelstrom";
-import { TestCluster } from "@glomers/cluster/testing";
+import { Cluster } from "../../support/cluster.ts";
 
 const submit = message("submit", {}, {});
 
 /** Starts five nodes and partitions n3 and n4 from the owner. */
 async function partitionedCluster() {
-  const cluster = new TestCluster((node) => {
+  const cluster = new Cluster((node) => {
     const machine = new StateMachine(node, "log", {
       command: integer,
       apply: (command) => command,

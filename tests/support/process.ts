@@ -1,0 +1,109 @@
+/**
+ * One incarnation of a node. Like a real process, it reads and writes bytes,
+ * and it can be paused or killed.
+ *
+ * @module
+ */
+import { Node, type Program } from "@glomers/maelstrom";
+import {
+  MessageWriter,
+  readLines,
+  receiveLines,
+} from "@glomers/maelstrom/lines";
+import { type Clock } from "./clock.ts";
+import { lineOutput, Pipe } from "./pipe.ts";
+import { type Random } from "./random.ts";
+
+interface Host {
+  readonly args: readonly string[];
+  readonly clock: Clock;
+  readonly random: Random;
+  onLine(line: string): void;
+  log(text: string): void;
+}
+
+/** The size of the input buffer, which is small because tests start many nodes. */
+const BUFFER_SIZE = 16_384;
+
+const encoder = new TextEncoder();
+
+export class Process {
+  #state: "running" | "paused" | "killed" = "running";
+  /** The input and timers that have become due during a pause. */
+  readonly #postponed: (() => void)[] = [];
+  /** The lines of this instant, which the node reads as one chunk. */
+  #input = "";
+  readonly #stdin = new Pipe();
+  readonly #clock: Clock;
+
+  constructor(program: Program, { args, clock, random, onLine, log }: Host) {
+    this.#clock = clock;
+    const stdout = lineOutput((line) => this.#whenRunning(() => onLine(line)));
+    const writer = new MessageWriter(stdout, {
+      onClosed: (error) => clock.fail(error),
+    });
+    const node = new Node({
+      args,
+      now: () => clock.now,
+      random: () => random.float(),
+      setTimer: (callback, ms) => {
+        let isCanceled = false;
+        const fire = (): void => isCanceled ? undefined : callback();
+        const timer = clock.setTimer(() => this.#whenRunning(fire), ms);
+        return {
+          cancel() {
+            isCanceled = true;
+            timer.cancel();
+          },
+        };
+      },
+      send: (src, dest, body) => writer.send(src, dest, body),
+      log,
+      warn: log,
+    });
+    node.start(program);
+    this.#read(node).catch((error) => clock.fail(error));
+  }
+
+  get isRunning(): boolean {
+    return this.#state === "running";
+  }
+
+  writeLine(line: string): void {
+    this.#whenRunning(() => {
+      if (this.#input === "") Promise.resolve().then(() => this.#flushInput());
+      this.#input += `${line}\n`;
+    });
+  }
+
+  #flushInput(): void {
+    this.#stdin.write(encoder.encode(this.#input));
+    this.#input = "";
+  }
+
+  pause(): void {
+    if (this.isRunning) this.#state = "paused";
+  }
+
+  resume(): void {
+    if (this.#state === "paused") this.#state = "running";
+    for (const action of this.#postponed.splice(0)) {
+      this.#clock.setTimer(() => this.#whenRunning(action), 0);
+    }
+  }
+
+  kill(): void {
+    this.#state = "killed";
+  }
+
+  async #read(node: Node): Promise<void> {
+    for await (const lines of readLines(this.#stdin, BUFFER_SIZE)) {
+      receiveLines(node, lines);
+    }
+  }
+
+  #whenRunning(action: () => void): void {
+    if (this.isRunning) action();
+    else if (this.#state === "paused") this.#postponed.push(action);
+  }
+}
