@@ -1,5 +1,6 @@
 /**
- * Lets the idle nodes of a replicated log stop polling lin-kv.
+ * Lets the idle nodes of a replicated log poll lin-kv less often on a slow
+ * network.
  *
  * @module
  */
@@ -13,6 +14,10 @@ const idle = message("log_idle", { length: natural });
 
 /** How long a report may be overdue, in multiples of lin-kv's usual delay. */
 const TOLERANCE = 4;
+/** The duration of a poll at a latency of 200 ms, which counts as slow. */
+const SLOW_POLL = 400;
+/** lin-kv's usual delay at that latency, which is three round trips. */
+const SLOW_USUAL_DELAY = 3 * SLOW_POLL;
 
 interface Report {
   /** The greatest length that the peer has reported. */
@@ -30,8 +35,10 @@ interface Report {
  * either ahead or silent, so the first node reads the slot. The first node is
  * then ahead or silent, so the other nodes read it too.
  *
- * Polling all the time would be simpler, but Maelstrom can crash if a request to
- * a service is in flight when the test ends.
+ * Maelstrom can crash if a request to a service is in flight when the test ends,
+ * which is likely only on a slow network. On any other network, the nodes send
+ * no reports and always poll, because waiting for an overdue report would leave
+ * a node behind for several seconds.
  */
 export class IdleReports {
   readonly #node: Node;
@@ -51,16 +58,21 @@ export class IdleReports {
   }
 
   /**
-   * Begins a round by reporting this node's length. Call it after each second
-   * without a new slot.
+   * Begins a round by reporting this node's length. Call it whenever the log
+   * is about to poll.
    *
+   * @param pollTime the duration of a recent poll, in ms
    * @returns whether another node may have applied more slots
    */
-  exchange(length: number): boolean {
+  exchange(length: number, pollTime: number): boolean {
+    this.#round++;
     const { id, ids: [first], peers, linKv } = this.#node;
+    // A pause can distort the usual delay, and two polls can be slow by chance.
+    if (pollTime < SLOW_POLL || linKv.usualDelay < SLOW_USUAL_DELAY) {
+      return true;
+    }
     const partners = id === first ? peers : [first];
     for (const peer of partners) this.#node.send(peer, idle({ length }));
-    this.#round++;
     const maxAge = 1 + Math.ceil(TOLERANCE * linKv.usualDelay / SILENCE);
     return partners.some((peer) => {
       const report = this.#reports.get(peer);

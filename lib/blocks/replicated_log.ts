@@ -28,12 +28,13 @@ export interface ReplicatedLogOptions<T> {
    */
   readonly onRead?: (slot: number, entry: T) => void;
   /**
-   * Called after each second without a new slot, with the number of applied
-   * slots. Returns whether the node should poll lin-kv for more.
+   * Called at least once a second while no new slot arrives, with the number of
+   * applied slots. Returns whether the node should poll lin-kv for more.
    *
+   * @param pollTime the duration of the faster of the last two polls, in ms
    * @default the node always polls
    */
-  readonly onIdle?: (length: number) => boolean;
+  readonly onIdle?: (length: number, pollTime: number) => boolean;
 }
 
 /**
@@ -49,10 +50,13 @@ const SEGMENT_SLOTS = 128;
 /** The maximum number of slots that can follow the last stored segment. */
 const MAX_BACKLOG = 2 * SEGMENT_SLOTS;
 /**
- * How long a node waits without learning a new slot before it polls lin-kv, in
- * ms.
+ * The longest time that a node waits for a new slot before it polls lin-kv, in
+ * ms. It leaves time for three reads at a latency of 100 ms, so that the node
+ * lags by at most 1.5 s.
  */
-export const SILENCE = 1000;
+export const SILENCE = 750;
+/** The number of steps in which the node measures that time. */
+const SILENT_TICKS = 3;
 /**
  * The minimum time that a node waits for a missing slot to arrive in a message
  * before reading it from lin-kv, in ms.
@@ -66,7 +70,7 @@ const REORDERING = 100;
  * *chooses* its entry (see {@linkcode SlotLog}). As in Multi-Paxos, nodes
  * *propose* entries and *learn* which ones were chosen. They learn from their
  * own proposals and from other nodes' messages. They fall back to reading
- * lin-kv when a slot is missing or when no new slot has arrived for a second.
+ * lin-kv when a slot is missing or when no new slot has arrived for 750 ms.
  *
  * The number of round trips that a restarted node needs to recover does not
  * grow with the log. To achieve this, every 128 slots are merged and stored
@@ -140,7 +144,10 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   /** Whether all segments have been read. Slots can be applied only then. */
   #isApplying = false;
   #isReady = false;
-  #isFresh = false;
+  /** The ticks since the node wrote a slot, received a new one, or polled. */
+  #silentTicks = 0;
+  /** The durations of the last two polls, in ms. */
+  #pollTimes: readonly [number, number] = [0, 0];
   #gapTimer: Timer | undefined;
   /** The most recently started read of segments or slots. */
   #reading: Promise<void> | undefined;
@@ -226,7 +233,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
       const chosen = await this.#slots.claim(slot, [name, entry]);
       await before;
       const isChosen = chosen !== null && chosen[0] === name;
-      if (isChosen) this.#learn(slot, chosen[1]);
+      if (isChosen) this.#learnLatest(slot, chosen[1]);
       else this.#learnFromStore(slot, chosen);
       return { slot, isChosen };
     };
@@ -259,7 +266,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * ```
    */
   learn(slot: number, entry: T): void {
-    this.#learn(slot, entry);
+    this.#learnLatest(slot, entry);
     if (!this.#isApplying || this.#early.size === 0) return;
     // On a slow network, the missing message is likely to arrive before the
     // reply to a read would.
@@ -277,6 +284,13 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     if (this.#isApplying) this.#applyInOrder();
   }
 
+  /** Learns a slot that has just been written, which postpones the next poll. */
+  #learnLatest(slot: number, entry: T): void {
+    const before = this.#next;
+    this.#learn(slot, entry);
+    if (this.#next > before) this.#silentTicks = 0;
+  }
+
   #learnFromStore(slot: number, chosen: Chosen<T> | null): void {
     if (chosen !== null) this.#options.onRead?.(slot, chosen[1]);
     this.#learn(slot, chosen && chosen[1]);
@@ -290,7 +304,6 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
         this.#unsaved.set(segment, []);
         this.#unsaved.delete(segment - 2); // That segment is already saved.
       }
-      this.#isFresh = true;
       if (entry === null) continue;
       const applied = this.#options.apply(entry);
       this.#unsaved.get(segment)?.push(applied);
@@ -421,10 +434,19 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
     const segments = this.#reading = this.#readSegments();
     await Promise.all([segments, this.catchUp()]);
     this.#isReady = true;
-    const { onIdle = () => true } = this.#options;
-    this.#node.every(SILENCE, async () => {
-      if (!this.#isFresh && onIdle(this.#next)) await this.catchUp();
-      this.#isFresh = false;
+    this.#pollWhenSilent();
+  }
+
+  #pollWhenSilent(): void {
+    this.#node.after(SILENCE / SILENT_TICKS, async () => {
+      this.#pollWhenSilent();
+      if (++this.#silentTicks < SILENT_TICKS) return;
+      this.#silentTicks = 0;
+      const { onIdle = () => true } = this.#options;
+      if (!onIdle(this.#next, Math.min(...this.#pollTimes))) return;
+      const start = this.#node.now();
+      await this.catchUp();
+      this.#pollTimes = [this.#pollTimes[1], this.#node.now() - start];
     });
   }
 }

@@ -208,7 +208,7 @@ export class StateMachine<C, R> {
       apply: (batches) => batches.filter((batch) => this.#applyOnce(batch)),
       merge: (slots) => merge(slots.flat()),
       onRead: (index, batches) => this.#relayLater([index, batches]),
-      onIdle: (length) => idleReports.exchange(length),
+      onIdle: (length, pollTime) => idleReports.exchange(length, pollTime),
     });
     this.submit = groupCommit(
       node,

@@ -15,6 +15,7 @@ import {
   Node,
   object,
   type Program,
+  ReplicatedLog,
   type RequestType,
   type Shape,
   string,
@@ -188,6 +189,17 @@ Deno.test("released: the node API of the first release works as documented", asy
     none: "none",
   });
 });
+
+/** Lists calls of 1.0 that `deno check` must still accept. It is never called. */
+export function narrowerCalls(node: Node): ReplicatedLog<number> {
+  const isEager = node.flag("eager");
+  return new ReplicatedLog(node, "maxima", {
+    shape: integer,
+    apply: (entry) => entry,
+    merge: (entries) => Math.max(...entries),
+    onIdle: (length: number) => isEager || length === 0,
+  });
+}
 
 type Tree = number | Tree[];
 

@@ -56,6 +56,7 @@ const now = new Set([
 const wider: ReadonlySet<string> = new Set([
   "maelstrom.ts: Node.after(ms: number, task: () => Awaitable<void>): Timer",
   "maelstrom.ts: Node.every(ms: number, task: () => Awaitable<void>): Timer",
+  "maelstrom.ts: Node.flag(name: string): boolean",
   "maelstrom.ts: Node.on<B>(type: MessageType<string, B>, handle: (body: B, message: Message) => Awaitable<void>): void",
   "maelstrom.ts: Node.on<T extends string, B, R>(type: RequestType<T, B, R>, handle: (body: B, message: Message) => Awaitable<ReplyTo<NoInfer<T>, NoInfer<R>> | void>): void",
   "maelstrom.ts: Node.onInit(hook: () => Awaitable<void>): void",
@@ -65,6 +66,7 @@ const wider: ReadonlySet<string> = new Set([
   "maelstrom.ts: Node.rpc<R extends Body>(dest: string, request: OutgoingRequest<R>, options?: RpcOptions): Promise<R>",
   "maelstrom.ts: Node.send(dest: string, body: Body): void",
   "maelstrom.ts: Node.send(dest: string, message: Outgoing): void",
+  "maelstrom.ts: ReplicatedLogOptions.readonly onIdle?: (length: number) => boolean",
   "maelstrom.ts: type Arguments<B> = Record<never, never> extends B ? [fields?: B] : [fields: B]",
   "maelstrom.ts: type Flat<T> = { [K in keyof T]: T[K] }",
   "maelstrom.ts: type Handlers<W extends Workload> = { readonly [T in keyof Workloads[W]]: (body: Request<W, T>, message: Message) => Awaitable<Reply<W, T> | void>; }",
