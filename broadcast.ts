@@ -315,14 +315,20 @@ interface Flags {
 
 function readFlags(node: Node): Flags {
   const maxWait = node.option("max-wait", {
+    description: "the longest time that a value may spend in buffers, in ms",
     default: BATCH_INTERVAL,
     max: 3000,
   });
   return {
     maxWait,
     mode: modeFor(maxWait),
-    fanOut: node.option("fan-out", { default: 24, min: 1, integer: true }),
-    isDurable: node.flag("durable"),
+    fanOut: node.option("fan-out", {
+      description: "the maximum number of children of a node in the tree",
+      default: 24,
+      min: 1,
+      integer: true,
+    }),
+    isDurable: node.flag("durable", "store each value in lin-kv first"),
   };
 }
 

@@ -56,13 +56,13 @@ const HEARTBEAT = 2000;
 const retry = { retry: true };
 
 export default function counter(node: Node): void {
-  /** The minimum time between writes to seq-kv, in ms. */
   const commitInterval = node.option("commit-interval", {
+    description: "the minimum time between writes to seq-kv, in ms",
     default: 10,
     max: 1000,
   });
-  /** The time between gossip messages that carry updates, in ms. */
   const gossipInterval = node.option("gossip-interval", {
+    description: "the time between gossip messages that carry updates, in ms",
     default: 300,
     min: 1,
   });

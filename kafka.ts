@@ -2,12 +2,24 @@
 /**
  * Replicated log: https://fly.io/dist-sys/5a/
  *
- * Sends and offset commits are commands to a replicated state machine. The
- * commands are written to a shared log of write-once slots in lin-kv, and every
- * node applies them in order. All nodes therefore agree on the offsets and can
- * serve polls from memory. One node, the owner, normally writes for the whole
- * cluster. If a node gets no reply from the owner, it writes to the log
- * directly.
+ * Sends and offset commits are commands to a replicated state machine. Every
+ * node applies the same commands in the same order, so all nodes agree on the
+ * offsets and can serve polls from memory. This file defines the commands, and
+ * six files in lib/blocks/ order them. A send to n1 takes these steps:
+ *
+ * 1. n1 puts the command into a batch with others that are waiting (groups.ts).
+ * 2. It chooses a writer, which is normally the owner, n0 (writer_choice.ts),
+ *    and sends it the batch in an `append` message (state_machine.ts).
+ * 3. n0 proposes its waiting batches for the next slot (replicated_log.ts).
+ * 4. A compare-and-set creates the slot's key in lin-kv. A slot is written only
+ *    once, so this step decides the order and makes the send durable (slots.ts).
+ * 5. n0 announces the slot in a `written` message (state_machine.ts).
+ * 6. Every node applies the slots in order (replicated_log.ts), by calling
+ *    `apply` below. On n1, its result is the offset that the client receives.
+ *
+ * If the owner does not answer, n1 writes the slot itself, and the nodes skip a
+ * batch that was written twice. A node that hears of no new slot polls lin-kv,
+ * although less often on a slow network (idle_reports.ts).
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
  * kills, an acknowledged send or commit is durable and is applied exactly once.
@@ -50,8 +62,11 @@ function validateOffsets(offsets: Record<string, number>): void {
 }
 
 export default function kafka(node: Node): void {
-  /** The minimum time between writes to the log, in ms. */
-  const interval = node.option("commit-interval", { default: 2, max: 1000 });
+  const interval = node.option("commit-interval", {
+    description: "the minimum time between writes to the log, in ms",
+    default: 2,
+    max: 1000,
+  });
 
   const logs = new Map<string, unknown[]>();
   const committed = new Map<string, number>();

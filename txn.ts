@@ -65,7 +65,11 @@ const delta = message("delta", {
 
 export default function transactions(node: Node): void {
   /** Time between two deltas to a peer, in ms. */
-  const interval = node.option("interval", { default: 20, min: 1 });
+  const interval = node.option("interval", {
+    description: "the time between deltas to a peer, in ms",
+    default: 20,
+    min: 1,
+  });
   const store = new Store(node);
   const links = new Links(node);
 

@@ -14,12 +14,17 @@ export interface OptionRange {
   readonly max?: number;
   /** Whether the number must be an integer. @default false */
   readonly integer?: boolean;
+  /** The text that `--help` prints for the option. @default none */
+  readonly description?: string;
 }
 
 /** An error in a program's arguments or in its use of this library. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 }
+
+/** The reason why a program does not start after `--help`. */
+export class HelpRequest extends UsageError {}
 
 /**
  * A parser for a program's arguments. The program calls one of the parser's
@@ -29,6 +34,8 @@ export class UsageError extends Error {
 export class CommandLine {
   readonly #args: readonly string[];
   readonly #known: string[] = [];
+  /** The lines of help for each option, by its name. */
+  readonly #help = new Map<string, readonly string[]>();
   readonly #remaining: string[];
   #ended = false;
   #isRead = false;
@@ -54,29 +61,36 @@ export class CommandLine {
   anyNumber(name: string, byDefault: number): number {
     const isNew = !this.#ended && !this.#known.includes(`--${name}`);
     if (isNew) this.#take(name, true);
+    this.#describe(name, `NUMBER (default: ${byDefault})`);
     const again = new CommandLine(this.#args);
     return again.number(name, { default: byDefault, min: -Infinity });
   }
 
   number(name: string, range: OptionRange): number {
     const { min = 0, max = Infinity, integer = false } = range;
+    const limits = [
+      ...min === -Infinity ? [] : [`at least ${min}`],
+      ...max === Infinity ? [] : [`at most ${max}`],
+    ].join(" and ");
+    this.#describe(
+      name,
+      `NUMBER (default: ${range.default}${limits && `; ${limits}`})`,
+      range.description,
+    );
     const text = this.#take(name, true);
     if (text === undefined) return range.default;
     const value = text.trim() === "" ? NaN : Number(text);
     if (value >= min && value <= max && Number.isFinite(value)) {
       if (!integer || Number.isInteger(value)) return value;
     }
-    const limits = [
-      ...min === -Infinity ? [] : [`at least ${min}`],
-      ...max === Infinity ? [] : [`at most ${max}`],
-    ].join(" and ");
     throw new UsageError(
       `--${name} requires ${integer ? "an integer" : "a number"}` +
         `${limits && ` of ${limits}`}, got ${text === "" ? "nothing" : text}`,
     );
   }
 
-  text(name: string): string | undefined {
+  folder(name: string, description: string): string | undefined {
+    this.#describe(name, "FOLDER", description);
     const text = this.#take(name, true);
     if (text !== "") return text;
     throw new UsageError(`--${name} requires a value, got nothing`);
@@ -87,6 +101,7 @@ export class CommandLine {
     values: readonly T[],
     byDefault: T,
   ): T {
+    this.#describe(name, `NAME (default: ${byDefault})`, values.join(", "));
     const text = this.#take(name, true);
     if (text === undefined) return byDefault;
     const value = values.find((candidate) => candidate === text);
@@ -97,8 +112,28 @@ export class CommandLine {
     );
   }
 
-  flag(name: string): boolean {
+  flag(name: string, description?: string): boolean {
+    this.#describe(name, "", description);
     return this.#take(name, false) !== undefined;
+  }
+
+  #describe(name: string, value: string, description?: string): void {
+    this.#help.set(name, [
+      `  --${name} ${value}`.trimEnd(),
+      ...description === undefined ? [] : [`      ${description}`],
+    ]);
+  }
+
+  #usage(): string {
+    return [
+      "This program is a Maelstrom node. It reads JSON messages from stdin and writes",
+      "JSON messages to stdout, one per line. The first message must be init.",
+      "",
+      "Flags:",
+      ...[...this.#help.values()].flat(),
+      "  -h, --help",
+      "      print this help",
+    ].join("\n");
   }
 
   /**
@@ -128,11 +163,17 @@ export class CommandLine {
     return next.startsWith("--") ? "" : this.#remaining.splice(i, 1)[0] ?? "";
   }
 
-  /** @throws {UsageError} if an argument is unknown or given twice */
+  /**
+   * @throws {HelpRequest} with the list of flags, if `--help` or `-h` remains
+   * @throws {UsageError} if an argument is unknown or given twice
+   */
   end(): void {
     this.#ended = true;
     const [arg] = this.#remaining;
     if (arg === undefined || this.#isRead) return;
+    if (this.#remaining.includes("--help") || this.#remaining.includes("-h")) {
+      throw new HelpRequest(this.#usage());
+    }
     if (this.#known.includes(arg.split("=")[0])) {
       throw new UsageError(`${arg} is given twice`);
     }

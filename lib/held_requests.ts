@@ -6,8 +6,6 @@
 import { ErrorCode, RpcError } from "./errors.ts";
 import { type Message } from "./messages.ts";
 
-/** How long a request may wait for the node to be ready, in ms. */
-export const MAX_HELD_TIME = 4000;
 /** The maximum number of requests that may wait for the node to be ready. */
 const MAX_HELD = 10_000;
 
@@ -47,13 +45,12 @@ export class HeldRequests {
 
   /**
    * Ends a hold. If no other remains, passes the requests to `handle` in order
-   * of arrival, and drops those that have waited too long.
+   * of arrival, each with its age in ms.
    */
   release(handle: (message: Message, age: number) => void): void {
     if (--this.#holds > 0) return;
     for (const { message, since } of this.#requests.splice(0)) {
-      const age = this.#now() - since;
-      if (age < MAX_HELD_TIME) handle(message, age);
+      handle(message, this.#now() - since);
     }
   }
 }

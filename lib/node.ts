@@ -12,9 +12,10 @@ import {
 } from "./command_line.ts";
 import { type Disk, DiskError } from "./disk.ts";
 import { ErrorCode, messageOf, RpcError } from "./errors.ts";
-import { HeldRequests, MAX_HELD_TIME } from "./held_requests.ts";
+import { HeldRequests } from "./held_requests.ts";
 import { stringify } from "./json.ts";
 import { KV } from "./kv.ts";
+import { BlockedQueue, isTooLate } from "./late_replies.ts";
 import {
   type Body,
   type Message,
@@ -29,11 +30,11 @@ import {
 import { outgoing, outgoingRequest, resolveMessageType } from "./legacy.ts";
 import { PendingCalls } from "./pending_calls.ts";
 import { plainCopy } from "./plain_copy.ts";
-import { QueueWait } from "./queue_wait.ts";
 import { Retry } from "./retry.ts";
 import { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
 import { type Runtime, type Timer } from "./runtime.ts";
 import { array, integer, json, object, type Shape, string } from "./shapes.ts";
+import { SilentServices } from "./silent_services.ts";
 import {
   type Awaitable,
   type Handlers,
@@ -60,13 +61,8 @@ type Payload = string | Body;
  * "ignored a message" warning.
  */
 const MAX_WARNINGS = 100;
-/** The deadline for a reply to a client, in ms. Clients time out after 5 s. */
-const MAX_ANSWER_TIME = 4500;
-/**
- * The part of a request's wait in Maelstrom's queue that does not count toward
- * the deadline, in ms. It fits in the margin before the client's timeout.
- */
-const QUEUE_ALLOWANCE = 400;
+/** How long {@linkcode Node.inTime} waits, in ms. */
+const IN_TIME = 4000;
 
 const timestampRequest = message("ts", {}, { ts: integer });
 const initRequest = object({ node_id: string, node_ids: array(string) });
@@ -179,10 +175,12 @@ export class Node implements RpcClient {
   readonly #handlers = new Map<string, Handler>();
   readonly #calls: PendingCalls;
   readonly #held = new HeldRequests(() => this.now());
-  readonly #queueWait = new QueueWait(
-    () => this.now(),
-    () => this.#calls.isWaiting,
-  );
+  readonly #queue = new BlockedQueue({
+    now: () => this.now(),
+    isStarting: () => this.#held.isHolding,
+    isWaiting: () => this.#calls.isWaiting,
+  });
+  readonly #silentServices: SilentServices;
   readonly #initHooks: (() => unknown)[] = [];
   /**
    * The message types for which an "ignored a message" warning has been logged.
@@ -196,6 +194,7 @@ export class Node implements RpcClient {
     this.#runtime = runtime;
     this.#commandLine = new CommandLine(runtime.args);
     this.#calls = new PendingCalls(runtime);
+    this.#silentServices = new SilentServices(runtime);
   }
 
   /**
@@ -324,6 +323,8 @@ export class Node implements RpcClient {
    * Checks whether the command line has the flag `--name`. Call this method
    * once per flag, before the program function returns.
    *
+   * @param description the text that `--help` prints for the flag
+   *
    * @example
    * ```ts
    * import assert from "node:assert/strict";
@@ -336,8 +337,8 @@ export class Node implements RpcClient {
    * await cluster.ready();
    * ```
    */
-  flag(name: string): boolean {
-    return this.#commandLine.flag(name);
+  flag(name: string, description?: string): boolean {
+    return this.#commandLine.flag(name, description);
   }
 
   /**
@@ -359,7 +360,10 @@ export class Node implements RpcClient {
    * ```
    */
   disk(): Disk | undefined {
-    const folder = this.#commandLine.text("data-dir");
+    const folder = this.#commandLine.folder(
+      "data-dir",
+      "the folder for the nodes' durable data",
+    );
     if (folder === undefined) return undefined;
     const { openDisk } = this.#runtime;
     if (openDisk === undefined) {
@@ -606,8 +610,8 @@ export class Node implements RpcClient {
 
   /**
    * Delays client requests until a promise resolves. Messages from peers are
-   * still handled meanwhile. A request that has waited for 4 s is dropped. At
-   * most 10,000 requests can wait, and further requests are rejected with
+   * still handled meanwhile. A request that has waited for 4.5 s is dropped.
+   * At most 10,000 requests can wait, and further requests are rejected with
    * {@linkcode ErrorCode.temporarilyUnavailable}. If the promise rejects, the
    * requests are held forever.
    *
@@ -655,27 +659,16 @@ export class Node implements RpcClient {
     const { in_reply_to } = body;
     if (in_reply_to !== undefined) return this.#settle(in_reply_to, message);
     if (!this.#isFromClient(message)) {
-      this.#queueWait.fromServer();
+      this.#queue.fromServer();
       return this.#dispatch(message, 0);
     }
-    const age = Math.max(
-      this.#runtime.inputAge?.() ?? 0,
-      this.#queueWait.fromClient(src) - QUEUE_ALLOWANCE,
-    );
-    if (age <= MAX_ANSWER_TIME) return this.#dispatch(message, age);
-    this.log(
-      `${this.id}: dropped the ${body.type} request from ${src}, which may ` +
-        `have timed out after waiting for ${Math.round(age)} ms`,
-    );
+    const paused = this.#runtime.inputAge?.() ?? 0;
+    this.#dispatch(message, Math.max(paused, this.#queue.fromClient(src)));
   }
 
   #settle(id: number, { src, body }: Message): void {
-    const sentAt = this.#calls.sentAt(id);
-    if (sentAt === undefined || this.#ids.includes(src)) {
-      this.#queueWait.fromServer(sentAt);
-    } else {
-      this.#queueWait.fromService(sentAt);
-    }
+    this.#queue.fromServer(id, this.#calls.sentAt(id));
+    this.#silentServices.replied(src);
     this.#calls.settle(id, body);
   }
 
@@ -688,6 +681,13 @@ export class Node implements RpcClient {
    * if the node is not ready.
    */
   #dispatch(message: Message, age: number): void {
+    if (isTooLate(age)) {
+      return this.log(
+        `${this.id}: dropped the ${message.body.type} request from ` +
+          `${message.src}, which may have timed out after waiting for ` +
+          `${Math.round(age)} ms`,
+      );
+    }
     let result: Awaitable<Body | void>;
     try {
       if (this.#held.isHolding && this.#isFromClient(message)) {
@@ -705,7 +705,7 @@ export class Node implements RpcClient {
      * out.
      */
     const request = () =>
-      isFromClient && this.now() - since > MAX_ANSWER_TIME
+      isFromClient && isTooLate(this.now() - since)
         ? withoutReply(message)
         : message;
     this.#track(
@@ -952,7 +952,10 @@ export class Node implements RpcClient {
       const id = this.#calls.nextId();
       const payload = this.#capture({ ...request.body, msg_id: id });
       this.#calls.add(id, { dest, request, resolve, reject }, options);
-      if (!this.#ids.includes(dest)) this.#queueWait.calledService();
+      if (!this.#ids.includes(dest)) {
+        this.#queue.calledService(id);
+        this.#silentServices.called(dest);
+      }
       this.#transmit(this.id, dest, payload);
     });
   }
@@ -1116,9 +1119,9 @@ export class Node implements RpcClient {
   inTime<T>(work: Promise<T>): Promise<T | undefined> {
     const start = this.now();
     const { promise, resolve, reject } = Promise.withResolvers<T | undefined>();
-    const timer = this.after(MAX_HELD_TIME, () => resolve(undefined));
+    const timer = this.after(IN_TIME, () => resolve(undefined));
     // If the node was paused, the timer itself may fire late.
-    const isInTime = () => this.now() - start < MAX_ANSWER_TIME;
+    const isInTime = () => !isTooLate(this.now() - start);
     work
       .then((result) => resolve(isInTime() ? result : undefined), reject)
       .finally(() => timer.cancel());

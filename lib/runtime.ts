@@ -46,8 +46,8 @@ export interface Runtime {
   /** Writes to the node's log. */
   log(text: string): void;
   /**
-   * Reports that the node ignored a message and sent no error reply to its
-   * sender.
+   * Reports a problem that no message shows: the node ignored a message without
+   * an error reply, or a service has never answered.
    */
   warn?(text: string): void;
   /**

@@ -3,12 +3,13 @@
  *
  * @module
  */
+import { HelpRequest } from "./command_line.ts";
 import { redirectConsole } from "./console.ts";
 import { messageOf } from "./errors.ts";
 import { openFileDisk } from "./file_disk.ts";
+import { OBSERVE_INTERVAL, PauseDetector } from "./late_replies.ts";
 import { MessageWriter, readLines, receiveLines } from "./lines.ts";
 import { Node, type Program } from "./node.ts";
-import { OBSERVE_INTERVAL, PauseDetector } from "./pause_detector.ts";
 
 /**
  * Writes to stderr. If stderr is full and nonblocking, the text is dropped, so
@@ -34,7 +35,8 @@ const SHUTDOWN_TIMEOUT = 5000;
  * Runs a program in this process, with messages on stdin and stdout. After the
  * end of input, running handlers have 5 s to finish before the process exits
  * with status 0. If the program cannot start or stdin cannot be read, the
- * process logs the reason and exits with status 1.
+ * process logs the reason and exits with status 1. With `--help`, it prints the
+ * program's flags and exits.
  *
  * Logs go to stderr, as do any input lines that are not messages. If stdout is
  * full, the node blocks until the reader consumes some output. If stderr is
@@ -90,6 +92,7 @@ export async function run(program: Program): Promise<void> {
   // `node.id` cannot be read while the program function runs.
   let id = "";
   node.onInit(() => void (id = node.id));
+  const print = console.log.bind(console);
   redirectConsole(log, () => id);
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
@@ -102,6 +105,10 @@ export async function run(program: Program): Promise<void> {
   try {
     node.start(program);
   } catch (error) {
+    if (error instanceof Error && error.cause instanceof HelpRequest) {
+      print(error.cause.message);
+      Deno.exit(0);
+    }
     node.log(messageOf(error));
     Deno.exit(1);
   }

@@ -86,6 +86,19 @@ const txn = (models: string): Claims => ({
   recoversWithin: LOCAL,
 });
 
+/**
+ * Returns the claim that a running node drops no request at a mean latency of
+ * 100 ms. Long runs with sparse requests have the most silences that a node
+ * could mistake for a stall.
+ */
+const neverDrops = (flags: string, ...solution: string[]): Target => ({
+  program: "dev/tools/never_drops.ts",
+  flags,
+  faults: allFaults,
+  nodeArguments: ["--solution", ...solution],
+  fuzz: "--latency 100 --rate 0.5 --time-limit 200 --clock-skew 5000",
+});
+
 const raft = {
   program: "beyond/lin_kv.ts",
   flags: "-w lin-kv --disk",
@@ -185,6 +198,10 @@ const table = {
     fuzz: false,
     soak: [row("txn, read committed, 5 nodes", 5)],
   },
+  "broadcast-replies": neverDrops("-w broadcast", "broadcast", "--durable"),
+  "counter-replies": neverDrops("-w g-counter", "counter"),
+  "kafka-replies": neverDrops("-w kafka", "kafka"),
+  "txn-replies": neverDrops(txn("read-committed").flags, "txn"),
   "lin-kv-single": {
     ...raft,
     faults: allFaults,
