@@ -4,17 +4,21 @@
  */
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { ErrorCode } from "@glomers/maelstrom";
 import { type CheckResult } from "@glomers/checkers/history";
 import { linesOf } from "@glomers/common";
 import { type TestResult } from "@glomers/cluster";
-import { CheckFolder } from "@glomers/test-support/system";
+import { CheckFolder, folderWith, needs } from "@glomers/test-support/system";
 import { storedOptions } from "@glomers/store";
 import { readStoredRun } from "@glomers/store/stored-run";
 import { TRIES_ALL } from "@glomers/test-support";
 
 const root = new URL("../../", import.meta.url).pathname;
 const linKv = `${root}tests/released/9ad586c/lin-kv`;
+
+/** The time after which the client repeats an unanswered read, in ms. */
+const READ_TIMEOUT = 5000;
 
 interface Message {
   readonly src: string;
@@ -28,6 +32,7 @@ class Processes implements AsyncDisposable {
   readonly #children: ReadonlyMap<string, Deno.ChildProcess>;
   readonly #writers = new Map<string, WritableStreamDefaultWriter>();
   #answered: (body: Message["body"]) => void = () => {};
+  #lastId = 0;
   #isOver = false;
 
   constructor(script: string, folder: string) {
@@ -52,7 +57,9 @@ class Processes implements AsyncDisposable {
       if (this.#isOver) return;
       const message: Message = JSON.parse(line);
       if (this.#writers.has(message.dest)) await this.#send(message);
-      else this.#answered(message.body);
+      else if (message.body.in_reply_to === this.#lastId) {
+        this.#answered(message.body);
+      }
     }
   }
 
@@ -61,17 +68,55 @@ class Processes implements AsyncDisposable {
     await this.#writers.get(message.dest)?.write(line);
   }
 
-  /** Sends a request as the only client and returns the reply. */
-  async ask(dest: string, body: Message["body"]): Promise<Message["body"]> {
+  /**
+   * Sends a request as the only client and returns the reply, or a timeout
+   * error after `timeout` ms.
+   */
+  async #ask(
+    dest: string,
+    body: Message["body"],
+    timeout?: number,
+  ): Promise<Message["body"]> {
     const { promise, resolve } = Promise.withResolvers<Message["body"]>();
     this.#answered = resolve;
-    await this.#send({ src: "c0", dest, body: { msg_id: 1, ...body } });
-    return await promise;
+    await this.#send({
+      src: "c0",
+      dest,
+      body: { msg_id: ++this.#lastId, ...body },
+    });
+    if (timeout === undefined) return await promise;
+    const timer = setTimeout(
+      () => resolve({ code: ErrorCode.timeout }),
+      timeout,
+    );
+    return await promise.finally(() => clearTimeout(timer));
+  }
+
+  /**
+   * Reads a key, and retries while the node is unavailable or silent. A node
+   * that was stalled drops the requests that it received in the meantime.
+   */
+  async read(dest: string, key: number): Promise<Message["body"]> {
+    while (true) {
+      const reply = await this.#ask(dest, { type: "read", key }, READ_TIMEOUT);
+      const isTransient = reply.code === ErrorCode.timeout ||
+        reply.code === ErrorCode.temporarilyUnavailable;
+      if (!isTransient) return reply;
+    }
+  }
+
+  /** Stalls a node for `duration` ms, as an overloaded machine may do. */
+  async stall(id: string, duration: number): Promise<void> {
+    const child = this.#children.get(id);
+    assert.ok(child);
+    child.kill("SIGSTOP");
+    await sleep(duration);
+    child.kill("SIGCONT");
   }
 
   async start(): Promise<void> {
     for (const id of this.#ids) {
-      await this.ask(id, { type: "init", node_id: id, node_ids: this.#ids });
+      await this.#ask(id, { type: "init", node_id: id, node_ids: this.#ids });
     }
   }
 
@@ -101,10 +146,7 @@ for (const { commit, lastWrite } of disks) {
       await using nodes = new Processes("beyond/lin_kv.ts", folder);
       await nodes.start();
       for (const id of ["n1", "n0", "n2"]) {
-        let answer = await nodes.ask(id, { type: "read", key: 0 });
-        while (answer.code === ErrorCode.temporarilyUnavailable) {
-          answer = await nodes.ask(id, { type: "read", key: 0 });
-        }
+        const answer = await nodes.read(id, 0);
         assert.equal(answer.value, lastWrite, JSON.stringify(answer));
       }
     } finally {
@@ -112,6 +154,22 @@ for (const { commit, lastWrite } of disks) {
     }
   });
 }
+
+Deno.test(
+  "released: a disk is read even if its node stalls and drops a request",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({});
+    cpSync(`${linKv}/data`, `${folder.path}/data`, { recursive: true });
+    await using nodes = new Processes("beyond/lin_kv.ts", folder.path);
+    await nodes.start();
+    const [, answer] = await Promise.all([
+      nodes.stall("n1", READ_TIMEOUT + 500),
+      nodes.read("n1", 0),
+    ]);
+    assert.equal(answer.value, disks[0].lastWrite, JSON.stringify(answer));
+  },
+);
 
 const runs = [
   { of: "79bc596", name: "txn-rw-register", operations: 41, messages: 117 },
