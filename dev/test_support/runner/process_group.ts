@@ -6,15 +6,20 @@
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { childrenOf } from "../system/processes.ts";
 
 /** The time that processes get to clean up before they are killed, in ms. */
 const GRACE = 3000;
+/** The time that Deno gets to list its pending tests, in ms. */
+const REPORT_TIMEOUT = 30_000;
 const POLL_INTERVAL = 20;
 
 export interface GroupOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** Stops the whole group. */
   readonly signal: AbortSignal;
+  /** Interrupts Deno as Ctrl-C does, and then kills its descendants. */
+  readonly deadline?: AbortSignal;
   /** Receives each line of the standard output. */
   readonly onOutput: (line: string) => void;
   /** Receives each line of the standard error. */
@@ -24,7 +29,7 @@ export interface GroupOptions {
 /** Runs Deno, and returns its status once its whole group has stopped. */
 export async function runInGroup(
   args: readonly string[],
-  { env, signal, onOutput, onError }: GroupOptions,
+  { env, signal, deadline, onOutput, onError }: GroupOptions,
 ): Promise<Deno.CommandStatus> {
   const child = new Deno.Command(Deno.execPath(), {
     args: [...args],
@@ -38,10 +43,18 @@ export async function runInGroup(
   const aborted = new Promise((resolve) => {
     signal.addEventListener("abort", resolve);
   });
+  const expired = new Promise((resolve) => {
+    deadline?.addEventListener("abort", resolve);
+  });
+  const stopWhenDue = async (): Promise<void> => {
+    await Promise.race([child.status, aborted, expired]);
+    if (deadline?.aborted) await interrupt(child);
+    await stopGroup(child.pid);
+  };
   await Promise.all([
     readLines(child.stdout, onOutput),
     readLines(child.stderr, onError),
-    Promise.race([child.status, aborted]).then(() => stopGroup(child.pid)),
+    stopWhenDue(),
   ]);
   return await child.status;
 }
@@ -50,9 +63,26 @@ async function readLines(
   stream: ReadableStream<Uint8Array>,
   onLine: (line: string) => void,
 ): Promise<void> {
-  const lines = createInterface({ input: Readable.fromWeb(stream) });
+  const lines = createInterface({ input: Readable.from(stream) });
   for await (const line of lines) onLine(line);
 }
+
+/**
+ * Makes `deno test` list its pending tests and exit. On Linux, also kills the
+ * process groups that those tests started and can no longer clean up.
+ */
+async function interrupt(child: Deno.ChildProcess): Promise<void> {
+  const descendants = Deno.build.os === "linux" ? descendantsOf(child.pid) : [];
+  child.kill("SIGINT");
+  await Promise.race([
+    child.status,
+    sleep(REPORT_TIMEOUT, undefined, { ref: false }),
+  ]);
+  for (const pid of descendants) signalGroup(pid, "SIGKILL");
+}
+
+const descendantsOf = (pid: number): number[] =>
+  childrenOf(pid).flatMap((child) => [child, ...descendantsOf(child)]);
 
 async function stopGroup(leader: number): Promise<void> {
   signalGroup(leader, "SIGTERM");

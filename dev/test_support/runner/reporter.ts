@@ -24,13 +24,18 @@ const SUMMARY =
   /^(?:ok|FAILED) \| (\d+) passed[^|]*\| (\d+) failed[^|]*(?:\| (\d+) ignored)?/;
 /** The note on a module that exits, which Deno does not count as a failure. */
 const EXIT = /^note (.+) called `Deno\.exit\(/;
+/** The heading of the tests that were running when Deno was interrupted. */
+const PENDING = "SIGINT The following tests were pending:";
+/** An entry under that heading, with the module that defines the test. */
+const PENDING_TEST = /^(.+) => (.+):\d+:\d+$/;
 /** The separator between the names of a test and its step. */
 const STEP = " ... ";
 
 interface Failure {
   /** The name of the test, or undefined for an uncaught error. */
   readonly test?: string;
-  readonly module: string;
+  /** The module that ran the test, if it is known. */
+  readonly module?: string;
   readonly lines: string[];
 }
 
@@ -39,9 +44,10 @@ const pathOf = (module: string): string =>
 
 /** Reads the output of one run of `deno test`, and prints a shorter report. */
 export class Reporter extends ProgressLine {
-  #section: "results" | "errors" | "names" | "end" = "results";
+  #section: "results" | "errors" | "names" | "pending" | "end" = "results";
   #counts = { passed: 0, failed: 0, ignored: 0 };
   #exits = 0;
+  #hasPending = false;
   #module = "";
   readonly #started = new Set<string>();
   readonly #moduleByFailedTest = new Map<string, string>();
@@ -71,6 +77,7 @@ export class Reporter extends ProgressLine {
   read(line: string): void {
     const text = stripVTControlCharacters(line);
     if (this.#section === "errors") return this.#readError(text, line);
+    if (this.#section === "pending") return this.#readPending(text);
     const [, exited] = EXIT.exec(text) ?? [];
     const summary = SUMMARY.exec(text);
     if (summary !== null) {
@@ -81,6 +88,8 @@ export class Reporter extends ProgressLine {
     } else if (exited !== undefined) {
       this.#exits++;
       this.#failures.push({ module: exited, lines: [line] });
+    } else if (text.endsWith(PENDING)) {
+      this.#section = "pending";
     } else if (text === " ERRORS ") {
       this.#section = "errors";
     } else if (this.#section === "results") {
@@ -110,6 +119,20 @@ export class Reporter extends ProgressLine {
     else this.#counts.failed++;
   }
 
+  #readPending(text: string): void {
+    const [, test, module] = PENDING_TEST.exec(text) ?? [];
+    if (test === undefined) return;
+    if (test.includes(STEP)) return this.print(`Pending step: ${text}`);
+    this.#hasPending = true;
+    this.#counts.failed++;
+    this.#failures.push({
+      test,
+      // A helper that defines tests for other files cannot be run by itself.
+      module: /_test\.tsx?$/.test(module) ? module : undefined,
+      lines: [`FAILED (still pending) ${text}`],
+    });
+  }
+
   #readError(text: string, line: string): void {
     const [, name, uncaughtIn] = HEADING.exec(text) ?? [];
     const test: string | undefined = name?.split(STEP)[0];
@@ -136,6 +159,7 @@ export class Reporter extends ProgressLine {
    * Prints the failures and the summary.
    *
    * @param problem a reason to fail other than a test, counted as one failure
+   * unless pending tests account for it
    */
   finish(problem?: string): void {
     for (const failure of this.#failures) {
@@ -144,7 +168,7 @@ export class Reporter extends ProgressLine {
     }
     if (problem !== undefined) {
       this.print(`\n${problem}`);
-      this.#counts.failed++;
+      if (!this.#hasPending) this.#counts.failed++;
     }
     const { passed, failed, ignored } = this.#counts;
     this.print("");
@@ -161,8 +185,10 @@ export class Reporter extends ProgressLine {
   }
 
   #rerunCommand({ test, module, lines }: Failure): string {
-    const files = (this.threads.get(pathOf(module)) ?? [pathOf(module)])
-      .map((file) => relative(".", file));
+    const files = module === undefined
+      ? []
+      : (this.threads.get(pathOf(module)) ?? [pathOf(module)])
+        .map((file) => relative(".", file));
     // If a helper defines the test, the error may not mention the test's file.
     const mentioned = files.filter((file) =>
       lines.some((line) => line.includes(file))

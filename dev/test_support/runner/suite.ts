@@ -1,6 +1,6 @@
 /**
  * Runs tests side by side with other checks, such as the type check. A failed
- * check or a signal stops everything.
+ * check, a hanging test or a signal stops everything.
  *
  * @module
  */
@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { folderWith } from "../system/files.ts";
+import { Deadline, DEFAULT_DEADLINE } from "./deadline.ts";
 import { runInGroup } from "./process_group.ts";
 import { Reporter } from "./reporter.ts";
 import { writeThreads } from "./threads.ts";
@@ -23,6 +24,9 @@ const THREADS = navigator.hardwareConcurrency + 1;
 const OWN_FORMAT =
   /^(--reporter|--watch|--help$|-h$|--no-run$|--junit-path=-$)/;
 
+/** The flags with which `deno test` waits for the user, without a deadline. */
+const INTERACTIVE = /^--(watch|inspect)/;
+
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 const INTERRUPTED = "The run was interrupted.";
 
@@ -36,11 +40,13 @@ export interface Suite {
   readonly args: readonly string[];
   /** The arguments of Deno for each check. The checks run in this order. */
   readonly checks: readonly (readonly string[])[];
+  /** The time after which a test is treated as hanging, in seconds. */
+  readonly timeout?: number;
 }
 
 /** Runs a suite, prints its report, and returns the exit code. */
 export async function runSuite(
-  { files, args, checks }: Suite,
+  { files, args, checks, timeout = DEFAULT_DEADLINE }: Suite,
 ): Promise<number> {
   const stop = new AbortController();
   for (const signal of SIGNALS) {
@@ -53,20 +59,28 @@ export async function runSuite(
   const timer = isCondensed
     ? setInterval(() => reporter.showProgress(), PROGRESS_INTERVAL)
     : undefined;
+  const isInteractive = args.some((arg) => INTERACTIVE.test(arg));
+  using deadline = new Deadline(
+    isInteractive ? Infinity : timeout,
+    folder.path,
+  );
   const [status] = await Promise.all([
-    runInGroup(testCommand([...threads.keys(), ...args]), {
+    runInGroup(testCommand([deadline.flag, ...threads.keys(), ...args]), {
       env: {
         DENO_JOBS: Deno.env.get("DENO_JOBS") ?? `${THREADS}`,
         // The commands that the CLI suggests must not depend on the caller.
         RUN_SH: "",
       },
       signal: stop.signal,
+      deadline: deadline.signal,
       onOutput: (line) => isCondensed ? reporter.read(line) : console.log(line),
       onError(line) {
         if (stripVTControlCharacters(line) === "error: Test failed") return;
         reporter.erase();
         console.error(line);
       },
+    }).finally(() => {
+      if (deadline.signal.aborted) stop.abort(describeHang(timeout));
     }),
     runChecks(checks, stop),
   ]);
@@ -113,6 +127,11 @@ async function runChecks(
     stop.abort(lines.join("\n"));
   }
 }
+
+const describeHang = (seconds: number): string =>
+  `The run was stopped, because no test has started for ${seconds} s. ` +
+  "Each pending test exceeded that deadline. If none is listed, a module " +
+  "hangs outside its tests.";
 
 /** Describes an exit of `deno test` that its results do not explain. */
 function describeCrash(

@@ -148,3 +148,71 @@ Deno.test(
     await until("the processes have ended", () => !pids.some(isAlive));
   },
 );
+
+/** The ways in which a test can hang, by the name of the test. */
+const HANGS = {
+  waits: "await child.status;",
+  loops: "while (true);",
+  blocks: 'new Deno.Command("sleep", { args: ["1000"] }).outputSync();',
+  prints: `
+    Deno.addSignalListener("SIGINT", () => {});
+    setInterval(() => console.log("again"), 500);
+    await t.step("forever", () => child.status);`,
+};
+
+/** Returns a module whose test starts a detached child and then hangs. */
+const hangingModule = (name: string, hang: string): string => `
+  Deno.test("${name}", async (t) => {
+    const child =
+      new Deno.Command("sleep", { args: ["1000"], detached: true }).spawn();
+    Deno.writeTextFileSync(
+      import.meta.filename + ".pids",
+      Deno.pid + " " + child.pid + "\\n",
+    );
+    ${hang}
+  });`;
+
+Deno.test(
+  "suite: hanging tests fail by name, and their processes end",
+  needs("linux", "TRIES=all"),
+  async () => {
+    const modules = Object.entries(HANGS)
+      .map(([name, hang]) => [`${name}_test.ts`, hangingModule(name, hang)]);
+    using folder = folderWith({
+      "a_test.ts": PASSING,
+      ...Object.fromEntries(modules),
+    });
+    const runner = start({ args: [folder.path], timeout: 15 }, 5);
+    const { code, text, counts } = await resultOf(runner);
+    assert.deepEqual([code, counts], [1, [1, 4, 1]], text);
+    for (const name of Object.keys(HANGS)) {
+      assertMentions(text, `${name}_test.ts --filter ${name}`);
+      const pids = await pidsOf(`${folder.path}/${name}_test.ts`);
+      await until("the processes have ended", () => !pids.some(isAlive));
+    }
+  },
+);
+
+Deno.test("suite: a module that hangs while loading is a failure", async () => {
+  using folder = folderWith({ "a_test.ts": "while (true);" });
+  const runner = start({ args: [folder.path], timeout: 1 });
+  const { code, text, counts } = await resultOf(runner);
+  assert.deepEqual([code, counts], [1, [0, 1, 0]], text);
+  assertMentions(text, "deadline");
+});
+
+Deno.test(
+  "suite: the deadline applies to each test and not to their sum",
+  needs("TRIES=all"),
+  async () => {
+    using folder = folderWith({
+      "a_test.ts": `
+        for (let i = 0; i < 18; i++) {
+          Deno.test("nap " + i, () => new Promise((end) => setTimeout(end, 1000)));
+        }`,
+    });
+    const runner = start({ args: [folder.path], timeout: 15 });
+    const { code, text, counts } = await resultOf(runner);
+    assert.deepEqual([code, counts], [0, [18, 0, 0]], text);
+  },
+);
