@@ -13,6 +13,8 @@ import {
 import { type AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+// @types/node declares this class slightly differently from Deno.
+import type { ReadableStream as WebStream } from "node:stream/web";
 
 /** A running server. */
 export interface Listening {
@@ -66,7 +68,7 @@ async function answer(
   );
   outgoing.writeHead(response.status, Object.fromEntries(response.headers));
   if (response.body === null) outgoing.end();
-  else await pipeline(Readable.fromWeb(response.body), outgoing);
+  else await pipeline(Readable.fromWeb(response.body as WebStream), outgoing);
 }
 
 /**
