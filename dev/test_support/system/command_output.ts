@@ -26,12 +26,26 @@ export async function captured(
   }
 }
 
+/**
+ * The progress lines that appear only on a slow machine: those of shrinking and
+ * fuzzing, and every count of seeds except the last.
+ */
+const PERIODIC_PROGRESS = [
+  /^Shrinking: .* left \(.*\n/gm,
+  /^\d+ s: [\d,]+ (run|schedule)s?, .*\n/gm,
+  /^\d+\/[\d,]+ seeds?, .*\/s\n(?=[^]*^\d+\/[\d,]+ seeds?, )/gm,
+];
+
+/** Removes the progress lines from the output of one command. */
+const withoutProgress = (text: string): string =>
+  PERIODIC_PROGRESS.reduce((rest, line) => rest.replaceAll(line, ""), text);
+
 /** Replaces the parts of an output that depend on the machine or the time. */
 export function normalized(text: string, temporaryFolder?: string): string {
   const portable = temporaryFolder
     ? text.replaceAll(temporaryFolder, "TMP")
     : text;
-  return portable
+  return withoutProgress(portable)
     .replaceAll(root, "")
     .replaceAll(/(?<!\.\/)run\.sh/g, "./run.sh")
     .replaceAll(/\d{4}-\d\d-\d\dT[\d.]+Z[\d-]*/g, "TIME")

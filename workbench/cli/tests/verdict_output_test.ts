@@ -49,6 +49,14 @@ async function simulateJson(args: string): Promise<Json> {
 const argumentsOf = (command: string): string =>
   command.split(/run\.sh \w+ /)[1];
 
+/** Makes a minute pass between any two readings of the real clock. */
+function slowMachine(): Disposable {
+  const { now } = performance;
+  let time = performance.now();
+  performance.now = () => time += 60_000;
+  return { [Symbol.dispose]: () => void (performance.now = now) };
+}
+
 for (
   const [name, args, code] of [
     ["valid", `-w echo ${ECHO} --seed 1`, 0],
@@ -60,7 +68,7 @@ for (
     ["no_workload", `${ECHO} --seed 1 --verbose`, 2],
   ] as const
 ) {
-  Deno.test(`verdict output: ${name}`, async () => {
+  const assertOutput = async (): Promise<void> => {
     const output = await simulate(args);
     assert.equal(output.code, code, output.text);
     assertSnapshot(
@@ -68,7 +76,14 @@ for (
       `cli_verdicts/${name}`,
       normalized(output.text),
     );
-  });
+  };
+  Deno.test(`verdict output: ${name}`, assertOutput);
+  if (/--(seeds|shrink)/.test(args)) {
+    Deno.test(`verdict output: ${name} is the same on a slow machine`, async () => {
+      using _clock = slowMachine();
+      await assertOutput();
+    });
+  }
 }
 
 Deno.test("verdict output: the short form states the first finding once", async () => {

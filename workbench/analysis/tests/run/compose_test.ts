@@ -1,6 +1,7 @@
 import { operationPositions, subjectOf } from "../../run/references.ts";
 import { findingOf } from "@glomers/test-support/runs";
 import assert from "node:assert/strict";
+import process from "node:process";
 import { compose, type RunResults } from "../../run/compose.ts";
 import { type Op, type OpType } from "@glomers/checkers/history";
 import { Recording } from "../../run/recording.ts";
@@ -135,17 +136,17 @@ Deno.test("compose: matching clients stays fast when every operation has its own
     const fields = { src: `c${id}`, dest: `n${id % 2}`, text: "{}" };
     recording.add({ type: "send", time: id, id, ...fields });
   }
-  const begun = performance.now();
+  const begun = process.threadCpuUsage();
   const { clients } = composeRun({
     messages: recording.messages(),
     history: history(...numbers.map((i) => [i, i, "invoke", "read"] as const)),
   });
-  const took = performance.now() - begun;
+  const took = process.threadCpuUsage(begun).user / 1000;
   assert.deepEqual(
     clients.map(({ ids }) => ids[0]),
     numbers.map((i) => `c${i}`),
   );
-  assert.ok(took < 10_000, `${took} ms`);
+  assert.ok(took < 10_000, `${took} ms of CPU time`);
 });
 
 Deno.test("compose: faults have start and end times, and a partition's label lists its sides", (t) => {

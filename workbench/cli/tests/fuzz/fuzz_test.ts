@@ -37,11 +37,10 @@ async function glomers(
   return { code, text: new TextDecoder().decode(stdout) };
 }
 
-/** Removes the times, the number of cores and any periodic progress lines. */
+/** Removes the times and the number of cores. */
 const portable = (text: string): string =>
   normalized(text).replaceAll(/\d+ cores?/g, "N cores")
-    .replaceAll(/(?<=after |\()[\d.]+ s(?=[:)])/g, "TIME")
-    .replaceAll(/^\d+ s: .*\n/gm, "");
+    .replaceAll(/(?<=after |\()[\d.]+ s(?=[:)])/g, "TIME");
 
 /** Returns the arguments of a printed `simulate` command. */
 const argumentsOf = (replay: string): string =>
@@ -54,7 +53,7 @@ Deno.test("fuzz: a failure is shrunk, stored with its script and report, and rep
   withStore({}, async (folder) => {
     const { code, text } = await glomers(
       folder,
-      `fuzz ${tellAll} --nemesis partition --json`,
+      `fuzz ${tellAll} --nemesis partition --runs 1000 --json`,
     );
     const {
       valid,
@@ -91,9 +90,9 @@ Deno.test(
         ["--nemesis partition --runs 50", 1],
         ["--p-loss 0.1 --runs 50 --shrink-time 0", 1],
         ["--p-loss 0.1 --runs 50 --shrink-runs 5", 1],
-        ["--exhaustive", 0],
+        ["--exhaustive --runs 1000", 0],
         ["--exhaustive --runs 9", 0],
-        ["--exhaustive --max-drops 1", 1],
+        ["--exhaustive --max-drops 1 --runs 1000", 1],
       ] as const;
       const outputs = [];
       for (const [flags, expected] of cases) {
@@ -190,7 +189,7 @@ Deno.test(
     withStore({}, async (folder) => {
       const { code, text } = await glomers(
         folder,
-        `fuzz ${tellAll} --nemesis partition --shrink-runs 0 --no-report --json`,
+        `fuzz ${tellAll} --nemesis partition --runs 1000 --shrink-runs 0 --no-report --json`,
       );
       const { path, shrinking, replay } = JSON.parse(text);
       assert.deepEqual([code, path, shrinking], [1, undefined, undefined]);
