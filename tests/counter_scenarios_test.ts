@@ -33,3 +33,11 @@ for (const value of [null, [], [0, 0, ""], [0, 5, "other"], [-1, 0, ""]]) {
     });
   });
 }
+
+Deno.test("counter: a delta that is not a safe integer is refused", async () => {
+  const cluster = new Cluster(counter);
+  for (const delta of [0.5, "1", null, undefined, 2n ** 53n]) {
+    const reply = await cluster.submit("n0", { type: "add", delta }).first();
+    assert.equal(reply?.code, 12, `${delta}`);
+  }
+});

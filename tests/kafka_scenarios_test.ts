@@ -414,3 +414,45 @@ for (const key of ["kafka/0", "kafka/segment/0"]) {
     );
   }
 }
+
+Deno.test("kafka: a segment preserves commits and the batch numbers of every node", async () => {
+  const cluster = new Cluster(kafka, { nodes: 3, latency: LATENCY });
+  await cluster.request("n0", { type: "commit_offsets", offsets: { k: 7 } });
+  for (const id of ["n1", "n2", "n1"]) {
+    await cluster.request(id, { type: "send", key: "early", msg: id });
+  }
+  await fill(cluster, "n0", 200);
+  const appends = cluster.sent.filter(({ body }) => body.type === "append");
+  await cluster.restart(cluster.ids);
+  for (const { src, dest, body } of appends) cluster.send(src, dest, body);
+  await cluster.pass(1000);
+  const { messages } = await pollAll(cluster, "n0", "early");
+  assert.deepEqual(messages, ["n1", "n2", "n1"]);
+  const list = { type: "list_committed_offsets", keys: ["k"] };
+  assert.deepEqual((await cluster.request("n0", list)).offsets, { k: 7 });
+});
+
+Deno.test("kafka: a slot reaches its sender at once, and the other nodes once within 50 ms", async () => {
+  const cluster = new Cluster(kafka, { nodes: 3, latency: LATENCY });
+  await cluster.pass(200);
+  for (let count = 1; count <= 3; count++) {
+    const start = cluster.now();
+    await cluster.request("n1", { type: "send", key: "k", msg: count });
+    assert.ok(cluster.now() - start < 5 * LATENCY);
+    await cluster.pass(51);
+    assert.equal((await pollAll(cluster, "n2", "k")).messages.length, count);
+  }
+  assert.equal(
+    cluster.sent.flatMap(({ body }) => body.slots ?? []).length,
+    2 * 3,
+  );
+});
+
+Deno.test("kafka: a node stops waiting for an owner that has timed out", async () => {
+  const cluster = new Cluster(kafka, { nodes: 2, latency: LATENCY });
+  await cluster.ready();
+  cluster.kill("n0");
+  await fill(cluster, "n1", 30);
+  const appends = cluster.sent.filter(({ body }) => body.type === "append");
+  assert.ok(appends.length <= 5, `${appends.length}`);
+});

@@ -278,3 +278,12 @@ Deno.test("txn: updates from a restarted node are not confused with its earlier 
     await cluster.assertReads("n1", "r x", expected);
   }
 });
+
+Deno.test("txn: a transaction with a malformed operation is refused as a whole", async () => {
+  const cluster = await database(1);
+  for (const operation of [["append", "x", 1], ["w", "x"], null]) {
+    const request = { type: "txn", txn: [["w", "x", 1], operation] };
+    assert.equal((await cluster.submit("n0", request).first())?.code, 12);
+  }
+  await cluster.assertReads("n0", "r x", null);
+});
