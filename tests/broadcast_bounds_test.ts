@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import broadcast from "../broadcast.ts";
 import { type Run, type VersionVector } from "@glomers/maelstrom";
 import { Cluster } from "./support/cluster.ts";
+import { sized } from "./support/sizes.ts";
 
 /** The time within which all nodes converge after the last fault, in ms. */
 const RECOVERY = 10_000;
@@ -75,7 +76,9 @@ const sides = [
   { nodes: 25, fanOut: 4, side: ["n0", "n1", "n10", "n11", "n12"] },
 ];
 
-for (const { nodes, fanOut, side } of sides) {
+for (
+  const { nodes, fanOut, side } of sized({ quick: sides.slice(3), full: sides })
+) {
   Deno.test(`broadcast: values spread within ${side} of ${nodes} nodes with fan-out ${fanOut}`, async () => {
     for (const maxWait of ["0", "115", "1300"]) {
       const args = ["--fan-out", `${fanOut}`, "--max-wait", maxWait];
@@ -95,9 +98,9 @@ for (const { nodes, fanOut, side } of sides) {
   });
 }
 
-const BACKLOG = 3000;
+const BACKLOG = sized({ quick: 2000, full: 12_000 });
 
-for (const latency of [10, 500]) {
+for (const latency of sized({ quick: [10], full: [10, 500] })) {
   for (const [role, restarted] of [["follower", "n2"], ["root", "n0"]]) {
     Deno.test(
       `broadcast: a restarted ${role} receives each value about once at latency ${latency}`,
@@ -116,7 +119,7 @@ for (const latency of [10, 500]) {
         assert.ok((await observed.read(restarted)).length >= BACKLOG);
         for (const [id, count] of copies) {
           const needed = id === restarted ? BACKLOG : 0;
-          assert.ok(count < needed + BACKLOG / 3, `${id} received ${count}`);
+          assert.ok(count < needed + BACKLOG / 10, `${id} received ${count}`);
         }
       },
     );
@@ -162,7 +165,12 @@ const RESTART_WINDOW = 2000;
 
 for (const restarted of ["n0", "n2"]) {
   Deno.test(`broadcast: with --durable, ${restarted} reads all values within two seconds of a restart`, async () => {
-    for (const downtime of [0, 300, 700, 1200, 5000]) {
+    for (
+      const downtime of sized({
+        quick: [0, 5000],
+        full: [0, 300, 700, 1200, 5000],
+      })
+    ) {
       for (const count of [10, 1000]) {
         const args = ["--durable"];
         const observed = new Observed({ nodes: 5, latency: 100, args });
@@ -210,7 +218,12 @@ Deno.test("broadcast: a node catches up in time if its source dies during a tran
   }
 });
 
-for (const maxWait of [0, 115, 230, 500, 600, 601, 1300, 3000]) {
+for (
+  const maxWait of sized({
+    quick: [0, 115, 600, 601, 3000],
+    full: [0, 115, 230, 500, 600, 601, 1300, 3000],
+  })
+) {
   Deno.test(`broadcast: no value waits longer than --max-wait ${maxWait}`, async () => {
     for (const latency of [0, 100, 400]) {
       for (const meanGap of [30, 1000]) {
@@ -219,7 +232,7 @@ for (const maxWait of [0, 115, 230, 500, 600, 601, 1300, 3000]) {
         const observed = new Observed(scenario, { tracksArrivals: true });
         const { cluster } = observed;
         await cluster.ready();
-        for (let value = 0; value < 100; value++) {
+        for (let value = 0; value < sized({ quick: 40, full: 100 }); value++) {
           const id = cluster.ids[cluster.random.integer(5)];
           observed.arrived(value, id, cluster.now());
           cluster.submit(id, { type: "broadcast", message: value });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import broadcast from "../broadcast.ts";
 import { Cluster, NETWORKS, NODES } from "./support/cluster.ts";
+import { sized } from "./support/sizes.ts";
 import {
   ALL_BUT_KILLS,
   ALL_FAULTS,
@@ -44,7 +45,11 @@ async function read(cluster: Cluster, id: string): Promise<number[]> {
 
 Deno.test("broadcast: every acknowledged value reaches every node and appears once in a read", async () => {
   for (const args of MODES) {
-    for await (const cluster of clustersOf(broadcast, 4, { args })) {
+    for await (
+      const cluster of clustersOf(broadcast, sized({ quick: 3, full: 12 }), {
+        args,
+      })
+    ) {
       const values: number[] = [];
       await underFaults(cluster, ALL_BUT_KILLS, async (id, message) => {
         values.push(message);
@@ -88,7 +93,9 @@ Deno.test("broadcast: a killed node loses only the values that no other node has
 
 Deno.test("broadcast: with --durable, an acknowledged value survives even if all nodes are killed", async () => {
   for await (
-    const cluster of clustersOf(broadcast, 6, { args: ["--durable"] })
+    const cluster of clustersOf(broadcast, sized({ quick: 3, full: 12 }), {
+      args: ["--durable"],
+    })
   ) {
     const acknowledged: number[] = [];
     await underFaults(cluster, ALL_FAULTS, async (id, message) => {

@@ -9,6 +9,7 @@ import {
   string,
 } from "@glomers/maelstrom";
 import { Cluster } from "../../support/cluster.ts";
+import { sized } from "../../support/sizes.ts";
 
 const LATENCY = 10;
 const askMessage = message("ask", {}, { value: json });
@@ -240,8 +241,9 @@ Deno.test("replicated log: old notifications during a restart are not mistaken f
   await cluster.ready();
   const entries = words(20);
   await ask("n0", (log) => proposeAll(log, entries));
+  const step = sized({ quick: 3 * LATENCY, full: LATENCY / 2 });
   for (let early = 0; early <= 10 * LATENCY; early += LATENCY / 2) {
-    for (let late = early; late <= 10 * LATENCY; late += LATENCY / 2) {
+    for (let late = early; late <= 10 * LATENCY; late += step) {
       cluster.kill("n1");
       cluster.start("n1");
       await cluster.pass(early);
