@@ -17,15 +17,17 @@
  * 6. Every node applies the slots in order (replicated_log.ts), by calling
  *    `apply` below. On n1, its result is the offset that the client receives.
  *
- * If the owner does not answer, n1 writes the slot itself, and the nodes skip a
- * batch that was written twice. A node that hears of no new slot polls lin-kv,
- * although less often on a slow network (idle_reports.ts).
+ * If the owner does not answer, n1 writes the slot itself, and may send later
+ * batches to another writer. The nodes skip a batch that was written twice. A
+ * node that hears of no new slot polls lin-kv, although less often on a slow
+ * network (idle_reports.ts).
  *
  * Even under partitions, message loss, duplication, reordering, pauses and
  * kills, an acknowledged send or commit is durable and is applied exactly once.
  * Offsets have no gaps and identify the same message on every node. Committed
  * offsets never decrease. A poll may omit messages that the node has not
- * received yet.
+ * received yet. Behind a cut link, a node sees an acknowledged send within 1.5 s
+ * if no other fault occurs and messages take at most 100 ms.
  */
 import {
   either,

@@ -44,6 +44,7 @@ const PROGRAMS = [
   "lessons/*/{[0-9]*,your_own}.ts",
   "examples/**/*.ts",
   "**/{nodes,programs}/*.ts",
+  "dev/tools/never_drops.ts",
   "workbench/search/tests/damaged_program.ts",
 ];
 

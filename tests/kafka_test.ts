@@ -194,3 +194,25 @@ for (const [network, fault] of NETWORKS) {
     for (const { offsets } of replies) assert.deepEqual(offsets, { a: 7 });
   });
 }
+
+Deno.test("kafka: behind a cut link, a node sees an acknowledged send within 1.5 s if no other fault occurs and messages take at most 100 ms", async () => {
+  for (const latency of [1, 30, 100]) {
+    // The shortest interval keeps the owner busy, and the longest leaves it idle.
+    for (const interval of [40, 330, 2900]) {
+      const cluster = new Cluster(kafka, { nodes: 3, latency });
+      await cluster.pass(5000);
+      const sendAndPoll = async (id: string, msg: string): Promise<void> => {
+        const send = { type: "send", key: "a", msg };
+        const { offset } = await cluster.request(id, send);
+        await cluster.pass(1500);
+        const [first] = await poll(cluster, "n2", Number(offset));
+        assert.deepEqual(first, [offset, msg]);
+      };
+      await Promise.all(Array.from({ length: 50 }, async (_, i) => {
+        await cluster.pass(i * interval);
+        if (i === 10) cluster.partition(["n0"], ["n2"]);
+        await sendAndPoll(`n${i % 2}`, `${i} at ${latency} and ${interval} ms`);
+      }));
+    }
+  }
+});

@@ -237,3 +237,16 @@ Deno.test("txn: a large lost delta is resent promptly, and only once", async () 
     );
   }
 });
+
+Deno.test("txn: a transaction right after a long partition is answered, even if lin-tso never replied", async () => {
+  const cluster = new Cluster(txn, { nodes: 2, latency: 1 });
+  cluster.isLost = (src) => src === "lin-tso";
+  await cluster.pass(20_000);
+  cluster.partition(["n0"], ["n1"]);
+  await cluster.pass(6000);
+  cluster.heal();
+  for (const id of ["n1", "n0"]) {
+    await cluster.request(id, { type: "txn", txn: [["w", id, 1]] });
+    await cluster.pass(30);
+  }
+});
