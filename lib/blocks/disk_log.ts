@@ -4,20 +4,24 @@
  * @module
  */
 import { type Disk, DiskError } from "../disk.ts";
-import { parse, stringify } from "../json.ts";
+import { type Shape } from "../shapes.ts";
 import {
-  boolean,
-  integer,
-  literal,
-  object,
-  optional,
-  type Shape,
-  string,
-} from "../shapes.ts";
+  decodeLog,
+  decodeMark,
+  encodeLog,
+  encodeMark,
+  encodeRecords,
+  type LogFile,
+  type SyncMark,
+} from "./disk_log_format.ts";
+import { recover } from "./disk_log_recovery.ts";
 
 /** The options of {@linkcode DiskLog}. */
 export interface DiskLogOptions<T> {
-  /** The file's name. */
+  /**
+   * The file's name. The log also uses this name with the suffixes `.synced`
+   * and `.discarded`.
+   */
   readonly file: string;
   /** The ID of the node that owns the log. Other nodes cannot open it. */
   readonly owner: string;
@@ -42,6 +46,12 @@ export interface DiskLogOptions<T> {
    * @default false
    */
   readonly isOnlyRewritten?: boolean;
+  /**
+   * The function that logs damage which does not prevent opening the log.
+   *
+   * @default console.error
+   */
+  readonly warn?: (text: string) => void;
 }
 
 /** The content of a log. */
@@ -49,46 +59,34 @@ export interface Found<T> {
   /** The records, in the order in which they were written. */
   readonly records: readonly T[];
   /**
-   * Whether records that had been written completely, and possibly synced, were
-   * lost from the end of the log. Losing a partially written record is not
-   * considered damage, because that record was never reported as durable. The
-   * flag stays set across restarts until {@linkcode DiskLog.repair} is called.
+   * Whether records that may have been reported as durable were lost from the
+   * end of the log. The flag stays set across restarts until
+   * {@linkcode DiskLog.repair} is called.
    */
   readonly isDamaged: boolean;
+  /**
+   * Set along with `isDamaged` if the lost records may instead have been
+   * unsynced. Only a file of format 1, which does not record its syncs, leaves
+   * this open.
+   */
+  readonly isUncertain?: boolean;
 }
 
-const FORMAT = "maelstrom-log";
-/** The first record of a log. */
-const headerShape = object({
-  format: literal(FORMAT),
-  owner: string,
-  version: integer,
-  /** Whether the log was truncated and the lost records are still missing. */
-  isDamaged: optional(boolean),
-});
-const encoder = new TextEncoder();
-const decoder = new TextDecoder("utf-8", { fatal: true });
-const NEWLINE = 10;
-/** The smallest unit that a disk writes, in bytes. */
-const SECTOR = 512;
-/**
- * The length of a line's prefix, which holds the JSON's length and checksum.
- * Each is 8 hexadecimal digits followed by a space.
- */
-const PREFIX = 18;
+/** The maximum size of the file that keeps discarded bytes. */
+const MAX_DISCARDED = 1 << 20;
 
 /**
  * An append-only log on a disk, which a node reads back after a restart.
  *
  * Each record is stored as a line of text that contains the record's length,
  * CRC-32 and JSON, so the file is human-readable and corruption is detected.
- * Damaged lines at the end of the file are removed, because a crash may have
- * interrupted the write. Removing a damaged line in the middle would leave a
- * gap in the log, so such a line causes a {@linkcode DiskError} instead.
  *
- * A power failure may also leave a sector of zeros among the unsynced records.
- * As in etcd, the log ends at such a sector, so it cannot detect a disk that
- * replaces a whole synced sector with zeros.
+ * A power failure may leave any bytes in place of unsynced records, so the file
+ * alone cannot show whether an invalid line was ever durable. Each sync
+ * therefore ends by storing the synced size in a second file, the sync mark.
+ * Invalid lines beyond the mark are removed. Before the mark, they are damage,
+ * which sets {@linkcode Found.isDamaged} at the end of the log and causes a
+ * {@linkcode DiskError} elsewhere.
  *
  * @example
  * ```ts
@@ -131,12 +129,13 @@ export class DiskLog<T> {
   #held: T[] | undefined;
   /** Whether any records were appended since the last sync started. */
   #isDirty = false;
-  /**
-   * Whether records were truncated, during this or an earlier startup, and are
-   * still missing.
-   */
-  #isDamaged = false;
+  /** The loss, found at this or an earlier startup, that awaits a repair. */
+  #damage: Omit<Found<T>, "records"> = { isDamaged: false };
   #length = 0;
+  /** The file's generation and the size of its body, synced or not. */
+  #written: SyncMark = { generation: 0, size: 0 };
+  /** The highest generation in use, including those of queued rewrites. */
+  #lastGeneration = 0;
 
   /** Creates a log. Call {@linkcode open} before using it. */
   constructor(disk: Disk, options: DiskLogOptions<T>) {
@@ -176,39 +175,103 @@ export class DiskLog<T> {
    * ```
    */
   async open(initial: readonly T[] = []): Promise<Found<T>> {
-    const { file, owner, version, record } = this.#options;
+    const { file, owner, version, record, isOnlyRewritten } = this.#options;
     const bytes = await this.#disk.read(file);
+    const mark = await this.#readMark();
+    this.#lastGeneration = mark?.generation ?? 0;
     if (bytes === undefined) {
       await this.rewrite(initial);
+      await this.#writeMark(this.#written);
       return { records: initial, isDamaged: false };
     }
-    const { values, end, isDamaged } = parseLines(
-      bytes.subarray(0, writtenLength(bytes)),
-      this.#options,
-    );
-    const [header, ...records] = values;
-    const wasDamaged = checkHeader(header, this.#options);
-    if (!records.every((value) => record.test(value))) {
+    const log = checkHeader(bytes, this.#options);
+    const { header, body, bodyStart } = log;
+    const { records, end, loss } = recover(log, mark);
+    const where = `at byte ${bodyStart + end}`;
+    if (loss === "middle") {
+      throw damageError(`${where}, before the end of the log`, this.#options);
+    }
+    if (!records.every((value): value is T => record.test(value))) {
       const shape = `version ${version} expects ${record.expected}`;
       throw new DiskError(`${file} of ${owner} has invalid records: ${shape}`);
     }
-    this.#isDamaged = isDamaged || wasDamaged;
-    const isShort = end < bytes.length || this.#isDamaged;
-    if (this.#options.isOnlyRewritten && isShort) {
-      throw damageError(`at byte ${end}`, this.#options);
-    }
-    if (end < bytes.length) {
-      await this.rewrite(records as T[]);
+    const isDamaged = loss !== "none" || header.isDamaged === true;
+    if (isOnlyRewritten && isDamaged) throw damageError(where, this.#options);
+    const isCertain = loss === "end" || header.isDamaged && !header.isUncertain;
+    this.#damage = isDamaged && !isCertain
+      ? { isDamaged, isUncertain: true }
+      : { isDamaged };
+    if (loss !== "none") await this.#setAside(body.subarray(end), where);
+
+    const { generation } = header;
+    this.#lastGeneration = Math.max(this.#lastGeneration, generation);
+    const needsMigration = generation === 0 && !isOnlyRewritten;
+    if (loss !== "none" || end < body.length || needsMigration) {
+      await this.rewrite(records);
+      await this.#writeMark(this.#written);
     } else {
-      this.#length = end;
+      this.#length = bytes.length;
+      this.#written = { generation, size: end };
       // Detect an unwritable file now rather than at the first append.
       this.#disk.append(file, new Uint8Array());
       // If the process crashed but the machine did not, the records or the
       // file's directory entry may exist only in the page cache, where a power
       // failure could still lose them.
-      await this.#disk.sync(file);
+      await this.#syncAndMark();
     }
-    return { records: records as T[], isDamaged: this.#isDamaged };
+    return { records, ...this.#damage };
+  }
+
+  /** Keeps and reports bytes that are about to be removed from the log. */
+  async #setAside(bytes: Uint8Array, where: string): Promise<void> {
+    const { file, owner } = this.#options;
+    let text = `${file} of ${owner} is unreadable ${where}, ` +
+      "so acknowledged records may be lost";
+    if (bytes.length > 0) {
+      const kept = bytes.subarray(0, MAX_DISCARDED);
+      await this.#disk.replace(`${file}.discarded`, kept);
+      text += `; ${file}.discarded keeps ${kept.length} of the ` +
+        `${bytes.length} removed bytes`;
+    }
+    this.#warn(text);
+  }
+
+  #warn(text: string): void {
+    const { warn = console.error } = this.#options;
+    warn(`warning: ${text}`);
+  }
+
+  get #markFile(): string {
+    return `${this.#options.file}.synced`;
+  }
+
+  async #readMark(): Promise<SyncMark | undefined> {
+    if (this.#options.isOnlyRewritten) return undefined;
+    const bytes = await this.#disk.read(this.#markFile);
+    if (bytes === undefined) return undefined;
+    const mark = decodeMark(bytes);
+    if (mark === undefined) {
+      this.#warn(
+        `${this.#markFile} of ${this.#options.owner} is damaged, ` +
+          "so the whole log is treated as synced",
+      );
+    }
+    return mark;
+  }
+
+  async #writeMark(mark: SyncMark): Promise<void> {
+    if (this.#options.isOnlyRewritten) return; // The header has the size.
+    await this.#disk.replace(this.#markFile, encodeMark(mark));
+  }
+
+  /**
+   * Syncs the file and then its mark. If both were written at once, a power
+   * failure could keep only the mark, which would look like damage.
+   */
+  async #syncAndMark(): Promise<void> {
+    const covered = this.#written;
+    await this.#disk.sync(this.#options.file);
+    await this.#writeMark(covered);
   }
 
   /**
@@ -239,9 +302,12 @@ export class DiskLog<T> {
   #write(records: readonly T[]): void {
     if (records.length === 0) return;
     this.#isDirty = true;
-    const bytes = encoder.encode(records.map(encodeLine).join(""));
+    const { file, owner } = this.#options;
+    const { generation, size } = this.#written;
+    const bytes = encodeRecords(records, { owner, generation }, size);
+    this.#written = { generation, size: size + bytes.length };
     this.#length += bytes.length;
-    this.#disk.append(this.#options.file, bytes);
+    this.#disk.append(file, bytes);
   }
 
   /**
@@ -266,7 +332,7 @@ export class DiskLog<T> {
     return this.#next ??= this.#last = this.#last.then(() => {
       this.#next = undefined;
       this.#isDirty = false;
-      return this.#disk.sync(this.#options.file);
+      return this.#syncAndMark();
     });
   }
 
@@ -288,18 +354,15 @@ export class DiskLog<T> {
    */
   rewrite(records: readonly T[]): Promise<void> {
     const { file, owner, version } = this.#options;
-    const isDamaged = this.#isDamaged || undefined;
+    const generation = ++this.#lastGeneration;
     const held: T[] = [];
     this.#held = held;
     this.#next = undefined; // Later records need another sync.
-    const bytes = encoder.encode(
-      [{ format: FORMAT, owner, version, isDamaged }, ...records].map(
-        encodeLine,
-      )
-        .join(""),
-    );
+    const header = { owner, version, generation, ...this.#damage };
+    const { bytes, size } = encodeLog(header, records);
     return this.#last = this.#last.then(async () => {
       await this.#disk.replace(file, bytes);
+      this.#written = { generation, size };
       this.#length = bytes.length;
       this.#isDirty = false;
       if (this.#held === held) this.#held = undefined;
@@ -328,31 +391,8 @@ export class DiskLog<T> {
    * ```
    */
   repair(records: readonly T[]): Promise<void> {
-    this.#isDamaged = false;
+    this.#damage = { isDamaged: false };
     return this.rewrite(records);
-  }
-}
-
-/** Encodes a record as a line of the file. */
-function encodeLine(value: unknown): string {
-  const json = stringify(value);
-  const bytes = encoder.encode(json);
-  return `${hex(bytes.length)} ${hex(crc32(bytes))} ${json}\n`;
-}
-
-const hex = (n: number): string => n.toString(16).padStart(8, "0");
-
-/**
- * Decodes the record in a line, or returns undefined if the line is damaged.
- */
-function decodeLine(line: Uint8Array): unknown {
-  try {
-    const text = decoder.decode(line);
-    const json = line.subarray(PREFIX);
-    const prefix = `${hex(json.length)} ${hex(crc32(json))} `;
-    return text.startsWith(prefix) ? parse(text.slice(PREFIX)) : undefined;
-  } catch {
-    return undefined; // The line is not valid UTF-8 or not valid JSON.
   }
 }
 
@@ -367,96 +407,25 @@ function damageError<T>(
   return new DiskError(`${file} of ${owner} is damaged ${where}: ${ifDamaged}`);
 }
 
-/**
- * Returns the number of bytes before the first write that never reached the
- * disk. Such a write leaves zeros from the start of a line or sector to the end
- * of that sector. No record contains a zero.
- */
-function writtenLength(bytes: Uint8Array): number {
-  for (let at = bytes.indexOf(0); at >= 0; at = bytes.indexOf(0, at + 1)) {
-    if (at % SECTOR !== 0 && bytes[at - 1] !== NEWLINE) continue;
-    const rest = bytes.subarray(at, at - at % SECTOR + SECTOR);
-    if (rest.every((byte) => byte === 0)) return at;
-  }
-  return bytes.length;
-}
-
-/**
- * Returns the records in a file and the offset at which the last intact record
- * ends.
- *
- * @throws {DiskError} if intact records follow a damaged line
- */
-function parseLines<T>(
+/** Validates a log's header, and returns it with the rest of the file. */
+function checkHeader<T>(
   bytes: Uint8Array,
   options: DiskLogOptions<T>,
-): { values: unknown[]; end: number; isDamaged: boolean } {
-  const values: unknown[] = [];
-  let end = 0;
-  let isDamaged = false;
-  for (let start = 0; start < bytes.length;) {
-    const newline = bytes.indexOf(NEWLINE, start);
-    // A line without a newline is normally the result of a partial write.
-    // However, if the line is as long as its prefix declares, it was written
-    // completely and the newline was corrupted later.
-    if (newline < 0) {
-      isDamaged ||= isWhole(bytes.subarray(start));
-      break;
-    }
-    const value = decodeLine(bytes.subarray(start, newline));
-    if (value === undefined) isDamaged = true;
-    else if (isDamaged) {
-      const where = `at byte ${end}, before the end of the log`;
-      throw damageError(where, options);
-    } else {
-      values.push(value);
-      end = newline + 1;
-    }
-    start = newline + 1;
-  }
-  return { values, end, isDamaged };
-}
-
-/**
- * Checks whether a line has the length that its prefix declares, which means
- * that it was written completely.
- */
-function isWhole(rest: Uint8Array): boolean {
-  const length = parseInt(new TextDecoder().decode(rest.subarray(0, 8)), 16);
-  return !(rest.length < PREFIX + length + 1);
-}
-
-/** Validates the header and returns whether the log was truncated earlier. */
-function checkHeader<T>(
-  header: unknown,
-  options: DiskLogOptions<T>,
-): boolean {
+): LogFile {
   const { file, owner, version } = options;
-  if (!headerShape.test(header)) {
+  const log = decodeLog(bytes);
+  if (log === undefined) {
     throw damageError("at its start, or is not a log", options);
   }
+  const { header } = log;
   if (header.owner !== owner) {
     throw new DiskError(
       `${file} belongs to ${header.owner}, not ${owner}: give each node its own folder`,
     );
   }
-  if (header.version === version) return header.isDamaged === true;
+  if (header.version === version) return log;
   throw new DiskError(
     `${file} of ${owner} has version ${header.version}, but this program ` +
       `reads version ${version}: use the program that wrote it`,
   );
 }
-
-/** Computes the CRC-32 of IEEE 802.3, one byte at a time. */
-function crc32(bytes: Uint8Array): number {
-  let crc = ~0;
-  for (const byte of bytes) crc = table[(crc ^ byte) & 0xff] ^ (crc >>> 8);
-  return ~crc >>> 0;
-}
-
-const table = Int32Array.from({ length: 256 }, (_, n) => {
-  for (let bit = 0; bit < 8; bit++) {
-    n = n & 1 ? (n >>> 1) ^ 0xedb88320 : n >>> 1;
-  }
-  return n;
-});

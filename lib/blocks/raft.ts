@@ -101,6 +101,11 @@ const voted = message("voted", {
   term: natural,
   pre: boolean,
   granted: boolean,
+  /**
+   * Set instead of `granted` by a server that may have lost entries. Its vote
+   * counts only if all members vote for the candidate.
+   */
+  ifUnanimous: optional(boolean),
 });
 
 /**
@@ -237,6 +242,8 @@ const MAX_ENTRIES = 1000;
  * - Recovery of a damaged log. A server whose disk has lost the end of its log
  *   does not vote until a leader has sent the lost entries again (Alagappan et
  *   al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
+ *   If a power failure could also explain the loss, all servers may be in that
+ *   state at once, so the server still takes part in a unanimous election.
  *
  * Safety does not depend on a clock. Time is counted in ticks, and late or
  * early ticks only make elections more or less likely.
@@ -301,7 +308,8 @@ export class Raft<C, R> {
    */
   readonly #supporters = new Set<string>();
   #isPreVote = false;
-  #votes = new Set<string>();
+  /** The voters, each with whether its log is known to be complete. */
+  #votes = new Map<string, boolean>();
   /**
    * The index up to which entries may have been lost. The server does not vote
    * until it has recovered them.
@@ -377,8 +385,13 @@ export class Raft<C, R> {
   }
 
   async #open(disk: Disk): Promise<void> {
-    const isDamaged = await this.#log.open(disk, this.#node.id);
-    if (isDamaged) this.#lostUpTo = Infinity;
+    const warn = (text: string) => this.#node.log(text);
+    if (await this.#log.open(disk, this.#node.id, warn)) {
+      this.#lostUpTo = Infinity;
+      warn(
+        "warning: the Raft log may lack entries until a leader resends them",
+      );
+    }
     this.#restore();
   }
 
@@ -526,7 +539,7 @@ export class Raft<C, R> {
     // that has all entries.
     const isGone = !this.isMember && this.#log.changedAt <= this.#commit;
     if (this.#silence < this.#electionTicks || isGone) return;
-    if (this.#lostUpTo > 0) return;
+    if (this.#mustAbstain) return;
     if (this.#supporters.size >= this.#needed) this.#failures++;
     this.#supporters.clear();
     this.#resetElectionTimeout();
@@ -560,7 +573,7 @@ export class Raft<C, R> {
   /** Asks all other members for their votes. The server votes for itself. */
   #requestVotes(pre: boolean): void {
     this.#isPreVote = pre;
-    this.#votes = new Set([this.#node.id]);
+    this.#votes = new Map([[this.#node.id, this.#lostUpTo === 0]]);
     const term = this.#log.term + (pre ? 1 : 0);
     for (const id of this.#others) {
       this.#node.send(id, vote({ term, pre, last: this.#log.last }));
@@ -568,9 +581,24 @@ export class Raft<C, R> {
     this.#count();
   }
 
+  /** Whether this server has certainly lost entries and still lacks them. */
+  get #mustAbstain(): boolean {
+    return this.#lostUpTo > 0 && !this.#log.isLossUncertain;
+  }
+
+  /**
+   * Whether all members voted for this server, which then has every committed
+   * entry that is left on any of their disks. A sole member of a larger cluster
+   * does not qualify, because it may have lost the entries that added others.
+   */
+  get #isUnanimous(): boolean {
+    return this.members.every((id) => this.#votes.has(id)) &&
+      (this.members.length > 1 || this.#node.ids.length === 1);
+  }
+
   #count(): void {
-    const votes = this.members.filter((id) => this.#votes.has(id)).length;
-    if (votes < this.#quorum) return;
+    const votes = this.members.filter((id) => this.#votes.get(id)).length;
+    if (votes < this.#quorum && !this.#isUnanimous) return;
     if (!this.#isPreVote) return this.#lead();
     this.#beginTerm(this.#log.term + 1, this.#node.id);
     this.#isPreVote = false;
@@ -597,11 +625,18 @@ export class Raft<C, R> {
     // that a leader has all committed entries (5.4.1).
     const isUpToDate = last[1] > lastTerm ||
       last[1] === lastTerm && last[0] >= index;
-    const mayVote = isUpToDate && this.#lostUpTo === 0;
+    const mayVote = isUpToDate && !this.#mustAbstain;
+    const isComplete = this.#lostUpTo === 0;
+    const answer = (term: number, granted: boolean) => {
+      const decision = granted && !isComplete
+        ? { granted: false, ifUnanimous: true }
+        : { granted };
+      this.#node.send(from, voted({ term, pre, ...decision }));
+    };
     if (pre) {
       const granted = mayVote && term > this.#log.term && !this.#hasLeader;
       const of = granted ? term : this.#log.term;
-      return this.#node.send(from, voted({ term: of, pre, granted }));
+      return answer(of, granted);
     }
     // A removed or partitioned server must not depose a leader (4.2.3).
     if (term > this.#log.term) {
@@ -615,9 +650,7 @@ export class Raft<C, R> {
       this.#log.cast(term, from);
       this.#silence = 0;
     }
-    return this.#whenSaved(() =>
-      this.#node.send(from, voted({ term: this.#log.term, pre, granted }))
-    );
+    return this.#whenSaved(() => answer(this.#log.term, granted));
   }
 
   /**
@@ -625,14 +658,16 @@ export class Raft<C, R> {
    * disk, and the sender votes for no other server in that term. The vote
    * counts only for the current election.
    */
-  #onVoted({ term, pre, granted }: Of<typeof voted.request>, from: string) {
-    if (granted) this.#supporters.add(from);
+  #onVoted(reply: Of<typeof voted.request>, from: string) {
+    const { term, pre } = reply;
+    const granted = reply.granted || reply.ifUnanimous === true;
+    if (reply.granted) this.#supporters.add(from);
     const asked = this.#log.term + (this.#isPreVote ? 1 : 0);
     // A granted pre-vote carries the next term, which has not begun yet.
     if (term > (granted ? asked : this.#log.term)) return this.#follow(term);
     if (this.#role !== "candidate" || pre !== this.#isPreVote) return;
     if (term !== asked || !granted) return;
-    this.#votes.add(from);
+    this.#votes.set(from, reply.granted);
     this.#count();
   }
 
@@ -668,6 +703,7 @@ export class Raft<C, R> {
   // ---------------------------------------------------------------- the leader
 
   #lead(): void {
+    if (this.#lostUpTo > 0) this.#endRecovery();
     const leadership = { term: this.#log.term };
     this.#leadership = leadership;
     this.#role = "leader";
@@ -1104,10 +1140,7 @@ export class Raft<C, R> {
     }
     this.#commitTo(Math.min(commit, match));
     return this.#whenSaved(() => {
-      if (this.#lostUpTo > 0 && match >= this.#lostUpTo) {
-        this.#lostUpTo = 0;
-        log.repair();
-      }
+      if (this.#lostUpTo > 0 && match >= this.#lostUpTo) this.#endRecovery();
       answer({ match });
     });
   }
@@ -1153,13 +1186,22 @@ export class Raft<C, R> {
   #askExtent(leader: string): void {
     const { term } = this.#log;
     this.#lostUpTo = ASKED;
-    const heard = (index: number) => void (this.#lostUpTo = index);
+    const heard = (index: number) => {
+      // Winning an election in the meantime ends the recovery.
+      if (this.#lostUpTo === ASKED) this.#lostUpTo = index;
+    };
     // After a failure, the next append message triggers another request.
     const again = () => heard(Infinity);
     this.#node.rpc(leader, extent()).then(
       ({ index }) => this.#log.term === term ? heard(index) : again(),
       again,
     );
+  }
+
+  /** Records that the log has all committed entries that it may have lost. */
+  #endRecovery(): void {
+    this.#lostUpTo = 0;
+    this.#log.repair();
   }
 
   /**

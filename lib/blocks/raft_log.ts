@@ -171,6 +171,7 @@ export class RaftLog<C> implements RaftLogView<C> {
   #vote: string | undefined;
   #lives = 1;
   #wasDamaged = false;
+  #isLossUncertain = false;
   /** The position of the last entry before those in memory. */
   #after: Position = [0, 0];
   #entries: RaftEntry<C>[] = [];
@@ -203,11 +204,16 @@ export class RaftLog<C> implements RaftLogView<C> {
    * finding either state means that a file was lost. If both files are lost,
    * the server cannot detect the loss.
    *
+   * @param warn the function that logs damage
    * @returns whether saved entries were lost from the end of the log
    * @throws {DiskError} if a file is missing or unusable. The files are left
    * unchanged.
    */
-  async open(disk: Disk, owner: string): Promise<boolean> {
+  async open(
+    disk: Disk,
+    owner: string,
+    warn?: (text: string) => void,
+  ): Promise<boolean> {
     const isMissing = async (file: string) =>
       await disk.read(file) === undefined;
     const lost = (file: "ballot" | "log", how: string) =>
@@ -238,10 +244,12 @@ export class RaftLog<C> implements RaftLogView<C> {
       version,
       record: recordOf(this.command),
       ifDamaged: ifLost.log,
+      warn,
     });
-    const { records, isDamaged } = await this.#log.open();
+    const { records, isDamaged, isUncertain = false } = await this.#log.open();
     [this.#term, this.#vote, this.#lives] = [term, vote, lives + 1];
     this.#wasDamaged = isDamaged;
+    this.#isLossUncertain = isUncertain;
     for (const record of records) {
       if ("index" in record) this.#put(record.index, [record.entry]);
       else [this.#after, this.#snapshot] = [record.after, record.snapshot];
@@ -322,6 +330,11 @@ export class RaftLog<C> implements RaftLogView<C> {
 
   get wasDamaged(): boolean {
     return this.#wasDamaged;
+  }
+
+  /** Whether a power failure alone could explain the damage found at startup. */
+  get isLossUncertain(): boolean {
+    return this.#isLossUncertain;
   }
 
   get after(): Position {

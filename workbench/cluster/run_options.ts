@@ -94,7 +94,7 @@ export interface RunOptions {
   readonly diskLatency: number;
   /** The capacity of each simulated disk, in bytes. */
   readonly diskSize: number | "unbounded";
-  /** The probability that a kill flips a bit on the node's simulated disk. */
+  /** The probability that a kill corrupts the node's simulated disk. */
   readonly pCorrupt: number;
   /** The rules for power failures. @default "ordered" */
   readonly fileSystem: FileSystem | undefined;

@@ -68,7 +68,7 @@ const askedTwice: Detector = async ({ program }) => {
     if (type === "voted" && isGranted === true) granted.push(dest);
     return true; // Drop all traffic, so that only the test talks to n0.
   };
-  await cluster.pass(50);
+  await cluster.pass(150); // Opening the disk takes four writes.
   const ask = (candidate: string) =>
     cluster.send(
       candidate,
@@ -81,9 +81,9 @@ const askedTwice: Detector = async ({ program }) => {
   }
   cluster.kill("n0");
   cluster.start("n0");
-  await cluster.pass(80);
+  await cluster.pass(150);
   ask("n2");
-  await cluster.pass(80);
+  await cluster.pass(150);
   assert.equal(granted[0], "n1");
   return granted.length > 1 ? `votes for ${granted.join(" and ")}` : undefined;
 };

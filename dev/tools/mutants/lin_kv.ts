@@ -101,9 +101,17 @@ export const raftBugs: readonly Bug[] = [
     name: "raft-reopen-not-synced",
     bug: "entries read back after a process crash are assumed to be synced",
     file: "lib/blocks/disk_log.ts",
-    from: "await this.#disk.sync(file);",
+    from: "await this.#syncAndMark();",
     to: "",
     target: "lin-kv",
+  },
+  {
+    name: "raft-zeros-end-the-log",
+    bug: "a zeroed sector of synced entries is taken for the end of the log",
+    file: "lib/blocks/disk_log_recovery.ts",
+    from: "if (end >= synced)",
+    to: "if (end >= synced || body.includes(0))",
+    target: "lin-kv-corruption",
   },
   {
     name: "raft-says-it-later",
@@ -143,12 +151,8 @@ export const raftBugs: readonly Bug[] = [
     name: "raft-vote-not-synced",
     bug: "a vote is sent before it is synced to disk",
     file: "lib/blocks/raft.ts",
-    from: `    return this.#whenSaved(() =>
-      this.#node.send(from, voted({ term: this.#log.term, pre, granted }))
-    );`,
-    to: `    return Promise.resolve(
-      this.#node.send(from, voted({ term: this.#log.term, pre, granted }))
-    );`,
+    from: "this.#whenSaved(() => answer(this.#log.term, granted))",
+    to: "Promise.resolve(answer(this.#log.term, granted))",
     target: "lin-kv",
   },
   {

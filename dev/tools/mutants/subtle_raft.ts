@@ -12,13 +12,8 @@ export const subtleRaftBugs: readonly Bug[] = [
     name: "subtle-vote-before-sync",
     bug: "a vote is sent before it is persisted",
     file: "lib/blocks/raft.ts",
-    from: `    return this.#whenSaved(() =>
-      this.#node.send(from, voted({ term: this.#log.term, pre, granted }))
-    );`,
-    to: `    return this.#node.send(
-      from,
-      voted({ term: this.#log.term, pre, granted }),
-    );`,
+    from: "this.#whenSaved(() => answer(this.#log.term, granted))",
+    to: "answer(this.#log.term, granted)",
     target: "lin-kv",
   },
   {

@@ -31,7 +31,7 @@ class MemoryDisk implements Disk {
   };
   replace = async (file: string, bytes: Uint8Array) => {
     await Promise.resolve();
-    this.done.push("replace");
+    this.done.push(file === "log" ? "replace" : "mark");
     this.files.set(file, bytes);
   };
 
@@ -46,7 +46,13 @@ class MemoryDisk implements Disk {
   }
 }
 
-const options = { file: "log", owner: "n1", version: 1, record: json };
+const options = {
+  file: "log",
+  owner: "n1",
+  version: 1,
+  record: json,
+  warn: () => {},
+};
 const open = (disk: Disk, changed: Partial<typeof options> = {}) =>
   new DiskLog(disk, { ...options, ...changed }).open();
 
@@ -70,7 +76,7 @@ Deno.test("disk log: an interrupted write preserves the earlier records", async 
   const { log } = await diskWith("a", "b", "c");
   const header = log.indexOf(10) + 1;
   for (let size = header; size <= log.length; size++) {
-    const disk = new MemoryDisk();
+    const disk = await diskWith();
     disk.log = log.slice(0, size);
     const { records, isDamaged } = await open(disk);
     assert.equal(isDamaged, false);
@@ -143,7 +149,15 @@ Deno.test("disk log: calls to sync during a sync share the next one", async () =
   log.append([3]);
   assert.equal(log.sync(), second);
   await Promise.all([first, second]);
-  assert.deepEqual(disk.done, ["append", "append", "append", "sync", "sync"]);
+  assert.deepEqual(disk.done, [
+    "append",
+    "append",
+    "append",
+    "sync",
+    "mark",
+    "sync",
+    "mark",
+  ]);
 });
 
 Deno.test("disk log: records appended during a rewrite follow the rewritten records", async () => {
@@ -158,7 +172,14 @@ Deno.test("disk log: records appended during a rewrite follow the rewritten reco
   const late = log.sync();
   assert.notEqual(early, late);
   await late;
-  assert.deepEqual(disk.done, ["sync", "replace", "append", "sync"]);
+  assert.deepEqual(disk.done, [
+    "sync",
+    "mark",
+    "replace",
+    "append",
+    "sync",
+    "mark",
+  ]);
   await rewritten;
   assert.deepEqual((await open(disk)).records, ["new", "next"]);
   assert.equal(log.length, disk.log.length);
@@ -183,7 +204,7 @@ Deno.test("disk log: records appended during a rewrite are synced", async () => 
   log.rewrite(["new"]);
   log.append(["next"]);
   await log.sync();
-  assert.deepEqual(disk.done, ["replace", "append", "sync"]);
+  assert.deepEqual(disk.done, ["replace", "append", "sync", "mark"]);
 });
 
 Deno.test("disk log: damage is reported on every open until the log is repaired", async () => {

@@ -32,6 +32,8 @@ const RULES = {
   flushesBeforeReplacing: ["ext4"],
   /** A call that changes the disk takes time, so a kill can follow it. */
   callsTakeTime: ["posix", "ext4"],
+  /** Corruption zeroes a sector as often as it flips a bit. */
+  zeroesSectors: ["posix", "ext4"],
   /**
    * The hosts take the shortcuts on which stored replay commands depend. In
    * WebAssembly, the sync of a file covers its name. In an executable, a

@@ -8,9 +8,10 @@
 import { type Disk, DiskError } from "@glomers/maelstrom";
 import { type Random } from "@glomers/common/random";
 import { type KillKind } from "../nemeses/kill_kind.ts";
+import { corrupt } from "./corruption.ts";
 import { type DataLoss } from "./data_loss.ts";
 import { type FileSystemOptions, lossRandom, rulesOf } from "./file_systems.ts";
-import { flipRandomBit, SimulatedFile, sizeOf } from "./simulated_file.ts";
+import { SimulatedFile, sizeOf } from "./simulated_file.ts";
 
 /** The properties of the simulated disks in a run. */
 export interface DiskOptions extends FileSystemOptions {
@@ -21,7 +22,7 @@ export interface DiskOptions extends FileSystemOptions {
   readonly diskLatency: number;
   /** The capacity of each node's disk, in bytes. */
   readonly diskSize: number;
-  /** The probability that killing the node flips a bit in its synced data. */
+  /** The probability that killing the node flips a bit or zeroes a sector. */
   readonly pCorrupt: number;
   /** Whether killing the node deletes all of its files. */
   readonly wipe: boolean;
@@ -153,7 +154,7 @@ export class SimulatedDisk {
       else this.#files.set(name, survivor);
     }
     if (this.#size > 0 && random.chance(pCorrupt)) {
-      flipRandomBit([...this.#files.values()], random);
+      corrupt([...this.#files.values()], random, rulesOf(this.options));
     }
     return losses;
   }

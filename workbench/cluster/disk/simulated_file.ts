@@ -265,21 +265,3 @@ export class SimulatedFile {
 
 export const sizeOf = (files: Iterable<SimulatedFile>): number =>
   [...files].reduce((size, { length }) => size + length, 0);
-
-/**
- * Flips a random bit in one of the files. The files must contain at least one
- * byte in total.
- */
-export function flipRandomBit(
-  files: readonly SimulatedFile[],
-  random: Random,
-): void {
-  let at = random.integer(sizeOf(files));
-  for (const { bytes, length } of files) {
-    if (at < length) {
-      bytes[at] ^= 1 << random.integer(8);
-      return;
-    }
-    at -= length;
-  }
-}

@@ -6,11 +6,12 @@
 import { type Random } from "@glomers/common/random";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { CallDelays } from "./call_delays.ts";
+import { corrupt } from "./corruption.ts";
 import { type ByteRange, type DataLoss } from "./data_loss.ts";
 import { lossRandom, type Rules, rulesOf } from "./file_systems.ts";
 import { type Entry, Folder, NameLog, type Naming } from "./name_log.ts";
 import { type DiskOptions } from "./simulated_disk.ts";
-import { flipRandomBit, SimulatedFile, sizeOf } from "./simulated_file.ts";
+import { SimulatedFile, sizeOf } from "./simulated_file.ts";
 
 /** A node's files and folders, which persist across restarts. */
 export class SimulatedFolders {
@@ -23,7 +24,7 @@ export class SimulatedFolders {
   readonly modified: WeakMap<Entry, bigint> = new WeakMap();
   readonly #ids = new WeakMap<Entry, number>();
   #lastId = 0;
-  /** Whether a crash has flipped a bit. */
+  /** Whether a crash has corrupted a file. */
   isCorrupted = false;
 
   /** @param folders the folders that initially exist in the root */
@@ -122,7 +123,7 @@ export class SimulatedFolders {
     }
     const files = [...filesIn(this.root)];
     if (sizeOf(files) > 0 && random.chance(pCorrupt)) {
-      flipRandomBit(files, random);
+      corrupt(files, random, this.rules);
       this.isCorrupted = true;
     }
     return losses;

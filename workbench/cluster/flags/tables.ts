@@ -291,7 +291,8 @@ export const virtualTimeFlags = {
   })),
   "p-corrupt": number("share", {
     value: "P",
-    help: "probability that a kill flips one bit on the node's disk",
+    help:
+      "probability that a kill flips a bit or zeroes a sector on the node's disk",
     default: 0,
   }),
   "p-crash": {

@@ -65,7 +65,7 @@ const claimFlags = {
   ),
   "p-corrupt": described(
     virtualTimeFlags["p-corrupt"],
-    "highest probability that a kill flips one bit on the node's disk",
+    "highest probability that a kill flips a bit or zeroes a sector on the node's disk",
   ),
   "file-system": { ...virtualTimeFlags["file-system"], defaultText: "`posix`" },
   "disk-size": virtualTimeFlags["disk-size"],

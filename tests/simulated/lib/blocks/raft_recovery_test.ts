@@ -11,19 +11,28 @@ import {
   Raft,
 } from "@glomers/maelstrom";
 import { TestCluster, type TestClusterOptions } from "@glomers/cluster/testing";
+import { inFormat1 } from "./log_format_1.ts";
 
+type Damage = (log: Uint8Array) => Uint8Array;
 type Server = Pick<Raft<unknown, unknown>, "isLeader" | "log">;
 
 /** The deepest nesting that a client's value may have. */
 const MAX_DEPTH = 500;
 /** The distance from the end of a log to a byte inside its last record. */
 const INSIDE_LAST_RECORD = 5;
+const SECTOR = 512;
+
+function flipBitOfLastRecord(log: Uint8Array): Uint8Array {
+  log[log.length - INSIDE_LAST_RECORD] ^= 1;
+  return log;
+}
 
 /** A cluster of `lin_kv.ts` whose logs can be damaged at a restart. */
 class Servers {
   readonly cluster: TestCluster;
   readonly #rafts = new Map<string, Server>();
-  readonly #damaged = new Set<string>();
+  readonly #damaged = new Map<string, Damage>();
+  readonly #withoutMark = new Set<string>();
 
   constructor(options: TestClusterOptions, args: readonly string[] = []) {
     const program = (node: Node) => {
@@ -45,10 +54,9 @@ class Servers {
   #withDamage(disk: Disk, node: Node): Disk {
     const read = async (file: string) => {
       const bytes = await disk.read(file);
-      if (bytes && file === "log" && this.#damaged.has(node.id)) {
-        bytes[bytes.length - INSIDE_LAST_RECORD] ^= 1;
-      }
-      return bytes;
+      if (file === "log.synced" && this.#withoutMark.has(node.id)) return;
+      const damage = this.#damaged.get(node.id);
+      return bytes && damage && file === "log" ? damage(bytes) : bytes;
     };
     return { ...disk, read };
   }
@@ -76,11 +84,25 @@ class Servers {
     for (const id of ids) this.#rafts.delete(id);
   }
 
-  /** Starts a node with a flipped bit in the last record of its log. */
-  async startDamaged(id: string): Promise<void> {
-    this.#damaged.add(id);
+  /** Starts a node with a damaged log. */
+  async startDamaged(
+    id: string,
+    damage: Damage = flipBitOfLastRecord,
+  ): Promise<void> {
+    this.#damaged.set(id, damage);
     await this.cluster.start(id).first();
     this.#damaged.delete(id);
+  }
+
+  /** Starts a node with its log converted to format 1 and then damaged. */
+  async startFromFormat1(id: string, damage: Damage): Promise<void> {
+    this.#withoutMark.add(id);
+    await this.startDamaged(id, (log) => {
+      const records = new TextDecoder().decode(log).split("\n").slice(1, -1)
+        .map((line) => JSON.parse(line.slice(line.indexOf("{"))));
+      return damage(inFormat1(id, records));
+    });
+    this.#withoutMark.delete(id);
   }
 
   ask(id: string, body: Body): Promise<Body | undefined> {
@@ -183,7 +205,10 @@ Deno.test("raft recovery: a snapshot whose state is undefined is restored", asyn
 
 Deno.test("raft recovery: a server whose log ends before its snapshot catches up", async () => {
   const snapshotEvery = 10;
-  const servers = new Servers({}, ["--snapshot-every", `${snapshotEvery}`]);
+  const servers = new Servers({ log: () => {} }, [
+    "--snapshot-every",
+    `${snapshotEvery}`,
+  ]);
   const { cluster } = servers;
   const [damaged] = await servers.elect();
   const { log } = servers.raft(damaged);
@@ -201,7 +226,7 @@ Deno.test("raft recovery: a server whose log ends before its snapshot catches up
 
 Deno.test("raft recovery: a damaged server's refusals do not delay the next election", async () => {
   for (let seed = 0; seed < 5; seed++) {
-    const servers = new Servers({ seed: `backoff/${seed}` });
+    const servers = new Servers({ log: () => {}, seed: `backoff/${seed}` });
     const { cluster } = servers;
     const [leader, damaged, absent] = await servers.elect();
     servers.kill(absent);
@@ -217,3 +242,46 @@ Deno.test("raft recovery: a damaged server's refusals do not delay the next elec
     assert.ok(wait < 3000, `seed ${seed}: ${wait} ms`);
   }
 });
+
+for (const format of [1, 2]) {
+  Deno.test(`raft recovery: a zeroed end of one log in format ${format} does not roll back the cluster`, async () => {
+    const servers = new Servers({ log: () => {} });
+    const { cluster } = servers;
+    const [leader, follower, lagging] = await servers.elect();
+    servers.kill(lagging);
+    for (let i = 1; i <= 20; i++) await servers.write(leader, i);
+    servers.kill(leader, follower);
+    const zeroEnd = (log: Uint8Array) => log.fill(0, 2 * SECTOR);
+    await (format === 1
+      ? servers.startFromFormat1(follower, zeroEnd)
+      : servers.startDamaged(follower, zeroEnd));
+    cluster.start(lagging);
+    await cluster.pass(20_000);
+    assert.ok([follower, lagging].every((id) => !servers.raft(id).isLeader));
+    cluster.start(leader);
+    await servers.elect();
+    assert.equal(await servers.read(follower), 20);
+  });
+}
+
+for (const nodes of [1, 3]) {
+  Deno.test(`raft recovery: a cluster of ${nodes} recovers if a power failure tore every log of format 1`, async () => {
+    const servers = new Servers({ nodes, log: () => {} });
+    const { cluster } = servers;
+    await servers.write((await servers.elect())[0], "kept");
+    servers.kill(...cluster.ids);
+    const tear = (log: Uint8Array) => new Uint8Array([...log, 0, 0, 0]);
+    for (const id of cluster.ids) {
+      await servers.startFromFormat1(id, tear);
+      assert.equal(servers.raft(id).log.wasDamaged, true);
+    }
+    assert.equal(await servers.read((await servers.elect())[0]), "kept");
+
+    await cluster.pass(1000);
+    servers.kill(...cluster.ids);
+    for (const id of cluster.ids) {
+      await cluster.start(id).first();
+      assert.equal(servers.raft(id).log.wasDamaged, false);
+    }
+  });
+}

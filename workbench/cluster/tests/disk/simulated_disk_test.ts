@@ -174,6 +174,7 @@ Deno.test("simulated disk: after a kill at any point, a log has its synced recor
         const start = () => {
           const steps = new Steps();
           const log = new DiskLog(disk.open(steps), {
+            warn: () => {},
             file: "log",
             owner: "n0",
             version: 1,
@@ -330,5 +331,6 @@ Deno.test("simulated disk: a slow disk makes a node wait", async () => {
   const start = cluster.now();
   await cluster.call("n0", add({ element: 1 }));
   const took = cluster.now() - start;
-  assert.ok(took >= 50 && took <= 150, `${took} ms`);
+  // The node syncs its log and then the sync mark.
+  assert.ok(took >= 100 && took <= 300, `${took} ms`);
 });

@@ -279,7 +279,7 @@ testWithC(
   async () => {
     const outcomes = await run(
       [[`${A} write x fsync`, "crash"]],
-      "--p-corrupt 1",
+      "--p-corrupt 1 --file-system ordered",
     );
     for (const { files } of outcomes) {
       const flipped = files.charCodeAt("a=".length) ^ "x".charCodeAt(0);
