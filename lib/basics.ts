@@ -5,7 +5,7 @@
  * @module
  */
 export { formatStartupError } from "./command_line.ts";
-export { printedMessages } from "./console.ts";
+export { printedMessages, redirectConsole } from "./console.ts";
 export { ErrorCode, errorName, messageOf } from "./errors.ts";
 export {
   canonicalJson,

@@ -258,3 +258,22 @@ script(
   },
   patient,
 );
+
+Deno.test("broadcast: the mode changes at the documented values of --max-wait", async () => {
+  /** Counts the peers to which a follower sends a value at once, after a batch. */
+  async function receiversAt(maxWait: number): Promise<number> {
+    const nodes = cluster(3, ["--max-wait", `${maxWait}`]);
+    nodes.broadcast("n0", "first");
+    while (`${(await nodes.reads())[1]}` !== "first") {
+      assert.ok(nodes.now() < 2000, "The first value did not arrive.");
+    }
+    const before = nodes.sent.length;
+    nodes.broadcast("n1", "second");
+    await nodes.pass(1);
+    return nodes.sent.slice(before).filter(({ src }) => src === "n1").length;
+  }
+  assert.equal(await receiversAt(114), 2);
+  assert.equal(await receiversAt(115), 1);
+  assert.equal(await receiversAt(600), 1);
+  assert.equal(await receiversAt(601), 0);
+});

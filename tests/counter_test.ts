@@ -113,11 +113,11 @@ Deno.test("counter: idle nodes send nothing but heartbeats", async () => {
 Deno.test("counter: sums beyond 2^53 are exact", async () => {
   const cluster = await Cluster.start(counter);
   const delta = Number.MAX_SAFE_INTEGER;
-  for (let i = 0; i < 3; i++) {
+  for (let i = 0; i < 7; i++) {
     await cluster.requestEach(() => ({ type: "add", delta }));
   }
   await cluster.restart(NODES);
-  assert.equal(await read(cluster, "n1"), 9n * BigInt(delta));
+  assert.equal(await read(cluster, "n1"), 21n * BigInt(delta));
 });
 
 Deno.test("counter: the sum of a node outside the cluster is ignored", async () => {

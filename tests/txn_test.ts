@@ -250,3 +250,37 @@ Deno.test("txn: a transaction right after a long partition is answered, even if 
     await cluster.pass(30);
   }
 });
+
+Deno.test("txn: a transaction reads its own write of any falsy value", async () => {
+  const cluster = new Cluster(txn);
+  for (const value of [null, false, 0, ""]) {
+    await cluster.request("n0", { type: "txn", txn: [["w", 1, "old"]] });
+    const steps = [["w", 1, value], ["r", 1, null]];
+    const reply = await cluster.request("n0", { type: "txn", txn: steps });
+    assert.deepEqual(reply.txn, [["w", 1, value], ["r", 1, value]]);
+  }
+});
+
+Deno.test("txn: a node waits eight seconds for lin-tso, and answers init within ten", async () => {
+  const cluster = new Cluster(txn, { nodes: 2, fault: { loss: 1 } });
+  await cluster.pass(8000);
+  assert.equal(cluster.isUp("n0"), false);
+  await cluster.pass(1900);
+  assert.equal(cluster.isUp("n0"), true);
+});
+
+Deno.test("txn: a restart advances the clock by billions of transactions", async () => {
+  const cluster = new Cluster(txn, { nodes: 2, latency: 1 });
+  await cluster.ready();
+  async function timeOfWriteAfterRestart(): Promise<number> {
+    await cluster.restart(["n0"]);
+    await cluster.request("n0", { type: "txn", txn: [["w", 1, 1]] });
+    await cluster.pass(100);
+    const writes = cluster.sent.flatMap(({ body }) =>
+      (body.writes ?? []) as [string, unknown, [count: number]][]
+    );
+    return Math.max(...writes.map(([, , [count]]) => count));
+  }
+  const before = await timeOfWriteAfterRestart();
+  assert.ok(await timeOfWriteAfterRestart() - before > 2e9);
+});

@@ -70,6 +70,18 @@ Deno.test("lines: messages of any size are written whole and in order, even to a
   assert.ok(`[${lines}]` === JSON.stringify(messages));
 });
 
+Deno.test("lines: the write buffer grows in time for characters of three bytes", () => {
+  const lines: string[] = [];
+  const output = lineOutput((line) => lines.push(line));
+  const writer = new MessageWriter(output, { onClosed: assert.ifError });
+  for (let size = 1; size < 100_000; size = Math.ceil(1.3 * size)) {
+    const body = "€".repeat(size);
+    writer.send("n0", "c0", JSON.stringify(body));
+    writer.flush();
+    assert.ok(JSON.parse(lines.pop() ?? "").body === body);
+  }
+});
+
 Deno.test("lines: a closed output is reported once", () => {
   const errors: unknown[] = [];
   const writer = new MessageWriter({

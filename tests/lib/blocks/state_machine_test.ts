@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import {
+  type Body,
   json,
   message,
   type Node,
@@ -88,4 +89,52 @@ Deno.test("state machine: commands submitted at startup are applied in every inc
     cluster.kill("n0");
   }
   assert.deepEqual(places, [[0, 1, 2], [4, 5, 6], [8, 9, 10]]);
+});
+
+/** Returns the batches that have been sent to the owner, in order. */
+const appendsIn = (cluster: Cluster): Body[] =>
+  cluster.sent.map(({ body }) => body).filter(({ type }) => type === "append");
+
+Deno.test("state machine: a full window of batches may arrive in reverse order", async () => {
+  const cluster = new Cluster(program, { nodes: 2, latency: 1 });
+  await cluster.pass(100);
+  cluster.isLost = (src) => src === "n1";
+  const answers: Answer[] = [];
+  for (let i = 0; i < 16; i++) {
+    answers.push(cluster.submit("n1", say({ word: `${i}` }).body));
+    await cluster.pass(101);
+  }
+  cluster.isLost = undefined;
+  for (const body of appendsIn(cluster).reverse()) {
+    cluster.send("n1", "n0", body);
+  }
+  for (const [i, answer] of answers.entries()) {
+    assert.equal((await answer.first())?.place, 15 - i);
+  }
+});
+
+Deno.test("state machine: a batch that is in two slots is replayed once from their segment", async () => {
+  const cluster = new Cluster(program, { latency: 1 });
+  await cluster.call("n0", say({ word: "once" }));
+  const read = { type: "read", key: "words/0" };
+  const { value } = await cluster.request("lin-kv", read);
+  await cluster.request("lin-kv", { type: "write", key: "words/1", value });
+  await cluster.pass(1000);
+  const later = Array.from({ length: 140 }, (_, i) => `${i}`);
+  for (const word of later) await cluster.call("n0", say({ word }));
+  await cluster.restart(["n0"]);
+  assert.deepEqual((await cluster.call("n0", hear())).words, [
+    "once",
+    ...later,
+  ]);
+});
+
+Deno.test("state machine: an incarnation has billions of batch numbers before the next one's", async () => {
+  const cluster = new Cluster(program, { nodes: 2, latency: 1 });
+  await cluster.call("n1", say({ word: "before" }));
+  await cluster.restart(["n1"]);
+  await cluster.call("n1", say({ word: "after" }));
+  const [before, after] = appendsIn(cluster)
+    .map(({ batch }) => (batch as [string, number])[1]);
+  assert.ok(after - before >= 2 ** 32);
 });

@@ -83,9 +83,14 @@ Deno.test("write-ahead log: values appended during a write share the next slot",
 Deno.test("write-ahead log: a late write by an earlier incarnation is applied, and the next slot is used", async () => {
   const cluster = new LogCluster();
   await cluster.append("a");
-  const value = { by: "n0.an-earlier-life", values: ["late"] };
-  await cluster.submit("lin-kv", { type: "write", key: "log/n0/1", value })
-    .first();
+  cluster.isLost = () => true;
+  cluster.submit("n0", append({ value: "late" }).body);
+  await cluster.pass(1);
+  const [delayed] = cluster.sent.slice(-1);
+  cluster.isLost = undefined;
+  cluster.reopen();
+  assert.deepEqual(await cluster.read(), ["a"]);
+  cluster.send(delayed.src, delayed.dest, delayed.body);
   await cluster.append("b");
   assert.deepEqual(await cluster.read(), ["a", "late", "b"]);
   cluster.reopen();
