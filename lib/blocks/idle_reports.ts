@@ -67,6 +67,7 @@ export class IdleReports {
   exchange(length: number, pollTime: number): boolean {
     this.#round++;
     const { id, ids: [first], peers, linKv } = this.#node;
+    if (peers.length === 0) return false;
     // A pause can distort the usual delay, and two polls can be slow by chance.
     if (pollTime < SLOW_POLL || linKv.usualDelay < SLOW_USUAL_DELAY) {
       return true;
