@@ -119,7 +119,7 @@ Deno.test("state machine: a batch that is in two slots is replayed once from the
   const read = { type: "read", key: "words/0" };
   const { value } = await cluster.request("lin-kv", read);
   await cluster.request("lin-kv", { type: "write", key: "words/1", value });
-  await cluster.pass(1000);
+  await cluster.restart(["n0"]);
   const later = Array.from({ length: 140 }, (_, i) => `${i}`);
   for (const word of later) await cluster.call("n0", say({ word }));
   await cluster.restart(["n0"]);
