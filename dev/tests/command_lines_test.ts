@@ -42,6 +42,8 @@ const TABLE: readonly (readonly [string, number, RegExp])[] = [
   [`glomers workbench check ${HISTORY} read-committed`, 0, /^Valid.*/m],
   ["glomers report", 0, /report\.html/],
   ["glomers new typescript p && cd p && glomers 1", 1, /glomers hint .*/],
+  ["cd p && glomers test", 1, /glomers hint .*/],
+  ["cd p && maelstrom test", 1, / hint .*/],
   ["cd p && glomers status", 0, /[^]*Echo[^]*/],
   ["glomers chekc", 2, /[^]*did you mean check[^]*/],
   ["glomers 9z", 2, /[^]*unknown challenge[^]*/],

@@ -14,7 +14,7 @@ import {
   userCommands,
 } from "../command_table.ts";
 import { isFile } from "@glomers/cluster/search-path";
-import { isStageCommand } from "../project/find_project.ts";
+import { isStageCommand, isStageTest } from "../project/find_project.ts";
 import { type UserCommand } from "./command_entry.ts";
 import { runShPath } from "./invocation.ts";
 
@@ -39,7 +39,9 @@ export function selectCommand(words: readonly string[]): Selection {
   const script = runShPath();
   if (script !== undefined && basename(script) !== "maelstrom") {
     if (words.length === 0) return { entry: challengeCommand, args: [] };
-    if (words.join(" ") === "test") return { task: "test", args: [] };
+    if (words.join(" ") === "test" && !isStageTest([])) {
+      return { task: "test", args: [] };
+    }
   }
   return select(words);
 }
@@ -53,6 +55,9 @@ function select(words: readonly string[]): Selection {
   }
   if (name === "test" && args.length > 0 && isOwnTest(args[0])) {
     return { task: name, args };
+  }
+  if (name === "test" && isStageTest(args)) {
+    return { entry: stageCommand, args };
   }
   const entry = userCommands.find((entry) => entry.name === name);
   if (entry !== undefined) return { entry, args };

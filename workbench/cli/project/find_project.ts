@@ -30,3 +30,14 @@ export function isStageCommand(args: readonly string[]): boolean {
     !words.some((word) => /^--bin(=|$)/.test(word)) &&
     findProjectRoot() !== undefined;
 }
+
+/**
+ * Returns whether `test` with these arguments checks a stage of the project in
+ * the working directory. If they name a node or a workload, or ask for help, it
+ * is Maelstrom's command instead.
+ */
+export function isStageTest(args: readonly string[]): boolean {
+  const isForMaelstrom = commandArgumentsOf(args)
+    .some((word) => /^-[wh]|^--(bin|workload|help)(=|$)/.test(word));
+  return !isForMaelstrom && findProjectRoot() !== undefined;
+}
