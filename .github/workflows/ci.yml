@@ -18,18 +18,18 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # tests/released/ reads earlier releases from Git
       # run.sh installs the Deno version that the project requires with npm.
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 22
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           cache: false # there is no go.sum at the top level
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # .ci/install_tools adds Rust and the other tools, with rustup and apt.
@@ -37,16 +37,23 @@ jobs:
         env:
           COMPILER: current # see .ci/compile
 
-  # macOS is untested, so this job's failures do not fail the workflow. Remove
+  # This job has not run yet, so its failures do not fail the workflow. Remove
   # continue-on-error once it passes.
   macos:
     runs-on: macos-latest
     continue-on-error: true
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 22
+      - run: .ci/bare_commands
+      - name: Solve the first exercise
+        run: |
+          ./run.sh new typescript "$RUNNER_TEMP/project"
+          cp echo.ts "$RUNNER_TEMP/project"
+          cd "$RUNNER_TEMP/project"
+          "$GITHUB_WORKSPACE/run.sh" test
       - run: ./run.sh --time-limit 4
       - run: ./run.sh test

@@ -14,9 +14,9 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       # run.sh installs the Deno version that the project requires with npm.
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 22
       - name: Check that the tag matches package.json
@@ -37,7 +37,7 @@ jobs:
         run: |
           ./run.sh deno task site
           tar -czf "lab-$GITHUB_REF_NAME.tgz" site
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: glomers-${{ github.ref_name }}
           path: "*.tgz"

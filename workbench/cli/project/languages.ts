@@ -93,7 +93,7 @@ export const languages: readonly Language[] = [
     },
     wasi: { input: (exercise) => `cmd/${exercise}` },
     workflowSteps: [
-      "- uses: actions/setup-go@v5",
+      "- uses: actions/setup-go@v7",
       "  with: { go-version: stable }",
     ],
     source: (exercise) => `cmd/${exercise}/main.go`,

@@ -36,7 +36,7 @@ const ENTRY_POINT = IS_PACKAGE ? "dist/bin/glomers.js" : "run.sh";
 /** Returns a GitHub Actions workflow that rechecks the passed stages. */
 export function formatWorkflow({ workflowSteps }: Language): string {
   const steps = [
-    "- uses: actions/checkout@v4",
+    "- uses: actions/checkout@v7",
     ...workflowSteps,
     "- name: Unpack glomers",
     "  run: |",
@@ -46,7 +46,7 @@ export function formatWorkflow({ workflowSteps }: Language): string {
     "  run: |",
     `    "$RUNNER_TEMP/glomers/${ENTRY_POINT}" status --check`,
     "- if: failure()",
-    "  uses: actions/upload-artifact@v4",
+    "  uses: actions/upload-artifact@v7",
     "  with: { name: store, path: store }",
   ];
   return [
