@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { fileURLToPath } from "node:url";
 import { broadcast } from "@glomers/solutions";
 import { type Program } from "@glomers/maelstrom";
 // Sends each value directly to every node, which gives the lowest possible
@@ -88,7 +89,7 @@ const maxWaits = [
  * `flags`.
  */
 function options(seed: string, flags: readonly string[]) {
-  const bin = new URL("../../broadcast.ts", import.meta.url).pathname;
+  const bin = fileURLToPath(new URL("../../broadcast.ts", import.meta.url));
   return parseTestOptions([
     "-w",
     "broadcast",

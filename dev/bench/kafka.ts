@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { fileURLToPath } from "node:url";
 import { kafka } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
@@ -15,7 +16,7 @@ const area = "kafka";
 const SEEDS = 11;
 
 function options(seed: string, flags: string) {
-  const bin = new URL("../../kafka.ts", import.meta.url).pathname;
+  const bin = fileURLToPath(new URL("../../kafka.ts", import.meta.url));
   return parseTestOptions([
     "-w",
     "kafka",

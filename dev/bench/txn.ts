@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { fileURLToPath } from "node:url";
 import { txn } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { runTest } from "@glomers/store/run";
@@ -15,7 +16,7 @@ import { valid } from "./runs.ts";
 const area = "txn";
 
 function options(...flags: string[]) {
-  const bin = new URL("../../txn.ts", import.meta.url).pathname;
+  const bin = fileURLToPath(new URL("../../txn.ts", import.meta.url));
   return parseTestOptions([
     "-w",
     "txn-rw-register",

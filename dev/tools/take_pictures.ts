@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { fileURLToPath } from "node:url";
 import { type Locator, type Page } from "playwright-core";
 import { type Program } from "@glomers/maelstrom";
 import {
@@ -46,7 +47,7 @@ async function take(
   part: Page | Locator = page,
 ): Promise<void> {
   await page.waitForTimeout(500); // let animations finish
-  const path = new URL(`${name}.png`, folder).pathname;
+  const path = fileURLToPath(new URL(`${name}.png`, folder));
   const { length } = await part.screenshot({ path });
   console.log(`${path}: ${Math.round(length / 1000)} kB`);
   if (length > MAX_BYTES) {

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { cpSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
 import { ErrorCode } from "@glomers/maelstrom";
 import { type CheckResult } from "@glomers/checkers/history";
 import { linesOf } from "@glomers/common";
@@ -14,7 +15,7 @@ import { storedOptions } from "@glomers/store";
 import { readStoredRun } from "@glomers/store/stored-run";
 import { TRIES_ALL } from "@glomers/test-support";
 
-const root = new URL("../../", import.meta.url).pathname;
+const root = fileURLToPath(new URL("../../", import.meta.url));
 const linKv = `${root}tests/released/9ad586c/lin-kv`;
 
 /** The time after which the client repeats an unanswered read, in ms. */

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { crc32 } from "node:zlib";
+import { fileURLToPath } from "node:url";
 import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
-const script =
-  new URL("../../dev/test_support/nodes/durable_set.ts", import.meta.url)
-    .pathname;
+const script = fileURLToPath(
+  new URL("../../dev/test_support/nodes/durable_set.ts", import.meta.url),
+);
 const decoder = new TextDecoder();
 
 /** A node process, which exits when its stdin is closed. */
@@ -173,7 +174,7 @@ Deno.test("file disk: a node with a full disk exits without acknowledging the wr
 for (const script of ["echo", "counter"]) {
   Deno.test(`file disk: ${script}.ts uses no disk and rejects --data-dir`, async (t) => {
     const { code, stderr } = await new Deno.Command(
-      new URL(`../../${script}.ts`, import.meta.url).pathname,
+      fileURLToPath(new URL(`../../${script}.ts`, import.meta.url)),
       { args: ["--data-dir", "data"], stdin: "null" },
     ).output();
     assert.equal(code, 1);

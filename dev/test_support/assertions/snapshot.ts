@@ -6,6 +6,7 @@
  * @module
  */
 import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
 
 /**
  * The script argument that makes a test write snapshots instead of comparing.
@@ -51,10 +52,10 @@ export function assertFileText(
   if (rewrite) {
     Deno.mkdirSync(new URL(".", file), { recursive: true });
     Deno.writeTextFileSync(file, text);
-    console.log(`Wrote ${file.pathname}`);
+    console.log(`Wrote ${fileURLToPath(file)}`);
     return;
   }
-  assertText(text, stored, file.pathname);
+  assertText(text, stored, fileURLToPath(file));
 }
 
 /** Asserts that a text equals the one stored in a place, and shows the diff. */

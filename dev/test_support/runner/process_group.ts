@@ -15,6 +15,7 @@ const REPORT_TIMEOUT = 30_000;
 const POLL_INTERVAL = 20;
 
 export interface GroupOptions {
+  /** The complete environment. @default that of this process */
   readonly env?: Readonly<Record<string, string>>;
   /** Stops the whole group. */
   readonly signal: AbortSignal;
@@ -33,6 +34,7 @@ export async function runInGroup(
 ): Promise<Deno.CommandStatus> {
   const child = new Deno.Command(Deno.execPath(), {
     args: [...args],
+    clearEnv: env !== undefined,
     // Deno would otherwise append its own backtrace to ordinary errors.
     env: { RUST_BACKTRACE: "0", RUST_LIB_BACKTRACE: "0", ...env },
     stdin: "null",

@@ -8,6 +8,7 @@
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { folderWith } from "../system/files.ts";
+import { testEnvironment } from "./environment.ts";
 import { findSnapshotFiles, findTestFiles } from "./find_tests.ts";
 import { ignoredTests } from "./slowest.ts";
 import { REWRITE_FLAG } from "../assertions/snapshot.ts";
@@ -89,8 +90,8 @@ async function rewrite(tests: readonly string[]): Promise<number> {
       `${USAGE_LOG_FLAG}${usageLog}`,
     ],
     cwd: root,
-    // As in run_tests.ts: printed commands must not depend on the caller.
-    env: { RUN_SH: "" },
+    clearEnv: true,
+    env: testEnvironment(),
   }).spawn().status;
   if (code === 0) prune(tests, usageLog, junit);
   return code;

@@ -9,6 +9,7 @@ import { stripVTControlCharacters } from "node:util";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { folderWith } from "../system/files.ts";
 import { Deadline, DEFAULT_DEADLINE } from "./deadline.ts";
+import { testEnvironment } from "./environment.ts";
 import { runInGroup } from "./process_group.ts";
 import { Reporter } from "./reporter.ts";
 import { writeThreads } from "./threads.ts";
@@ -66,11 +67,7 @@ export async function runSuite(
   );
   const [status] = await Promise.all([
     runInGroup(testCommand([deadline.flag, ...threads.keys(), ...args]), {
-      env: {
-        DENO_JOBS: Deno.env.get("DENO_JOBS") ?? `${THREADS}`,
-        // The commands that the CLI suggests must not depend on the caller.
-        RUN_SH: "",
-      },
+      env: { DENO_JOBS: `${THREADS}`, ...testEnvironment() },
       signal: stop.signal,
       deadline: deadline.signal,
       onOutput: (line) => isCondensed ? reporter.read(line) : console.log(line),

@@ -23,7 +23,6 @@ const { denoDir }: { readonly denoDir: string } = JSON.parse(
 export const ENVIRONMENT: Readonly<Record<string, string>> = {
   DENO_DIR: denoDir,
   PATH: [dirname(Deno.execPath()), Deno.env.get("PATH")].join(delimiter),
-  GITHUB_ACTIONS: "",
 };
 
 /** The exit code of a command, and its stdout followed by its stderr. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { fileURLToPath } from "node:url";
 import { cases } from "./cases.ts";
 import { extract } from "./extract.ts";
 import { dataFile, dataFolder, formatCase, groupOf } from "./frozen.ts";
@@ -18,4 +19,4 @@ for (const { name } of Deno.readDirSync(dataFolder)) {
 for (const [group, blocks] of blocksByGroup) {
   Deno.writeTextFileSync(dataFile(group), blocks.join("\n"));
 }
-console.log(`Wrote ${cases.length} cases to ${dataFolder.pathname}`);
+console.log(`Wrote ${cases.length} cases to ${fileURLToPath(dataFolder)}`);

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { echo } from "@glomers/solutions";
 import { ARRIVED } from "@glomers/analysis";
 import { bundle } from "@glomers/bundles";
@@ -110,7 +111,7 @@ async function bundleIn(
       "run",
       ...LOCK_FLAGS,
       "--allow-all",
-      `--config=${ROOT.pathname}deno.json`,
+      `--config=${fileURLToPath(ROOT)}deno.json`,
       "make.ts",
       join(folder, "viewer"),
     ],
@@ -163,11 +164,11 @@ function simulate(cwd: string, ...flags: string[]) {
       "--quiet",
       "--allow-all",
       "--config",
-      new URL("deno.json", ROOT).pathname,
-      new URL("glomers.ts", ROOT).pathname,
+      fileURLToPath(new URL("deno.json", ROOT)),
+      fileURLToPath(new URL("glomers.ts", ROOT)),
       "simulate",
       "--program",
-      new URL("dev/test_support/nodes/forgetful.ts", ROOT).pathname,
+      fileURLToPath(new URL("dev/test_support/nodes/forgetful.ts", ROOT)),
       "-w",
       "broadcast",
       "--node-count",
@@ -233,7 +234,7 @@ interface Graph {
 function startupModules(program: string): string[] {
   const url = new URL(program, ROOT);
   const { stdout } = new Deno.Command(Deno.execPath(), {
-    args: ["info", "--json", url.pathname],
+    args: ["info", "--json", fileURLToPath(url)],
     stderr: "null",
   }).outputSync();
   const graph: Graph = JSON.parse(new TextDecoder().decode(stdout));

@@ -31,7 +31,6 @@ async function glomers(
       ...line.split(" "),
     ],
     cwd: folder,
-    env: { GITHUB_ACTIONS: "" },
     stderr: "null",
   }).output();
   return { code, text: new TextDecoder().decode(stdout) };
