@@ -39,6 +39,7 @@ const EXTENSION =
 export async function tryRunBundled(
   args: readonly string[],
 ): Promise<void> {
+  if (Deno.build.os === "windows") return; // The cache assumes POSIX paths.
   const [name, ...rest] = args[0] === "workbench" ? args.slice(1) : args;
   if (name === "check") {
     const entry = await importBundle<typeof import("./entry.ts")>(CHECK_BUNDLE);

@@ -19,4 +19,8 @@ export {
 } from "../executables/executable.ts";
 export { readStat } from "../executables/process_stat.ts";
 export { JAVASCRIPT_FILE, scriptKindOf } from "../executables/script_kind.ts";
-export { signalGroup, Watchdog } from "../hosts/process/watchdog.ts";
+export {
+  NEEDS_POSIX,
+  signalGroup,
+  Watchdog,
+} from "../hosts/process/watchdog.ts";

@@ -62,7 +62,7 @@ export function findShebangProblem(path: string): string | undefined {
     if (!line.endsWith("\r")) return undefined;
     return `The first line of ${path} has a Windows line ending, so the ` +
       `interpreter's name ends with a carriage return. Save the file with ` +
-      `Unix line endings (sed -i 's/\\r$//' ${path})`;
+      `Unix line endings (perl -pi -e 's/\\r$//' ${quoted([path])})`;
   }
   if (head.startsWith("\uFEFF")) {
     return `${path} begins with a byte order mark (U+FEFF), which hides its ` +

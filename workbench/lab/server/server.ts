@@ -13,7 +13,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import { lstat, realpath } from "node:fs/promises";
-import { extname, relative } from "node:path";
+import { extname, relative, sep } from "node:path";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type Listing } from "@glomers/analysis";
 import { removeRun, REPORT } from "@glomers/store";
@@ -322,7 +322,7 @@ async function file(
   const real = await realpath(isReport ? folder : path).catch(() => {
     throw new HttpError(404, `There is no ${names.join("/")} in the store.`);
   });
-  if (!real.startsWith(`${await realpath(store)}/`)) {
+  if (!real.startsWith(await realpath(store) + sep)) {
     throw new HttpError(
       403,
       `${names.join("/")} resolves to a path outside the store.`,

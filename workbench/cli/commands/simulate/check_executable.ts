@@ -38,9 +38,9 @@ export function checkExecutable(program: string): void {
   }
   const interpreter = interpreterToAdd(program);
   const fixes = [
-    ...interpreter === undefined
-      ? []
-      : [`sed -i '1i #!/usr/bin/env ${interpreter}' ${argument}`],
+    ...interpreter === undefined ? [] : [
+      `perl -0777 -pi -e 's|^|#!/usr/bin/env ${interpreter}\\n|' ${argument}`,
+    ],
     ...hasExecutePermission(program) ? [] : [`chmod +x ${argument}`],
   ];
   if (fixes.length === 0) return;

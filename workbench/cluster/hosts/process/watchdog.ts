@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { UnusableError } from "../../errors.ts";
 
 /**
  * The watchdog's shell script. It ignores SIGHUP, SIGINT and SIGTERM, and exits
@@ -27,13 +28,14 @@ done
 for group in $groups; do kill -9 "-$group"; done 2>/dev/null
 `;
 
-/** Kills process groups as soon as this process exits, for any reason. */
-export class Watchdog implements AsyncDisposable {
-  readonly #shell: Deno.ChildProcess;
-  readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
+/** The reason why a command that starts nodes cannot run on this system. */
+export const NEEDS_POSIX: string =
+  "This command needs POSIX processes and /bin/sh, so on Windows, run it in WSL 2.";
 
-  constructor() {
-    this.#shell = new Deno.Command("/bin/sh", {
+function startShell(): Deno.ChildProcess {
+  if (Deno.build.os === "windows") throw new UnusableError(NEEDS_POSIX);
+  try {
+    return new Deno.Command("/bin/sh", {
       args: ["-c", SCRIPT],
       cwd: "/",
       stdin: "piped",
@@ -41,6 +43,20 @@ export class Watchdog implements AsyncDisposable {
       stderr: "null",
       detached: true, // Survive signals to this process's group.
     }).spawn();
+  } catch (error) {
+    if (!(error instanceof Deno.errors.NotFound)) throw error;
+    throw new UnusableError(NEEDS_POSIX);
+  }
+}
+
+/** Kills process groups as soon as this process exits, for any reason. */
+export class Watchdog implements AsyncDisposable {
+  readonly #shell: Deno.ChildProcess;
+  readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
+
+  /** @throws {UnusableError} if the system has no POSIX shell */
+  constructor() {
+    this.#shell = startShell();
     this.#writer = this.#shell.stdin.getWriter();
   }
 

@@ -1,5 +1,6 @@
 /** Tests the advice for scripts and source files that cannot be started. */
 import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
 import {
   findShebangProblem,
   howToBuild,
@@ -52,7 +53,7 @@ Deno.test("executable: valid scripts, binaries and missing files have no shebang
   assert.equal(findShebangProblem(Deno.execPath()), undefined);
   assert.equal(findShebangProblem("/nowhere"), undefined);
   const run = new URL("../../../../run.sh", import.meta.url);
-  assert.equal(findShebangProblem(run.pathname), undefined);
+  assert.equal(findShebangProblem(fileURLToPath(run)), undefined);
 });
 
 Deno.test("executable: a source file gets a command that builds my_node next to it", async (t) => {
