@@ -129,6 +129,12 @@ const otherCommands: readonly UserCommand[] = [
     }),
   },
   {
+    name: "analyze",
+    summary: "Check the latest run again",
+    load: () => import("./commands/analyze.ts"),
+    needsNoCleanup: true,
+  },
+  {
     name: "merge",
     summary: "Combine the results of a sharded search",
     load: () => import("./commands/merge.ts"),

@@ -66,6 +66,7 @@ export async function replayIntoStore(
   if (isSame && failure.explanation !== undefined) {
     store.writeExplanation(stringifyExplanation(failure.explanation));
   }
+  store.markFinished();
   return { run, verdict, advice, result: isSame ? result : undefined };
 }
 

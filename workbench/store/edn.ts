@@ -15,6 +15,12 @@ import { floatText, parseJson } from "@glomers/common";
 /** @param indent the prefix of every line after the first */
 type Writer = (value: unknown, indent: string) => string;
 
+/** The column after which Maelstrom breaks a map into lines. */
+const MAP_WIDTH = 70;
+
+/** Matches the names that can be written as keywords. */
+const KEYWORD = /^[A-Za-z][\w-]*$/;
+
 /** The EDN types of fields that can occur in any result. */
 const common: Forms = {
   valid: "keyword",
@@ -67,7 +73,29 @@ export function toEdn(value: unknown, forms: Forms = {}): string {
   return write(value, "");
 }
 
-/** Formats a map with one entry per line, so that it is easy to `grep`. */
+/** Formats a JSON value on one line, with keywords as the keys of its maps. */
+export function toEdnLine(value: unknown): string {
+  if (typeof value !== "object" || value === null) return atom(value);
+  if (Array.isArray(value)) {
+    const items = value.every(Number.isFinite) ? value : value.map(toEdnLine);
+    return `[${items.join(" ")}]`;
+  }
+  const float = floatText(value);
+  if (float !== undefined) return float;
+  const entries = Object.entries(value).map(([key, item]) =>
+    `${keywordToEdn(key)} ${toEdnLine(item)}`
+  );
+  return `{${entries.join(", ")}}`;
+}
+
+/** Formats a name as a keyword, and any other value as it is. */
+export function keywordToEdn(value: unknown): string {
+  return typeof value === "string" && KEYWORD.test(value)
+    ? `:${value}`
+    : toEdnLine(value);
+}
+
+/** Formats a map on one line if it fits, or else with one entry per line. */
 function map(
   entries: readonly (readonly [key: string, write: (_: string) => string])[],
   indent: string,
@@ -76,7 +104,10 @@ function map(
   const lines = entries.map(([key, write]) =>
     `${key} ${write(`${inner}${" ".repeat(key.length + 1)}`)}`
   );
-  return `{${lines.join(`,\n${inner}`)}}`;
+  const oneLine = `{${lines.join(", ")}}`;
+  const fits = indent.length + oneLine.length <= MAP_WIDTH &&
+    !oneLine.includes("\n");
+  return fits ? oneLine : `{${lines.join(`,\n${inner}`)}}`;
 }
 
 /**
@@ -138,7 +169,7 @@ function data(value: unknown, indent: string): string {
   if (float !== undefined) return float;
   return map(
     Object.entries(value).map(([key, item]) => [
-      /^[A-Za-z][\w-]*$/.test(key) ? `:${key}` : JSON.stringify(key),
+      keywordToEdn(key),
       (inner) => data(item, inner),
     ]),
     indent,
@@ -148,7 +179,7 @@ function data(value: unknown, indent: string): string {
 function keyToEdn(key: string): string {
   if (key === "valid") return ":valid?";
   if (/^\d+(\.\d+)?$/.test(key)) return key;
-  if (!/^[A-Za-z][\w-]*$/.test(key)) return JSON.stringify(key);
+  if (!KEYWORD.test(key)) return JSON.stringify(key);
   // Convert camel case to kebab case, but keep anomaly names such as G1c.
   const kebab = key.replaceAll(
     /(?<=[a-z\d])[A-Z]/g,

@@ -18,6 +18,7 @@ import {
   type SimulationSettings,
 } from "@glomers/cluster/simulation";
 import { DATA_FOLDER, type RunOptions } from "@glomers/cluster/options";
+import { MaelstromFiles } from "./maelstrom_files.ts";
 import { Store } from "./store.ts";
 import { recordVariables } from "./variables.ts";
 
@@ -37,16 +38,21 @@ export async function runTest(
   const store = Store.make(workload.name);
   const document = await newDocument();
   if (options.disk) createDataFolder(store);
+  const maelstromFiles = new MaelstromFiles(store);
   const { result, history } = await runProcesses(workload, options, {
     storePath: store.path,
     journalSinks: [store.journal, document.onMessage],
     log: (id) => store.log(id),
     signal,
-    watch,
-  }).catch((error) => {
+    watch: (growing) => {
+      maelstromFiles.follow(growing);
+      watch?.(growing);
+    },
+  }).finally(() => maelstromFiles.stop()).catch((error) => {
     if (error instanceof UnusableError) store.discard(); // no results to keep
     throw error;
   });
+  maelstromFiles.finish(result, history);
   store.finish(options, result, history);
   return { ...result, ...document.diagnoseResult(options, result, history) };
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { readdirSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { basename, relative } from "node:path";
 import process from "node:process";
 
@@ -139,4 +139,19 @@ export function filesOf(folder: string): string[] {
     .map((entry) => relative(folder, `${entry.parentPath}/${entry.name}`))
     .filter((name) => name !== REPORT)
     .toSorted();
+}
+
+/** Lists the subfolders of a path, without links. A missing folder has none. */
+export function foldersIn(path: string): string[] {
+  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [];
+  return readdirSync(path, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => `${path}/${name}`);
+}
+
+/** Lists the runs of glomers in the given workload folders, newest first. */
+export function runsIn(workloads: readonly string[]): string[] {
+  return workloads.flatMap(foldersIn)
+    .filter((folder) => RUN.test(basename(folder)))
+    .sort((a, b) => basename(a) < basename(b) ? 1 : -1);
 }

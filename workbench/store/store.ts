@@ -11,10 +11,8 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
-  readlinkSync,
   rmdirSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
   writeSync,
 } from "node:fs";
@@ -28,7 +26,8 @@ import {
   type History,
   toStoredResult,
 } from "@glomers/checkers/history";
-import { toEdn } from "./edn.ts";
+import { LINKS, pointTo, removeLink, repairLinks, targetOf } from "./links.ts";
+import { formatResults } from "./results_edn.ts";
 import {
   journalLine,
   type JournalSink,
@@ -67,6 +66,8 @@ export class Store {
   readonly path: string;
   /** The lock that marks the run as in progress. */
   #lock: Deno.FsFile | undefined;
+  /** The links that will lead to the run when it has finished. */
+  #latestLinks: readonly string[] = [];
   #hasWarned = false;
   readonly #warnOnce = (name: string, error: unknown) => {
     if (this.#hasWarned) return;
@@ -102,7 +103,7 @@ export class Store {
   }
 
   /**
-   * Creates a folder for a run and points `store/latest` to it. The run is
+   * Creates a folder for a run and points `store/current` to it. The run is
    * marked as in progress until its results are written or the process exits.
    */
   static make(workload: string): Store {
@@ -114,18 +115,38 @@ export class Store {
       // Keep the store out of the user's Git repository.
       if (isNew) writeFileSync(`${store}/.gitignore`, "*\n");
       else {
-        const note = noteOnSize(store, path, target(`${store}/latest`));
+        const note = noteOnSize(store, path, targetOf(`${store}/current`));
         if (note !== undefined) warn(note);
       }
+      // A custom workload may have the name of a link.
+      if (LINKS.includes(workload)) removeLink(`${store}/${workload}`);
       mkdirSync(path, { recursive: true });
-      pointTo(path, `${store}/latest`);
       const made = new Store(path);
       made.#lock = lockRun(path);
+      made.#link(`${store}/current`);
+      made.#latestLinks = [`${store}/latest`, `${store}/${workload}/latest`];
       return made;
     } catch (error) {
       const none = new Store("");
       none.#warnOnce(relative(workingDirectory, path), error);
       return none;
+    }
+  }
+
+  /**
+   * Points the `latest` links to the run. Writing the results does so too, so
+   * only a run that a worker wrote needs this call.
+   */
+  markFinished(): void {
+    for (const link of this.#latestLinks) this.#link(link);
+  }
+
+  #link(link: string): void {
+    try {
+      pointTo(this.path, link);
+    } catch (error) {
+      const name = relative(workingDirectory, link);
+      this.printWarning(`Cannot create the link ${name}: ${messageOf(error)}`);
     }
   }
 
@@ -184,7 +205,7 @@ export class Store {
     history: History | CompactHistory,
   ): void {
     const { storePath: _, valid, findings, stories, logged, ...rest } = result;
-    const { stats, availability, workload } = rest;
+    const { stats, availability, net, workload, ...others } = rest;
     const whole = {
       ...rest,
       stats: toStoredResult(stats),
@@ -192,19 +213,12 @@ export class Store {
       workload: toStoredResult(workload),
       // Maelstrom's format requires a `valid` field in every section. It is
       // always true here, because network statistics are not checked.
-      net: { ...rest.net, valid: true },
+      net: { ...net, valid: true },
       valid,
     };
-    const { forms } = combine(stats, availability, workload);
-    // Maelstrom's format has no field for the checkers' evidence or isolation
-    // levels, so they are written to results.json but not to results.edn.
     const { anomalies, evidence } = combine(workload, availability, stats);
     const more = { ...whole, anomalies, evidence, findings, stories, logged };
-    const maelstroms = {
-      ...whole,
-      workload: toStoredResult({ ...workload, isolation: undefined }),
-    };
-    this.#write("results.edn", [toEdn(maelstroms, forms), "\n"]);
+    this.#write("results.edn", [formatResults(result, others), "\n"]);
     this.write(options, more, history);
   }
 
@@ -230,6 +244,7 @@ export class Store {
     );
     this.#write("test.json", json(withStoredNames(options)));
     this.#write("results.json", json(abridge(results)));
+    this.markFinished();
     this.#release();
   }
 
@@ -252,8 +267,7 @@ export class Store {
     if (this.path === "") return;
     this.#release();
     rmSync(this.path, { recursive: true, force: true });
-    const latest = resolve("store/latest");
-    if (target(latest) === this.path) rmSync(latest, { force: true });
+    repairLinks(resolve("store"));
   }
 }
 
@@ -316,45 +330,17 @@ export class StoredFile {
   }
 }
 
-/** Creates or replaces a symbolic link. Any other kind of file is kept. */
-export function pointTo(path: string, link: string): void {
-  if (target(link) !== undefined) rmSync(link, { force: true });
-  try {
-    symlinkSync(path, link);
-  } catch (error) {
-    // A concurrent run created the link first, or the file is the user's.
-    if (
-      !(error instanceof Error && "code" in error && error.code === "EEXIST")
-    ) {
-      throw error;
-    }
-  }
-}
-
 /**
- * Returns the target of a symbolic link, or undefined if the path is not a
- * link.
+ * Deletes runs, repairs the store's links, and deletes the workload folders
+ * that become empty.
  */
-function target(link: string): string | undefined {
+export function removeRuns(paths: readonly string[], store: string): void {
   try {
-    return readlinkSync(link);
-  } catch {
-    return undefined;
+    for (const path of paths) rmSync(path, { recursive: true });
+  } finally {
+    repairLinks(store);
   }
-}
-
-/**
- * Deletes a run, and its workload's folder if that becomes empty.
- *
- * @param newest the new target of `store/latest`, if that link pointed to the
- * deleted run
- */
-export function removeRun(path: string, store: string, newest?: string): void {
-  rmSync(path, { recursive: true });
-  const folder = dirname(path);
-  if (readdirSync(folder).length === 0) rmdirSync(folder);
-  const latest = `${store}/latest`;
-  if (target(latest) !== path) return;
-  if (newest !== undefined) pointTo(newest, latest);
-  else rmSync(latest);
+  for (const folder of new Set(paths.map((path) => dirname(path)))) {
+    if (readdirSync(folder).length === 0) rmdirSync(folder);
+  }
 }

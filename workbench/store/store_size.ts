@@ -7,7 +7,7 @@ import { readdirSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { calledAs } from "@glomers/flags/command";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { RUN } from "./run_folder.ts";
+import { foldersIn, runsIn } from "./run_folder.ts";
 
 /** The size above which a store is large, in GB. */
 const LARGE_STORE = 1;
@@ -41,20 +41,13 @@ export function noteOnSize(
 
 /** Counts only the runs of glomers, because `clean` deletes nothing else. */
 function isLarge(store: string): boolean {
-  const runs = foldersIn(store).flatMap(foldersIn)
-    .filter((folder) => RUN.test(basename(folder)));
   let bytes = 0;
-  for (const run of runs) {
+  for (const run of runsIn(foldersIn(store))) {
     bytes += sizeOf(run);
     if (bytes > LARGE_STORE * 1e9) return true;
   }
   return false;
 }
-
-const foldersIn = (folder: string): string[] =>
-  readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => `${folder}/${name}`);
 
 function sizeOf(folder: string): number {
   let bytes = 0;

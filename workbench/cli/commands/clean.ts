@@ -13,7 +13,7 @@ import {
   type Command,
   type CommandModule,
 } from "@glomers/flags/command";
-import { isInProgress, removeRun, RUN } from "@glomers/store";
+import { isInProgress, LINKS, removeRuns, RUN } from "@glomers/store";
 import { workloadSpecs } from "@glomers/cluster/workloads";
 
 const flags = {
@@ -56,7 +56,7 @@ interface Run {
  * The files and links that the workbench creates in `store/` in addition to run
  * folders.
  */
-const STORE_METADATA: ReadonlySet<string> = new Set(["latest", ".gitignore"]);
+const STORE_METADATA: ReadonlySet<string> = new Set([...LINKS, ".gitignore"]);
 
 /** Recognizes a run of a custom workload by its name and its `test.json`. */
 const isCustomRun = (path: string, name: string) =>
@@ -86,15 +86,14 @@ export function clean(keep: number, store: string = resolve("store")): string {
     for (const name of entriesOf(folder)) {
       const path = `${folder}/${name}`;
       if (RUN.test(name) && isFolder(path)) runs.push({ path, name });
-      else others.push(path);
+      else if (name !== "latest") others.push(path);
     }
   }
   // Run names are timestamps, so this sorts the newest first.
   runs.sort((a, b) => a.name < b.name ? 1 : -1);
   const [kept, old] = [runs.slice(0, keep), runs.slice(keep)];
   const removed = old.filter(({ path }) => !isInProgress(path));
-  const newest = runs.find((run) => !removed.includes(run));
-  for (const { path } of removed) removeRun(path, store, newest?.path);
+  removeRuns(removed.map(({ path }) => path), store);
   const left = runs.length - removed.length;
   return [
     `Removed ${counted(removed.length, "run")}, kept ${left}${

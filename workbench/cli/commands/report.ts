@@ -4,6 +4,7 @@
  * @module
  */
 import { relative } from "node:path";
+import { latestRun } from "@glomers/store";
 import { inform } from "@glomers/terminal";
 import {
   Arguments,
@@ -28,7 +29,8 @@ export const command: CommandModule = {
     // Import the renderer lazily, so that printing help or a usage error does
     // not load the renderer's dependencies.
     const { writeReport } = await import("@glomers/viewer/html");
-    for (const folder of folders.length > 0 ? folders : ["store/latest"]) {
+    const runs = folders.length > 0 ? folders : [latestRun() ?? "store/latest"];
+    for (const folder of runs) {
       inform(relative("", await writeReport(folder)));
     }
     return 0;

@@ -44,6 +44,7 @@ import {
   reportFlags,
   type ReportOptions,
 } from "../terminal/output.ts";
+import { printMaelstromEnding } from "../terminal/maelstrom_ending.ts";
 import { showProgress } from "../terminal/run_progress.ts";
 import { CAN_TRACE } from "./simulate/choose_host.ts";
 import { SUGGESTED_TRACED_SEEDS } from "./simulate/options.ts";
@@ -173,6 +174,7 @@ async function run(
       options,
       signal.aborted ? {} : { ...advice, showsLevels: true },
     ).writeAll();
+    printMaelstromEnding(result.valid, result);
     if (signal.aborted || result.valid !== true) return exitCode(result);
     if (number === options.testCount) return 0;
     inform("");

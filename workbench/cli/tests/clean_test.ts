@@ -73,7 +73,7 @@ Deno.test("clean: latest points to the newest run that is left", () =>
       clean(1, store);
       assert.equal(
         Deno.readLinkSync(`${store}/latest`),
-        `${store}/kafka/${run(2)}`,
+        `kafka/${run(2)}`,
       );
     },
   ));
@@ -131,3 +131,25 @@ Deno.test("clean: --keep is a number of runs, ten by default", async () => {
     await rejections(lines, parseCleanOptions),
   );
 });
+
+Deno.test("clean: every link leads to a remaining run or is deleted", () =>
+  withStore(
+    [`echo/${run(1)}`, `kafka/${run(2)}`],
+    {
+      "current": `echo/${run(1)}`,
+      "echo/latest": run(1),
+      "kafka/latest": run(3),
+    },
+    (store, remaining) => {
+      clean(1, store);
+      assert.deepEqual(remaining(), [
+        "current",
+        `kafka/${run(2)}`,
+        "kafka/latest",
+      ]);
+      assert.equal(Deno.readLinkSync(`${store}/current`), `kafka/${run(2)}`);
+      assert.equal(Deno.readLinkSync(`${store}/kafka/latest`), run(2));
+      clean(0, store);
+      assert.deepEqual([...Deno.readDirSync(store)], []);
+    },
+  ));

@@ -16,7 +16,7 @@ import { lstat, realpath } from "node:fs/promises";
 import { extname, relative, sep } from "node:path";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type Listing } from "@glomers/analysis";
-import { removeRun, REPORT } from "@glomers/store";
+import { removeRuns, REPORT } from "@glomers/store";
 import { bundle } from "@glomers/bundles";
 import { readStoredRun } from "@glomers/store/stored-run";
 import { render, saveReport } from "@glomers/viewer/html";
@@ -432,11 +432,6 @@ async function remove(
       `${id} is still running. Stop it before deleting it.`,
     );
   }
-  const listed = await runs.list();
-  const newest = listed.find((other) =>
-    other.id !== id && other.author === "workbench"
-  );
-  const { store } = runs;
-  removeRun(`${store}/${id}`, store, newest && `${store}/${newest.id}`);
+  removeRuns([`${runs.store}/${id}`], runs.store);
   return text(200, `${id} was deleted.`);
 }

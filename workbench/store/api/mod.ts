@@ -15,7 +15,9 @@ export {
   REPORT,
   RUN,
 } from "../run_folder.ts";
-export { removeRun, Store, StoredFile } from "../store.ts";
+export { latestRun, LINKS } from "../links.ts";
+export { formatMaelstromEnding } from "../results_edn.ts";
+export { removeRuns, Store, StoredFile } from "../store.ts";
 export {
   describeTruncation,
   type Stored,

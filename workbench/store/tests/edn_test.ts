@@ -52,12 +52,8 @@ Deno.test("edn: each entry is on its own line and uses Maelstrom's key", () => {
     toEdn(result, { lost: "values" }),
     `{:valid? :unknown,
  :net {:all {:send-count 4},
-       :servers {:msg-count 4,
-                 :msgs-per-op 2.0}},
- :workload {:lost (),
-            :stable-latencies {0 1,
-                               0.5 2,
-                               1 3}}}`,
+       :servers {:msg-count 4, :msgs-per-op 2.0}},
+ :workload {:lost (), :stable-latencies {0 1, 0.5 2, 1 3}}}`,
   );
 });
 

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isInProgress } from "../run_folder.ts";
-import { pointTo, StoredFile } from "../store.ts";
+import { pointTo } from "../links.ts";
+import { StoredFile } from "../store.ts";
 import { noteOnSize } from "../store_size.ts";
 import { needs, until } from "@glomers/test-support/system";
 import { assertMentions, loadWording } from "@glomers/test-support";
@@ -120,7 +121,7 @@ Deno.test("store: a large store is reported once an hour, and no run is deleted"
     assert.equal(noteOnSize(store, runAt("110000"), old), undefined);
     Deno.truncateSync(journal, 1.1e9);
     assert.equal(noteOnSize(store, runAt("105959"), old), undefined);
-    Deno.symlinkSync(old, `${store}/latest`);
+    Deno.symlinkSync(old, `${store}/current`);
     const { code, err } = await output(`${CHECK} --no-report`, { folder });
     assert.equal(code, 0, err);
     assert.match(err, / clean --keep 3$/m);
@@ -183,17 +184,18 @@ Deno.test("store: Git ignores the store, and clean keeps its .gitignore", (t) =>
 Deno.test("store: other processes can detect a run in progress", (t) =>
   inFolder(async (folder) => {
     const running = output(`${commands.test}000`, { folder }); // 2000 s
-    const latest = () => Deno.readLinkSync(`${folder}/store/latest`);
+    const current = () => Deno.realPathSync(`${folder}/store/current`);
     const isSeen = () =>
-      existsSync(`${folder}/store/latest`) && isInProgress(latest());
+      existsSync(`${folder}/store/current`) && isInProgress(current());
     await until("the run is in progress", isSeen);
     try {
       const { out } = await output("clean --keep 0", { folder });
-      assert.ok(existsSync(latest()));
+      assert.ok(existsSync(current()));
+      assert.ok(!existsSync(`${folder}/store/latest`));
       wording.assert(t, out);
     } finally {
       // The folder's name ends with the process ID.
-      Deno.kill(Number(latest().split("-").at(-1)), "SIGINT");
+      Deno.kill(Number(current().split("-").at(-1)), "SIGINT");
     }
     assert.equal((await running).code, 130);
     assert.equal(isSeen(), false);
@@ -208,3 +210,54 @@ Deno.test("store: --disk is rejected if the run's folder cannot be created", () 
     assert.equal(code, 2);
     assertMentions(err, "--disk");
   }));
+
+Deno.test("store: scripts for Maelstrom find its links, files and closing line", () =>
+  inFolder(async (folder) => {
+    const settings = { folder, before: "export RUN_SH='my tools/maelstrom'" };
+    const flags = `-w txn-rw-register --bin ${root}txn.ts --node-count 1 ` +
+      "--rate 100 --time-limit 1 --consistency-models read-committed";
+    const ending = /\n :valid\? true}\n\n\nEverything looks good!.*\n$/;
+    assert.match(
+      (await output(`test ${flags} --no-report`, settings)).out,
+      ending,
+    );
+    assert.match((await output(`analyze ${flags}`, settings)).out, ending);
+    const link = (name: string) => Deno.readLinkSync(`${folder}/store/${name}`);
+    const run = `txn-rw-register/${link("txn-rw-register/latest")}`;
+    assert.deepEqual([link("current"), link("latest")], [run, run]);
+    const read = (name: string) =>
+      Deno.readTextFileSync(`${folder}/store/${run}/${name}`);
+    assert.match(read("jepsen.log"), ending);
+    assert.match(read("history.txt"), /^0\t:ok\t:txn\t\[\[:w \d+ \d+\]/m);
+    assert.deepEqual(
+      read("history.edn").match(/(?<=^\{:index \d+, :time )\d+/gm),
+      read("history.jsonl").match(/(?<="time":)\d+/g),
+    );
+  }));
+
+Deno.test(
+  "store: a run is stored and found without symbolic links",
+  needs("linux", "cc"),
+  () =>
+    inFolder(async (folder) => {
+      // The script drops --data-dir, which echo.ts does not accept.
+      Deno.writeTextFileSync(
+        `${folder}/node`,
+        `#!/bin/sh\nexec "${root}echo.ts"\n`,
+        { mode: 0o755 },
+      );
+      Deno.writeTextFileSync(
+        `${folder}/refuse.c`,
+        "#include <errno.h>\nint symlink() { errno = EPERM; return -1; }\n",
+      );
+      const before =
+        "cc -shared -fPIC -o refuse.so refuse.c; export LD_PRELOAD=$PWD/refuse.so";
+      const { code, err } = await output(
+        `test --bin node ${load} --disk --no-report`,
+        { before, folder },
+      );
+      assert.equal(code, 0, err);
+      assert.ok(!existsSync(`${folder}/store/latest`));
+      assert.equal((await output("analyze", { folder })).code, 0);
+    }),
+);

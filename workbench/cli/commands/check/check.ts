@@ -115,14 +115,22 @@ async function checkOne(
   pages: ReportQueue,
 ): Promise<Validity> {
   const checked = await check(paths, options);
-  const stored = storeChecked(checked, options, pages);
+  printChecked(checked, options, storeChecked(checked, options, pages));
+  return checked.verdict.valid;
+}
+
+/** Prints the result of checking a single history. */
+export function printChecked(
+  checked: Checked,
+  options: CheckOptions,
+  stored: StoredPaths,
+): void {
   printResult(options, {
     title: titleOf(checked),
     summary: summaryOf(checked, stored),
     text: formatChecked(checked, options, stored),
     findings: checked.verdict.findings,
   });
-  return checked.verdict.valid;
 }
 
 const titleOf = ({ source, checker }: Checked) =>

@@ -215,17 +215,19 @@ async function selectChecker(
 /**
  * Parses the command line, and loads a custom workload or model that it names.
  *
+ * @param ignored further flags to accept
  * @throws {UsageError} if an argument is wrong
  * @throws {RunError} if a module cannot be loaded
  */
 export async function parseCheckOptions(
   args: readonly string[],
   importable: Importable = ["workload", "model"],
+  ignored: Flags = {},
 ): Promise<CheckOptions> {
   const checker = await selectChecker(args, importable);
   const given = new Arguments(args, {
     ...checkSyntax,
-    hidden: { ...modelFlags, ...checker?.flags },
+    hidden: { ...ignored, ...modelFlags, ...checker?.flags },
   });
   const { format, ...output } = given.values(checkFlags);
   if (given.words.length === 0) {

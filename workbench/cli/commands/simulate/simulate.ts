@@ -175,6 +175,7 @@ async function runSeeds(
       breakpoint: debugging?.breakpoint,
       want: journalHash === undefined ? undefined : "hash",
     });
+    store?.markFinished();
     const matchesHash = journalHash === undefined ||
       shortHash(verdict) === journalHash;
     const needsReplay = options.isExecutable &&

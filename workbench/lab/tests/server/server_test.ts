@@ -249,7 +249,7 @@ Deno.test("lab: deleting a run requires the page's token", async (t) => {
       assert(existsSync(`${store}/${WORKBENCH_RUN}/test.json`));
       assert.equal((await remove(WORKBENCH_RUN, { "X-Token": token }))[0], 200);
       assert(!existsSync(`${store}/echo`));
-      assert.equal(await Deno.readLink(`${store}/latest`), `${store}/${other}`);
+      assert.equal(await Deno.readLink(`${store}/latest`), other);
     },
   );
 });
