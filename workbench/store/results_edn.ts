@@ -36,7 +36,8 @@ export function formatResults(result: TestResult, more: object = {}): string {
 }
 
 /**
- * Formats the end of Maelstrom's log, which is the results and a closing line.
+ * Formats the end of Maelstrom's log, which is the path of the results, the
+ * results and a closing line.
  *
  * @param result the results, unless only a history was checked
  */
@@ -47,6 +48,14 @@ export function formatMaelstromEnding(
   const time = new Date().toISOString().slice(0, -1)
     .replace("T", " ").replace(".", ",");
   const results = result ? formatResults(result) : toEdn({ valid });
-  return `INFO [${time}] jepsen test runner - jepsen.core ${results}\n\n\n` +
-    CLOSING_LINES[`${valid}`];
+  const folder = result?.storePath;
+  return [
+    ...folder
+      ? [
+        `INFO [${time}] jepsen results - jepsen.store Wrote ${folder}/results.edn`,
+      ]
+      : [],
+    `INFO [${time}] jepsen test runner - jepsen.core ${results}\n\n`,
+    CLOSING_LINES[`${valid}`],
+  ].join("\n");
 }

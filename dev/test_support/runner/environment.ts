@@ -20,7 +20,7 @@ const INHERITED: readonly RegExp[] = [
   // The locations of tools and caches
   /^(PATH|LD_LIBRARY_PATH|HOME|USER|TMPDIR|\w+_HOME|\w+_ROOT)$/,
   /^(DENO|RUSTUP|ASDF|MISE|NIX)_/,
-  /^GO(ROOT|PATH|CACHE|MODCACHE|TOOLCHAIN)$/,
+  /^GO(ROOT|PATH|(MOD)?CACHE|TOOLCHAIN)$/,
   // Access to package registries
   /PROXY$|^npm_config_(registry|cache)$|^SSL_CERT_|^NODE_EXTRA_CA_CERTS$/i,
 ];

@@ -49,6 +49,8 @@ async function run(args: readonly string[]): Promise<number> {
   );
   const checked = await check([folder], options);
   printChecked(checked, options, { folder });
-  printMaelstromEnding(checked.verdict.valid, checked.again);
+  // These results are not written to the run's folder.
+  const result = checked.again && { ...checked.again, storePath: "" };
+  printMaelstromEnding(checked.verdict.valid, result);
   return exitCode(checked.verdict);
 }

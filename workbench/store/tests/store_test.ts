@@ -228,6 +228,9 @@ Deno.test("store: scripts for Maelstrom find its links, files and closing line",
     const read = (name: string) =>
       Deno.readTextFileSync(`${folder}/store/${run}/${name}`);
     assert.match(read("jepsen.log"), ending);
+    const [, results] = /jepsen\.store Wrote (.*)/.exec(read("jepsen.log")) ??
+      [];
+    assert.equal(Deno.readTextFileSync(results), read("results.edn"));
     assert.match(read("history.txt"), /^0\t:ok\t:txn\t\[\[:w \d+ \d+\]/m);
     assert.deepEqual(
       read("history.edn").match(/(?<=^\{:index \d+, :time )\d+/gm),
