@@ -51,7 +51,7 @@ async function measure(pairs: number, balls: number): Promise<Rate> {
   const logs = mkdtempSync(join(tmpdir(), "network_"));
   const bin = fileURLToPath(new URL("nodes/juggler.ts", import.meta.url));
   const ids = Array.from({ length: 2 * pairs }, (_, i) => `n${i}`);
-  let fail: (reason: Error) => void = () => {};
+  let fail: (reason: unknown) => void = () => {};
   const failure = new Promise<never>((_, reject) => fail = reject);
   const failed = (text: string) => fail(new Error(text));
   const hosts = new Map(ids.map((id) => [
@@ -67,7 +67,7 @@ async function measure(pairs: number, balls: number): Promise<Rate> {
       failed,
     }),
   ]));
-  const cluster = new Cluster(scheduler, network, hosts, new Map(), failed);
+  const cluster = new Cluster(scheduler, network, hosts, new Map(), fail);
   const work = async (): Promise<Rate> => {
     await cluster.boot();
     for (let i = 0; i < ids.length; i += 2) {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { RunError } from "@glomers/common";
+import { InternalError, RunError } from "@glomers/common";
 import {
   callAs,
   calledAs,
@@ -98,7 +98,7 @@ function reportError(name: string, error: unknown): number {
     warn(formatUsageError(calledAs(name), error));
     return 2;
   }
-  if (error instanceof RunError) {
+  if (error instanceof RunError || error instanceof InternalError) {
     warn(error.message);
     return 2;
   }

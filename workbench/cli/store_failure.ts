@@ -46,8 +46,8 @@ export async function replayIntoStore(
   failure: FailingRun & { readonly explanation?: Explanation },
   openPool: PoolOpener,
 ): Promise<StoredReplay> {
-  // A run without messages was aborted at a limit, and would reach it again.
-  if (failure.verdict.messages === 0) {
+  // An aborted run would exceed its limit again.
+  if (failure.verdict.isAborted) {
     return { run: failure.run, verdict: failure.verdict };
   }
   const store = Store.make((await loadWorkload(failure.run.workload)).name);

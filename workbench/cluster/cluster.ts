@@ -53,7 +53,7 @@ export class Cluster implements Victim {
     private readonly network: Network,
     private readonly hosts: ReadonlyMap<string, NodeHost>,
     services: ReadonlyMap<string, Service>,
-    private readonly failed: (text: string) => void,
+    private readonly fail: (error: unknown) => void,
     private readonly unexpected?: UnexpectedReplies,
     readonly nextKillKind: () => KillKind = () => "power-failure",
   ) {
@@ -224,9 +224,9 @@ export class Cluster implements Victim {
       this.#start(id);
     } catch (error) {
       if (!(error instanceof RunError)) throw error;
-      this.failed(error.message);
+      this.fail(error);
     }
-    this.#init(id).catch((error) => this.failed(String(error.message)));
+    this.#init(id).catch(this.fail);
   }
 
   pause(ids: readonly string[]): void {

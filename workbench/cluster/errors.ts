@@ -25,3 +25,9 @@ export class UnusableError extends RunError {
 export class UnsupportedError extends UnusableError {
   override readonly name = "UnsupportedError";
 }
+
+/** A message was addressed to a name that the network does not have. */
+export class UnknownDestination extends TypeError {}
+
+/** A message was sent to a receiver whose queue is full. */
+export class ReceiverFlooded extends RangeError {}

@@ -69,9 +69,8 @@ export async function describeSeed(
   options: FormatOptions = {},
   explain: (findings: readonly Finding[]) => string[] = () => [],
 ): Promise<SeedDescription> {
-  // A verdict with a message count of 0 means that the run exceeded its time or
-  // memory limit. Skip the rerun, which would exceed the limit again.
-  const rerun = verdict.messages === 0
+  // An aborted run would exceed its limit again.
+  const rerun = verdict.isAborted
     ? undefined
     : await unknownAtLimit(pool.runAlone({ run, want: "hash" }));
   const isReproduced = rerun === undefined ||

@@ -19,6 +19,7 @@ import {
 } from "@glomers/cluster/loader";
 import { importTypeScript, transpile } from "@glomers/cluster/transpilers";
 import { INSTALLATION } from "@glomers/bundles/installation";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { RunError } from "@glomers/common";
 import { importInTime } from "@glomers/cluster/user-modules";
 import { requireOwn } from "./common_js.ts";
@@ -81,6 +82,18 @@ const importerIn = (
     importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
   });
 
+/** Checks whether this process lacks the permission to import a module. */
+function isImportDenied(specifier: string, importer: string): boolean {
+  const path = fileOf(specifier, importer);
+  if (path === undefined) {
+    const host = URL.parse(specifier)?.host;
+    if (!host) return false;
+    return Deno.permissions.querySync({ name: "import", host }).state !==
+      "granted";
+  }
+  return Deno.permissions.querySync({ name: "read", path }).state !== "granted";
+}
+
 const fileHost: ModuleHost = {
   isLibrary(specifier, importer) {
     const file = fileOf(specifier, importer);
@@ -118,7 +131,11 @@ const fileHost: ModuleHost = {
     return await importerIn(importer)(
       withoutAlias(specifier, importer),
       options,
-    );
+    ).catch((error) => {
+      // The runtime reports a denied import as a plain TypeError.
+      if (!isImportDenied(specifier, importer)) throw error;
+      throw new Deno.errors.NotCapable(messageOf(error));
+    });
   },
   requireOwn,
   importUncompiled: (file) =>

@@ -97,8 +97,8 @@ export function isReducible(
   { verdict }: FailingRun,
   { runs, seconds }: ReduceOptions,
 ): boolean {
-  // A run without messages was aborted at a limit, and would reach it again.
-  return verdict.valid === false && verdict.messages > 0 && runs !== 0 &&
+  // An aborted run would exceed its limit again.
+  return verdict.valid === false && !verdict.isAborted && runs !== 0 &&
     seconds !== 0;
 }
 

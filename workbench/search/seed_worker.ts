@@ -37,6 +37,7 @@ import { MessageStorm, StormDetector } from "./storm_detector.ts";
 import { StuckNodeWatcher } from "./stuck_node.ts";
 import { armBreakpoint, findBreakpoint } from "./message_breakpoint.ts";
 import { createLogConsole } from "./log_console.ts";
+import { observePermissionErrors } from "./permission_errors.ts";
 import { loadProgramFile, setAliases } from "./program_file.ts";
 import { EventRecorder } from "./run_events.ts";
 import { figuresOfRun } from "./run_figures.ts";
@@ -45,6 +46,7 @@ import * as machineGuard from "@glomers/cluster/machine-guard";
 import { LiveDocument, trace } from "@glomers/store/document";
 import {
   abortedVerdict,
+  type InternalErrorReport,
   type SeedJob,
   stormVerdict,
   type Unusable,
@@ -103,6 +105,19 @@ function compiled(path: string): WebAssembly.Module {
  */
 let denied: string | undefined;
 
+/** The distinct messages of the latest permission errors in this worker. */
+let permissionErrors: readonly string[] = [];
+const MAX_PERMISSION_ERRORS = 100;
+
+function recordPermissionError({ message }: Error): void {
+  // Omit the runtime's advice, because a user cannot pass flags to a worker.
+  const access = message.replace(/, run again.*/s, "");
+  if (access === "" || permissionErrors.includes(access)) return;
+  permissionErrors = [...permissionErrors, access].slice(
+    -MAX_PERMISSION_ERRORS,
+  );
+}
+
 /** The stack traces of the first unhandled rejections in the current run. */
 const rejections: string[] = [];
 const MAX_REJECTIONS = 1000;
@@ -113,9 +128,7 @@ const REJECTION_TURNS = 3;
  * guard that blocks nondeterministic APIs.
  */
 function detectDenial(text: string): void {
-  const [found] =
-    /Requires \w+ access(?= to )?.*?(?=, run again)/s.exec(text) ??
-      [];
+  const found = permissionErrors.findLast((message) => text.includes(message));
   const refusal = machineGuard.refusals().find((entry) =>
     text.includes(entry.text)
   );
@@ -340,6 +353,7 @@ function reserveStdout(): (verdict: unknown) => void {
 /** Runs jobs until stdin is closed. */
 export async function work(): Promise<void> {
   const answer = reserveStdout();
+  observePermissionErrors(recordPermissionError);
   machineGuard.install();
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
@@ -375,7 +389,7 @@ export async function work(): Promise<void> {
       answer(await perform(job, report, watcher));
     } catch (error) {
       const text = error instanceof Error ? error.stack : `${error}`;
-      answer(abortedVerdict(`${text}`));
+      answer({ internalError: `${text}` } satisfies InternalErrorReport);
     }
   }
   watcher.close();

@@ -141,6 +141,11 @@ export interface Verdict {
    * progress, which indicates a long run rather than a bug.
    */
   readonly wasTooLong?: boolean;
+  /**
+   * Whether the run was stopped without a result, as at a limit of time, memory
+   * or messages. Its counts are then unknown, and a replay would not end either.
+   */
+  readonly isAborted?: boolean;
   /** Descriptions of the program's modules that all nodes share, if any. */
   readonly sharedModules?: readonly string[];
   /** The result of a job with `findsBreakpoint`. */
@@ -153,6 +158,15 @@ export interface Unusable {
   /** Whether the cause is a limit of the simulator and not of the program. */
   readonly isUnsupported?: boolean;
 }
+
+/** A worker's report of an error that did not originate in a node. */
+export interface InternalErrorReport {
+  /** The error, with its stack trace if available. */
+  readonly internalError: string;
+}
+
+/** The outcome of a job in a worker process. */
+export type WorkerAnswer = Verdict | Unusable | InternalErrorReport;
 
 /** Summarizes a simulated run. */
 export function verdictOf(run: Simulation): Verdict {
@@ -193,6 +207,7 @@ export const abortedVerdict = (why: string): Verdict => ({
   valid: false,
   kinds: ["error"],
   ...reported([textDraft("error", `The run was aborted: ${why}`)]),
+  isAborted: true,
   operations: 0,
   messages: 0,
   mainOperations: 0,

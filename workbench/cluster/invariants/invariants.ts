@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { UnusableError } from "../errors.ts";
 import { type History } from "@glomers/checkers/history";
 import { type Invariant } from "./invariant.ts";
 import { KafkaInvariant } from "./kafka.ts";
@@ -113,8 +114,18 @@ export class Invariants {
     if (this.#active.length === 0) return;
     for (const id of this.#active) {
       for (const { kind, invariant } of this.#intact) {
-        const text = invariant.check(id);
-        if (text !== undefined) this.#recordViolation(kind, text);
+        try {
+          const text = invariant.check(id);
+          if (text !== undefined) this.#recordViolation(kind, text);
+        } catch (error) {
+          // Either the state or the invariant may be wrong, so blame neither.
+          throw new UnusableError(
+            `The run has no verdict, because the "${kind}" state that ${id} ` +
+              `revealed could not be checked: ${
+                error instanceof Error ? error.stack : error
+              }`,
+          );
+        }
       }
     }
     this.#active = [];

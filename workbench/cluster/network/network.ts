@@ -11,6 +11,7 @@
 import { type Body } from "@glomers/maelstrom";
 import { isClient } from "@glomers/checkers/history";
 import { involvesClient, type Journal, type Loss, Packet } from "./journal.ts";
+import { ReceiverFlooded, UnknownDestination } from "../errors.ts";
 import { OrderedLinks } from "./ordered_links.ts";
 import { type Random } from "@glomers/common/random";
 import { type LatencyDistribution } from "../latencies/latency.ts";
@@ -359,7 +360,7 @@ export class Network {
     const dropped = endpoint ? undefined : this.#gone.get(dest);
     if (endpoint === undefined && dropped === undefined) {
       const names = [...this.#endpoints.keys()].filter((id) => !isClient(id));
-      throw new TypeError(
+      throw new UnknownDestination(
         `unknown destination "${dest}"; expected a client or one of ${
           names.join(", ")
         }`,
@@ -497,7 +498,7 @@ class Endpoint {
       return this.drop(packet, "undelivered");
     }
     if (waiting >= MAX_BACKLOG) {
-      throw new RangeError(
+      throw new ReceiverFlooded(
         `${packet.dest} is flooded: ${MAX_BACKLOG} messages are queued for it`,
       );
     }

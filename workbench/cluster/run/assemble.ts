@@ -69,7 +69,7 @@ export function assemble(
     network,
     hosts,
     services,
-    monitor.failed,
+    monitor.fail,
     unexpected,
     randomKillKinds(options.pCrash ?? 0, random.fork("kill kinds")),
   );

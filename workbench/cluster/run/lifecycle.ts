@@ -94,7 +94,7 @@ export async function executeRun(
     ...options,
     random: random.fork("generator"),
   });
-  let fail: (error: RunError) => void = () => {};
+  let fail: (error: unknown) => void = () => {};
   const failure = new Promise<never>((_, reject) => fail = reject);
   failure.catch(() => {}); // also awaited below
   const interrupt = () => fail(new Interrupted());

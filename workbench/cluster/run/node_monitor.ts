@@ -7,8 +7,14 @@ import { type Body } from "@glomers/maelstrom";
 import { type PowerLoss } from "../disk/data_loss.ts";
 import { Network } from "../network/network.ts";
 import { type NodeEvents } from "../hosts/node_host.ts";
-import { NodeExited, UnsupportedError, UnusableError } from "../errors.ts";
-import { RunError } from "@glomers/common";
+import {
+  NodeExited,
+  ReceiverFlooded,
+  UnknownDestination,
+  UnsupportedError,
+  UnusableError,
+} from "../errors.ts";
+import { NestingError, RunError } from "@glomers/common";
 import { type Scheduler } from "../clock/scheduler.ts";
 import { AssertionWatcher } from "../output/assertions.ts";
 import { LogScanner } from "../output/log_scanner.ts";
@@ -21,6 +27,11 @@ export interface Stop {
   readonly why: string;
 }
 
+/** Checks whether the network rejected a message because of its sender. */
+const isCausedBySender = (error: unknown): boolean =>
+  error instanceof UnknownDestination || error instanceof ReceiverFlooded ||
+  error instanceof NestingError;
+
 /** Ends a run when a node fails, and records the nodes' other incidents. */
 export class NodeMonitor {
   readonly stops: Stop[] = [];
@@ -29,12 +40,12 @@ export class NodeMonitor {
   readonly assertions: AssertionWatcher;
 
   /**
-   * @param fail ends the run
+   * @param fail ends the run. Only a `RunError` can become a verdict.
    * @param onStop called when a node stops without being killed
    */
   constructor(
     private readonly scheduler: Scheduler,
-    private readonly fail: (error: RunError) => void,
+    readonly fail: (error: unknown) => void,
     private readonly onStop: (id: string, why: string) => void,
   ) {
     this.assertions = new AssertionWatcher(fail);
@@ -50,10 +61,10 @@ export class NodeMonitor {
       try {
         send();
       } catch (error) {
+        if (isCausedBySender(error)) throw error;
         // End the run instead of throwing, because the exception would reach the
         // node that sent the message, which is not at fault.
-        if (error instanceof UnusableError) fail(error);
-        else throw error;
+        fail(error);
       }
     };
     return {

@@ -118,7 +118,7 @@ export function evaluateRun(
     notes: [
       ...outcome.skippedFaultNotes.length > 0
         ? outcome.skippedFaultNotes
-        : noFaultNotes(options, faultCounts),
+        : noFaultNotes(options, faultCounts, error !== undefined),
       ...valid === true ? weakPartitionNotes(outcome, options) : [],
       ...stopNotes(outcome.stops),
       ...valid === false

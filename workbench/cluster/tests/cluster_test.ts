@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { messageOf } from "@glomers/maelstrom/basics";
 import { Cluster } from "../cluster.ts";
 import { Journal } from "../network/journal.ts";
 import { Network, type NetworkOptions } from "../network/network.ts";
@@ -103,7 +104,7 @@ async function failures(
     network,
     hosts,
     new Map(),
-    (text) => found.push(text),
+    (error) => found.push(messageOf(error)),
   );
   const pass = (ms: number) =>
     new Promise<void>((resolve) => scheduler.after(ms, () => resolve()));

@@ -26,6 +26,7 @@ export {
   stringifyJson,
 } from "../json.ts";
 export { Lines, linesOf } from "../lines.ts";
+export { InternalError } from "../internal_error.ts";
 export { RunError } from "../run_error.ts";
 export { truncate, truncateWithLength } from "../truncate.ts";
 export { capital, counted, times, withArticle } from "../words.ts";

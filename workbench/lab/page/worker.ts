@@ -6,6 +6,7 @@
  */
 import {
   type Answer,
+  internalErrorReport,
   type Job,
   JobFailed,
   type JobResult,
@@ -110,9 +111,13 @@ export class Runner {
     const worker = new Worker(address, { type: "module" });
     worker.onmessage = ({ data }: MessageEvent<Answer>) => this.#onAnswer(data);
     worker.onerror = (event) => {
-      this.#stop();
       const message = `The worker crashed: ${event.message}`;
-      this.#settle(({ reject }) => reject(new JobFailed({ message }, true)));
+      // A worker that is not ready has run none of the program's code.
+      const error = this.#isReady
+        ? new JobFailed({ message }, true)
+        : new JobFailed(internalErrorReport(message));
+      this.#stop();
+      this.#settle(({ reject }) => reject(error));
     };
     return worker;
   }

@@ -83,7 +83,7 @@ export interface Request {
   readonly job: Job;
 }
 
-/** An error in a program, with its location if known. */
+/** An error, with its location in the program if known. */
 export interface ErrorReport {
   /** The message to show to the user. */
   readonly message: string;
@@ -92,7 +92,16 @@ export interface ErrorReport {
   readonly line?: number;
   /** The column number, starting at 1. */
   readonly column?: number;
+  /** Whether the error originated in the lab, and not in the program. */
+  readonly isInternal?: true;
 }
+
+/** Describes an error that did not originate in the program. */
+export const internalErrorReport = (error: unknown): ErrorReport => ({
+  message: "An internal error stopped the run. This is a bug in the lab, " +
+    `and not in your program: ${error}`,
+  isInternal: true,
+});
 
 /**
  * The error for a job that cannot be completed. Its message is shown to the

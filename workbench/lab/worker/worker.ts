@@ -5,15 +5,10 @@
  */
 import "../global.ts";
 import "@glomers/bundles/older-engines";
-import { messageOf } from "@glomers/maelstrom/basics";
-import {
-  type Answer,
-  type ErrorReport,
-  type Request,
-} from "../run/protocol.ts";
+import { type Answer, type Request } from "../run/protocol.ts";
 import { install } from "./guard.ts";
 import { perform } from "./perform.ts";
-import { ProgramError } from "@glomers/cluster/loader";
+import { errorReportOf } from "./error_report.ts";
 
 // Save a reference to postMessage before the guard (see guard.ts) blocks access
 // to it.
@@ -30,13 +25,8 @@ addEventListener("message", async ({ data }: MessageEvent<Request>) => {
     });
     post({ id, kind: "done", outcome });
   } catch (error) {
-    post({ id, kind: "failed", failure: failureOf(error) });
+    post({ id, kind: "failed", failure: errorReportOf(error) });
   }
-});
-
-const failureOf = (error: unknown): ErrorReport => ({
-  message: messageOf(error),
-  ...error instanceof ProgramError && error.position,
 });
 
 install();

@@ -258,8 +258,8 @@ class StageCheck {
     const { stage, options } = this;
     const { first, notes = [] } = this.#result;
     if (flyIoFlags(stage) === undefined) return;
-    // A run without messages exceeded a limit, and would exceed it again.
-    if (first?.verdict.messages === 0) return;
+    // An aborted run would exceed its limit again.
+    if (first?.verdict.isAborted) return;
     const isStricter = first === undefined
       ? !this.#hasFlyIoLimits()
       : await isStricterThanFlyIo(stage, first.run, options.runner);
@@ -273,7 +273,7 @@ class StageCheck {
     });
     this.#update({ passesOnFlyIo: await test.#passes() });
     const failure = test.#result.first?.verdict;
-    if (failure?.messages !== 0) return;
+    if (!failure?.isAborted) return;
     const note = `fly.io's test could not finish. ${failure.explanation[0]}`;
     this.#update({ notes: [...notes, note] });
   }

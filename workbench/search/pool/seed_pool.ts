@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { RunError } from "@glomers/common";
+import { InternalError, RunError } from "@glomers/common";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { Watchdog } from "@glomers/cluster/system";
 import { inOrder, type SeedRunner } from "../seeds.ts";
@@ -60,6 +60,7 @@ export class SeedPool implements SeedRunner {
    * its worker is invalid, unless the simulator may be the cause.
    *
    * @throws {UnsupportedError} if the run reaches a limit of the simulator
+   * @throws {InternalError} if the simulator or a checker throws an error
    * @throws {UnusableProgram}
    * @throws {Error} if the pool was closed
    */
@@ -140,6 +141,9 @@ export class SeedPool implements SeedRunner {
   async #verdict(process: SeedProcess, job: SeedJob): Promise<Verdict> {
     const verdict = await process.perform(job);
     if (this.#closed) throw new Error("interrupted");
+    if ("internalError" in verdict) {
+      throw new InternalError(verdict.internalError);
+    }
     if ("unusable" in verdict) {
       throw verdict.isUnsupported
         ? new UnsupportedError(verdict.unusable)

@@ -10,7 +10,7 @@ import { logLimitAt } from "@glomers/cluster/simulation";
 import { signalGroup, Watchdog } from "@glomers/cluster/system";
 import { afterCpuTime } from "./cpu_time.ts";
 import { type SeedProgress } from "../seed_progress.ts";
-import { type SeedJob, type Unusable, type Verdict } from "../verdict.ts";
+import { type SeedJob, type WorkerAnswer } from "../verdict.ts";
 import { v8Flags } from "./worker_flags.ts";
 import { WorkerLog } from "./worker_log.ts";
 import { type SeedPoolOptions } from "./options.ts";
@@ -103,13 +103,13 @@ export class SeedProcess {
     }
   }
 
-  #ready: Promise<unknown> | undefined;
+  #ready: Promise<IteratorResult<string>> | undefined;
 
   async perform(
     job: SeedJob,
-  ): Promise<Verdict | Unusable> {
+  ): Promise<WorkerAnswer> {
     // The worker's startup does not count toward the time limit.
-    await (this.#ready ??= this.#lines.next());
+    const greeting = await (this.#ready ??= this.#lines.next());
     const { timeout, inspect } = this.options;
     let hasTimedOut = false;
     const cancelTimeout = inspect
@@ -133,7 +133,7 @@ export class SeedProcess {
     await this.#log.caughtUp();
     if (value !== undefined && !hasFlooded) {
       try {
-        return parseJson(value) as Verdict;
+        return parseJson(value) as WorkerAnswer;
       } catch {
         await this.kill();
         this.alive = false;
@@ -154,6 +154,7 @@ export class SeedProcess {
     return verdictOfDeath(this.#withBuilt(job), {
       status,
       tail,
+      wasReady: !greeting.done,
       isOutOfMemory,
       hasFlooded,
       hasTimedOut,

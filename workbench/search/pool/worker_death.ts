@@ -11,7 +11,7 @@ import {
   type SeedProgress,
   wasMakingProgress,
 } from "../seed_progress.ts";
-import { type SeedJob, type Unusable, type Verdict } from "../verdict.ts";
+import { type SeedJob, type WorkerAnswer } from "../verdict.ts";
 import { MAX_HEAP } from "./worker_flags.ts";
 
 /** The circumstances in which a worker ended. */
@@ -19,6 +19,8 @@ export interface WorkerDeath {
   readonly status: Deno.CommandStatus;
   /** The end of the worker's stderr. */
   readonly tail: string;
+  /** Whether the worker had started, and so may have run the program. */
+  readonly wasReady: boolean;
   readonly isOutOfMemory: boolean;
   /** Whether the worker was killed because it exceeded the log limit. */
   readonly hasFlooded: boolean;
@@ -35,9 +37,10 @@ export interface WorkerDeath {
 export function verdictOfDeath(
   job: SeedJob,
   death: WorkerDeath,
-): Verdict | Unusable {
+): WorkerAnswer {
   const { hasFlooded, hasTimedOut, reach, silence } = death;
   const cause = describeCause(death);
+  if (!death.wasReady) return { internalError: cause };
   // The tracer and the WASI host are slower than a real machine, and a traced
   // program runs outside the worker, so it cannot crash the worker.
   const { isExecutable, program } = job.run;
@@ -57,6 +60,7 @@ export function verdictOfDeath(
     kinds: [type],
     ...reported([textDraft(type, cause)]),
     wasTooLong: hasTimedOut && wasMakingProgress(reach, silence),
+    isAborted: true,
     operations: 0,
     messages: 0,
     mainOperations: 0,

@@ -162,7 +162,7 @@ async function printFailure(
   const warning = run.isExecutable ? REPLAY_DIFFERS : NOT_DETERMINISTIC;
   const sections = [
     ...formatFindings(failure.verdict.findings, settings),
-    ...failure.verdict.messages === 0 ? [] : [warning],
+    ...failure.verdict.isAborted ? [] : [warning],
     ...row("rebuild", settings.rebuild),
     ...row("replay", replay),
   ];

@@ -14,13 +14,16 @@ import { type Stop } from "../node_monitor.ts";
 export function noFaultNotes(
   { nemesis, nemesisInterval, timeLimit, keepFaults }: RunOptions,
   faultCounts: readonly string[],
+  hasEndedEarly: boolean,
 ): string[] {
   const isRequested = nemesis.length > 0 && keepFaults === undefined;
   if (!isRequested || faultCounts.length > 0) return [];
+  const reason = hasEndedEarly
+    ? "the run ended early"
+    : `the time limit was ${timeLimit} s`;
   return [
     `No fault happened despite --nemesis ${nemesis.join()}. Faults occur ` +
-    `about every ${nemesisInterval} s (--nemesis-interval), and the run ` +
-    `lasted ${timeLimit} s.`,
+    `about every ${nemesisInterval} s (--nemesis-interval), and ${reason}.`,
   ];
 }
 

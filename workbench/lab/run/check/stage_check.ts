@@ -5,7 +5,6 @@
  * @module
  */
 import { type Stage } from "@glomers/exercises";
-import { messageOf } from "@glomers/maelstrom/basics";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import {
   checkStage,
@@ -18,6 +17,7 @@ import { inOrder, type SeedJob, type Seeds } from "@glomers/search";
 import { messageLimit } from "@glomers/search/storms";
 import {
   type ErrorReport,
+  internalErrorReport,
   type Job,
   JobFailed,
   type JobResult,
@@ -70,7 +70,7 @@ const LARGE_FAILURE = 50_000;
 const LOOKAHEAD = 4;
 
 const failureOf = (error: unknown): ErrorReport =>
-  error instanceof JobFailed ? error.failure : { message: messageOf(error) };
+  error instanceof JobFailed ? error.failure : internalErrorReport(error);
 
 export class StageCheck {
   state: CheckState = { status: "idle" };
@@ -177,8 +177,9 @@ export class StageCheck {
   #fail(error: unknown): void {
     const failure = failureOf(error);
     const { status, source } = this.state;
+    const outcome = failure.isInternal ? "stopped" : "failed";
     this.#update({
-      status: status === "checking" ? "failed" : status,
+      status: status === "checking" ? outcome : status,
       error: failure,
       shown: undefined,
       marker: source && errorMarker(failure, source.main),

@@ -33,7 +33,7 @@ const valid: Verdict = {
   valid: true,
   kinds: [],
   explanation: [],
-  messages: 1,
+  isAborted: false,
 };
 const invalid = (...kinds: string[]): Verdict => ({
   ...abortedVerdict("so"),
@@ -252,7 +252,7 @@ const withOperations = ({ run, want }: SeedJob): Verdict => {
   const has = run.keepOps?.includes(1) ?? true;
   return {
     ...(has ? invalid("lost") : valid),
-    messages: 1,
+    isAborted: false,
     mainOperations: 8,
     hash: want === "hash" ? "0123456789abcdef0123" : undefined,
   };

@@ -96,7 +96,7 @@ Deno.test("checkStage: seeds and shrinking have budgets", async () => {
   const stage = stageNamed("3c");
   const failure: Verdict = {
     ...abortedVerdict("test"),
-    messages: 1,
+    isAborted: false,
     mainOperations: 1000,
   };
   const success: Verdict = { ...failure, valid: true, kinds: [] };

@@ -1,0 +1,30 @@
+/** Tests that only a node's own errors make its run invalid. */
+import assert from "node:assert/strict";
+import { message, type Program } from "@glomers/maelstrom";
+import { parseRun } from "../api/options.ts";
+import { simulate } from "../run/run.ts";
+
+const run = parseRun(
+  "-w echo --program echo.ts --seed a --time-limit 20 --nemesis partition"
+    .split(" "),
+);
+
+Deno.test("error origin: an error of the network is not blamed on the sender", async () => {
+  const planted = new TypeError("planted");
+  const simulation = simulate(run, () => {}, {
+    onMessage({ type, packet }) {
+      if (type === "send" && run.nodeIds.includes(packet.src)) throw planted;
+    },
+  });
+  await assert.rejects(simulation, (error) => error === planted);
+});
+
+Deno.test("error origin: an unknown destination fails the node and ends the run early", async () => {
+  const program: Program = (node) => {
+    node.on(message("echo", {}), () => node.send("nowhere", { type: "hello" }));
+  };
+  const { valid, notes } = await simulate(run, program);
+  assert.equal(valid, false);
+  assert.match(notes.join(), /ended early/);
+  assert.doesNotMatch(notes.join(), /20 s/);
+});
