@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { message, type Program } from "@glomers/maelstrom";
 import { parseRun } from "../api/options.ts";
+import { UnusableError } from "../errors.ts";
 import { simulate } from "../run/run.ts";
 
 const run = parseRun(
@@ -27,4 +28,9 @@ Deno.test("error origin: an unknown destination fails the node and ends the run 
   assert.equal(valid, false);
   assert.match(notes.join(), /ended early/);
   assert.doesNotMatch(notes.join(), /20 s/);
+});
+
+Deno.test("error origin: revealed state that cannot be checked gives no verdict", async () => {
+  const program: Program = (node) => node.reveal("sums", {});
+  await assert.rejects(simulate(run, program), UnusableError);
 });
