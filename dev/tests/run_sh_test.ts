@@ -6,7 +6,12 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { maintainerCommands, userCommands } from "@glomers/cli";
-import { lineIn, normalized } from "@glomers/test-support/system";
+import {
+  lineIn,
+  normalized,
+  splitArguments,
+} from "@glomers/test-support/system";
+import { quoted } from "@glomers/flags";
 import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
 
 // cspell:ignore cuont frobnicate seedz tset
@@ -104,7 +109,7 @@ Deno.test("run.sh: an unknown argument prints one sentence and exits with 2", ()
         "test --shrink",
       ]
     ) {
-      const { code, out, err } = await runSh(machine, args.split(" "));
+      const { code, out, err } = await runSh(machine, splitArguments(args));
       assert.deepEqual({ code, out }, { code: 2, out: "" }, err);
       messages.push(normalized(err));
     }
@@ -126,20 +131,20 @@ Deno.test("run.sh: help --all lists every command", () =>
   withMachine(async (machine) => {
     const { out } = await runSh(machine, ["help", "--all"]);
     for (const { name } of [...userCommands, ...maintainerCommands]) {
-      assert.ok(out.includes(`/run.sh ${name} `), name);
+      assert.ok(normalized(out).includes(`/run.sh ${name} `), name);
     }
   }));
 
 Deno.test("run.sh: suggested commands use the path by which the script was called", () =>
   withMachine(async (machine) => {
-    const run = join(ROOT, "run.sh");
+    const run = quoted([join(ROOT, "run.sh")]);
     const program = join(ROOT, "dev/test_support/nodes/forgetful.ts");
     const flags = "-w broadcast --node-count 3 --rate 20 --time-limit 5 " +
       `--p-loss 0.1 --program ${program} --seeds 50`;
     const { code, out, err } = await runSh(machine, [
       "workbench",
       "simulate",
-      ...flags.split(" "),
+      ...splitArguments(flags),
     ]);
     assert.equal(code, 1, out + err);
     assert.ok(out.includes(` ${run} simulate -w `), out);
@@ -308,7 +313,7 @@ Deno.test("run.sh: Deno is installed from npm once if it is missing or old, even
 for last; do :; done
 echo "$last" >>${machine.folder}/fetched
 mkdir -p node_modules/@deno/any
-ln -s ${Deno.execPath()} node_modules/@deno/any/deno
+ln -s "${Deno.execPath()}" node_modules/@deno/any/deno
 `,
     );
     for (const message of [/Fetching Deno/, /^$/]) {
@@ -367,7 +372,7 @@ Deno.test("run.sh: without npm, Deno's installer provides the pinned version", (
       "bin/curl",
       `#!/bin/sh
 echo 'mkdir -p $DENO_INSTALL/bin; echo "$@" >${machine.folder}/asked'
-echo 'ln -s ${Deno.execPath()} $DENO_INSTALL/bin/deno'
+echo 'ln -s "${Deno.execPath()}" $DENO_INSTALL/bin/deno'
 `,
     );
     const { code, out, err } = await output(command(machine, run, ["1"], env));
@@ -418,7 +423,7 @@ Deno.test("run.sh: Deno is installed elsewhere if the clone is not writable", ()
       "bin/npm",
       `#!/bin/sh
 mkdir -p node_modules/@deno/any
-ln -s ${Deno.execPath()} node_modules/@deno/any/deno
+ln -s "${Deno.execPath()}" node_modules/@deno/any/deno
 `,
     );
     const start = (env: Record<string, string>) =>
@@ -465,7 +470,7 @@ Deno.test("run.sh: the script works through a symlink", () =>
     await copyOfProject(machine);
     await machine.script(
       "bin/deno",
-      `#!/bin/sh\nexec ${Deno.execPath()} "$@"\n`,
+      `#!/bin/sh\nexec "${Deno.execPath()}" "$@"\n`,
     );
     await Deno.symlink("../project/run.sh", join(machine.folder, "bin/near"));
     const gg = join(machine.folder, "bin/gg");

@@ -10,6 +10,7 @@ export {
   normalized,
   rejection,
   rejections,
+  splitArguments,
 } from "../system/command_output.ts";
 export { AWKWARD_NAMES, folderWith } from "../system/files.ts";
 export {

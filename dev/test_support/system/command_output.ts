@@ -40,12 +40,22 @@ const PERIODIC_PROGRESS = [
 const withoutProgress = (text: string): string =>
   PERIODIC_PROGRESS.reduce((rest, line) => rest.replaceAll(line, ""), text);
 
+/** Removes the quotes that a path needs if the project's own path has spaces. */
+const withoutQuotedRoot = (text: string): string =>
+  text.replaceAll(new RegExp(`'(${RegExp.escape(root)}[\\w./-]*)'`, "g"), "$1");
+
+/** Splits a command line at its spaces, except those in the project's path. */
+export function splitArguments(line: string): string[] {
+  const word = new RegExp(`(?:${RegExp.escape(root)}|[^ ])+`, "g");
+  return withoutQuotedRoot(line).match(word) ?? [];
+}
+
 /** Replaces the parts of an output that depend on the machine or the time. */
 export function normalized(text: string, temporaryFolder?: string): string {
   const portable = temporaryFolder
     ? text.replaceAll(temporaryFolder, "TMP")
     : text;
-  return withoutProgress(portable)
+  return withoutQuotedRoot(withoutProgress(portable))
     .replaceAll(root, "")
     .replaceAll(/(?<!\.\/)run\.sh/g, "./run.sh")
     .replaceAll(/\d{4}-\d\d-\d\dT[\d.]+Z[\d-]*/g, "TIME")
@@ -74,7 +84,7 @@ export async function rejections(
 ): Promise<string> {
   const entries: string[] = [];
   for (const line of commandLines) {
-    const message = await rejection(() => run(line.split(" ").filter(Boolean)));
+    const message = await rejection(() => run(splitArguments(line)));
     entries.push(`${JSON.stringify(line)}\n  ${message}`);
   }
   return normalized(entries.join("\n"));

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { ErrorCode } from "@glomers/maelstrom";
 import { type Op } from "@glomers/checkers/history";
@@ -26,9 +27,10 @@ const tiny: Grid = {
 };
 
 async function run() {
+  const program = relative("", `${root}dev/test_support/nodes/forgetful.ts`);
   const script: Subject = {
     name: "forgetful",
-    flags: `-w broadcast --program ${root}dev/test_support/nodes/forgetful.ts`,
+    flags: `-w broadcast --program ${program}`,
   };
   const about = { grid: tiny, seeds: 1, base: "test" };
   return await scenarios([script], about, new InProcessSeeds());

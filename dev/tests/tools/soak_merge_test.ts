@@ -6,7 +6,11 @@ import {
   parseSimulateOptions,
   simulateCommand,
 } from "@glomers/cli/commands";
-import { normalized, rejection } from "@glomers/test-support/system";
+import {
+  normalized,
+  rejection,
+  splitArguments,
+} from "@glomers/test-support/system";
 import { assertSnapshot } from "@glomers/test-support";
 import {
   parseSoakOptions,
@@ -75,7 +79,7 @@ const flags =
 const simulate = (more: string) =>
   printed(() =>
     simulateCommand(
-      `${flags} ${more}`.split(" ").filter(Boolean),
+      splitArguments(`${flags} ${more}`),
       new AbortController().signal,
       () => "",
       () => new InProcessSeeds(),

@@ -3,7 +3,12 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { linesOf } from "@glomers/common";
 import { TRIES_ALL } from "@glomers/test-support";
-import { RUN_SH, shell, withStore } from "@glomers/test-support/system";
+import {
+  RUN_SH,
+  shell,
+  splitArguments,
+  withStore,
+} from "@glomers/test-support/system";
 
 /** A broadcast node that tells no other node. */
 const files = {
@@ -21,12 +26,12 @@ const files = {
 };
 
 const FLAGS = "-w broadcast --program node.ts --seed a --jobs 1 --json";
-const REPLAY = /\S*run\.sh simulate .*/;
+const REPLAY = /('[^']*run\.sh'|\S*run\.sh) simulate .*/;
 
 /** Runs a command, and interrupts it after the first line that matches. */
 async function interrupt(folder: string, command: string, trigger?: RegExp) {
   const child = new Deno.Command(RUN_SH, {
-    args: `${command} ${FLAGS}`.split(" "),
+    args: splitArguments(`${command} ${FLAGS}`),
     cwd: folder,
     stdout: "piped",
     stderr: "piped",

@@ -11,7 +11,7 @@ import {
   NOT_DETERMINISTIC,
   SeedPool,
 } from "@glomers/search/pool";
-import { captured } from "@glomers/test-support/system";
+import { captured, splitArguments } from "@glomers/test-support/system";
 import { InProcessSeeds } from "@glomers/test-support/runs";
 import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
@@ -37,7 +37,7 @@ async function inProcesses(args: string) {
       "-A",
       "glomers.ts",
       "simulate",
-      ...args.split(" "),
+      ...splitArguments(args),
     ],
     cwd: root,
     env: { NO_COLOR: "1" },
@@ -53,7 +53,7 @@ async function inProcesses(args: string) {
 async function simulate(args: string) {
   const { code, text } = await captured(() =>
     simulateCommand(
-      args.split(" "),
+      splitArguments(args),
       new AbortController().signal,
       ({ findings, storePath }) =>
         console.log(
@@ -159,7 +159,7 @@ async function removeStore(out: string): Promise<void> {
 
 /** Returns the folder that a replay printed. */
 const storeOf = (out: string): string =>
-  /^results (\S+)$/m.exec(out)?.[1] ?? assert.fail(out);
+  /^results (.+)$/m.exec(out)?.[1] ?? assert.fail(out);
 
 Deno.test("simulate: --keep-going counts by anomaly, with one example each", async () => {
   const { code, json } = await simulateJson(
@@ -192,7 +192,7 @@ Deno.test("simulate: --shrink finds a small run with the same failure", async ()
   const small = replayOf(out);
   assert.match(small, /--keep-ops/);
   // The random loss has become a step of a stored script.
-  assert.match(small, /--fault-script \S+faults\.jsonl/);
+  assert.match(small, /--fault-script .+faults\.jsonl/);
   assert.doesNotMatch(small, /--p-loss/);
   const replay = await simulate(small);
   assert.equal(replay.code, 1, replay.out);

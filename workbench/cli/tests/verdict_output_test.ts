@@ -9,7 +9,11 @@ import { adviseWorkload } from "../missing_workload.ts";
 import { printRun } from "../print_run.ts";
 import { testCommandFor } from "@glomers/cluster/options";
 import { InProcessSeeds } from "@glomers/test-support/runs";
-import { captured, normalized } from "@glomers/test-support/system";
+import {
+  captured,
+  normalized,
+  splitArguments,
+} from "@glomers/test-support/system";
 import { assertSnapshot } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
@@ -30,7 +34,7 @@ interface Json {
 function simulate(args: string) {
   return captured(() =>
     simulateCommand(
-      args.split(" "),
+      splitArguments(args),
       new AbortController().signal,
       (result, options, advice) => {
         printRun(result, options, advice);
@@ -106,7 +110,7 @@ Deno.test("verdict output: the next commands lead from a failure to a small repl
   const replay = await simulateJson(argumentsOf(shrunk.replay));
   assert.deepEqual(replay.stories, shrunk.stories);
   assert.ok(
-    parseSimulateOptions(argumentsOf(replay.next).split(" ")).logNetSend,
+    parseSimulateOptions(splitArguments(argumentsOf(replay.next))).logNetSend,
   );
 });
 
@@ -114,14 +118,16 @@ Deno.test("verdict output: suggested flags come before the node's arguments", as
   const { next } = await simulateJson(
     `-w broadcast --program ${root}broadcast.ts --time-limit 3 --seed 1 -- --max-wait 5`,
   );
-  const { seeds, args } = parseSimulateOptions(argumentsOf(next).split(" "));
+  const { seeds, args } = parseSimulateOptions(
+    splitArguments(argumentsOf(next)),
+  );
   assert.deepEqual({ seeds, args }, { seeds: 1000, args: ["--max-wait", "5"] });
 
   const test = parseTestOptions(
     "-w kafka --bin x --key-count 2 -- -y".split(" "),
   );
   const again = argumentsOf(testCommandFor(test, ["--test-count", "10"]));
-  assert.deepEqual(parseTestOptions(again.split(" ")), {
+  assert.deepEqual(parseTestOptions(splitArguments(again)), {
     ...test,
     testCount: 10,
   });

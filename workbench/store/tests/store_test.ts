@@ -23,7 +23,7 @@ async function output(
     args: [
       "-c",
       `${before}; exec "$0" run --quiet --frozen --allow-all --config ` +
-      `${root}deno.json --lock=${root}deno.lock ${root}glomers.ts ${args}`,
+      `"${root}deno.json" --lock="${root}deno.lock" "${root}glomers.ts" ${args}`,
       Deno.execPath(),
     ],
     cwd: folder,
@@ -45,8 +45,8 @@ async function inFolder(test: (folder: string) => Promise<void>) {
 
 const load = "-w echo --node-count 1 --rate 100 --time-limit 2";
 const commands = {
-  test: `test --bin ${root}echo.ts ${load}`,
-  simulate: `simulate --program ${root}echo.ts --seed x ${load}`,
+  test: `test --bin "${root}echo.ts" ${load}`,
+  simulate: `simulate --program "${root}echo.ts" --seed x ${load}`,
 };
 
 for (const [name, command] of Object.entries(commands)) {
@@ -214,7 +214,7 @@ Deno.test("store: --disk is rejected if the run's folder cannot be created", () 
 Deno.test("store: scripts for Maelstrom find its links, files and closing line", () =>
   inFolder(async (folder) => {
     const settings = { folder, before: "export RUN_SH='my tools/maelstrom'" };
-    const flags = `-w txn-rw-register --bin ${root}txn.ts --node-count 1 ` +
+    const flags = `-w txn-rw-register --bin "${root}txn.ts" --node-count 1 ` +
       "--rate 100 --time-limit 1 --consistency-models read-committed";
     const ending = /\n :valid\? true}\n\n\nEverything looks good!.*\n$/;
     assert.match(

@@ -8,6 +8,7 @@ import {
   needs,
   normalized,
   rejections,
+  splitArguments,
   withStore,
 } from "@glomers/test-support/system";
 import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
@@ -28,7 +29,7 @@ async function glomers(
       "--config",
       `${root}deno.json`,
       `${root}glomers.ts`,
-      ...line.split(" "),
+      ...splitArguments(line),
     ],
     cwd: folder,
     stderr: "null",

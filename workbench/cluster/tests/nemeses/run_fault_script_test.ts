@@ -18,6 +18,7 @@ import { simulate } from "../../run/run.ts";
 import { type Event, history } from "@glomers/test-support/histories";
 import { scriptsFor } from "./fault_scripts.ts";
 import { assertMentions, loadWording, trials } from "@glomers/test-support";
+import { splitArguments } from "@glomers/test-support/system";
 
 const wording = loadWording(import.meta.url);
 
@@ -307,8 +308,8 @@ async function perform(
 ) {
   const [runFlags, args] = flags.split(" -- ");
   const run = parseRun([
-    ...runFlags.split(" "),
-    ...(args === undefined ? [] : ["--", ...args.split(" ")]),
+    ...splitArguments(runFlags),
+    ...(args === undefined ? [] : ["--", ...splitArguments(args)]),
   ]);
   checkNodes(steps, run.nodeIds);
   const { default: program }: { default: Program } = await import(run.program);
@@ -468,7 +469,7 @@ Deno.test("fault script: a kill ends a pause, and a scripted start ends a nemesi
 });
 
 Deno.test("fault script: steps for unknown nodes are skipped and reported", async (t) => {
-  const run = parseRun(broadcast.split(" "));
+  const run = parseRun(splitArguments(broadcast));
   const { default: program } = await import(run.program);
   const steps: readonly FaultStep[] = [
     { at: 100, do: "kill", node: "n9" },

@@ -8,6 +8,7 @@ import {
   isAlive,
   lineIn,
   needs,
+  splitArguments,
   until,
 } from "@glomers/test-support/system";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
@@ -57,7 +58,7 @@ async function startNode(
 ): Promise<{ workbench: Deno.ChildProcess; pids: number[] }> {
   const pidFile = `${folder}/pids`;
   const flags = `test -w echo --node-count 1 --bin ${node(name)} -- ${pidFile}`;
-  const workbench = start("glomers.ts", flags.split(" "));
+  const workbench = start("glomers.ts", splitArguments(flags));
   const pids = (await lineIn(pidFile)).split(" ").map(Number);
   return { workbench, pids };
 }
@@ -118,7 +119,7 @@ Deno.test(
       );
       const flags = `simulate -w echo --program ${program} --seeds 1 ` +
         "--seed-timeout 3600 --log-stderr";
-      const workbench = start("glomers.ts", flags.split(" "));
+      const workbench = start("glomers.ts", splitArguments(flags));
       const [shown, rest] = workbench.stderr.tee();
       for await (const text of shown.pipeThrough(new TextDecoderStream())) {
         if (text.includes("looping")) break;
@@ -184,7 +185,7 @@ for (const [file, commands] of Object.entries(endless)) {
   const signals = file === "glomers.ts" ? allSignals : triedOf(allSignals);
   for (const flags of commands) {
     const name = file === "glomers.ts"
-      ? flags.split(" ")[0]
+      ? splitArguments(flags)[0]
       : basename(file, ".ts");
     for (const signal of signals) {
       Deno.test(
@@ -192,7 +193,7 @@ for (const [file, commands] of Object.entries(endless)) {
         needs("linux"),
         () =>
           withCommand(async ({ start }) => {
-            const workbench = start(file, flags.split(" "));
+            const workbench = start(file, splitArguments(flags));
             // Wait for the watchdog and for a node or a worker.
             await until(
               "the command has child processes",
