@@ -188,7 +188,7 @@ function applyRules(
       ...recording.log.observations,
       ...log.observations,
     ],
-    ambiguities: log.ambiguities,
+    ambiguities: [...recording.log.ambiguities, ...log.ambiguities],
     fields: new Map([...recording.fields, ...context.decoder.roles]),
   };
 }

@@ -286,7 +286,7 @@ export class Decoder {
       ...fields.filter(({ role }) => role === "type-or-f"),
     ];
     const type = candidates.find((field) =>
-      this.#isEventType(field) && !isBeginStatement(field, fields)
+      this.#isEventType(field) && !isStatement(field, fields, this.#mapping)
     );
     const others = candidates.filter((field) => field !== type);
     const isName = ({ value }: Field) =>
@@ -521,13 +521,18 @@ function resolveStart(fields: readonly Field[]): void {
   }
 }
 
-/** Checks for SQL's `BEGIN` in the only field that can name the function. */
-function isBeginStatement(field: Field, fields: readonly Field[]): boolean {
+/** Checks for SQL's `BEGIN` or `END` in the only field that can name the function. */
+function isStatement(
+  field: Field,
+  fields: readonly Field[],
+  { transactionField }: Mapping,
+): boolean {
+  const words = transactionField ? /^(begin|start|end)$/ : /^begin$/;
   const mayNameFunction = ({ role, value }: Field): boolean =>
     role === "f" || role === "type-or-f" || isRecord(value) ||
     Array.isArray(value) ||
     role === "type" && meaningOfWord(value) === undefined;
-  return field.role === "type-or-f" && fold(`${field.value}`) === "begin" &&
+  return field.role === "type-or-f" && words.test(fold(`${field.value}`)) &&
     !fields.some((other) => other !== field && mayNameFunction(other));
 }
 

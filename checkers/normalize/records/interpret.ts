@@ -21,6 +21,7 @@ import {
   type Style,
   type Timeline,
 } from "./recording.ts";
+import { withSqlOutcome } from "./sql_words.ts";
 import { asStatement, groupStatements } from "./statements.ts";
 
 /** The user's instructions for reading a history. */
@@ -114,9 +115,10 @@ function interpretRecords(
     let parts = interpretation.isVerbatim
       ? decoder.decodeVerbatim(record)
       : decoder.decode(record, line);
-    if (transactionField !== undefined && !hasInvocations) {
-      hasInvocations = parts.type === "invoke";
-      parts = asStatement(parts, line, log);
+    if (transactionField !== undefined) {
+      hasInvocations ||= parts.type === "invoke";
+      parts = withSqlOutcome(parts, line, mapping, log);
+      if (!hasInvocations) parts = asStatement(parts, line, log);
     }
     // A log of events that names no client is the log of a single client.
     const isOwnLog = files !== undefined && isNothing(parts.process) &&

@@ -45,6 +45,8 @@ export interface Parts {
   readonly duration?: unknown;
   readonly index?: unknown;
   readonly error?: unknown;
+  /** The extent of the rollback that an SQL error causes, if it is known. */
+  readonly undoes?: "statement" | "transaction";
   readonly signals?: readonly Signal[];
   /** The field with the request, if its content was split into other roles. */
   readonly wholeRequest?: { readonly field: string; readonly value: unknown };

@@ -4,16 +4,11 @@
  *
  * @module
  */
-import { fold } from "../../formats/field_names.ts";
 import { HistoryError } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
-import { canonicalJson, sameJson } from "@glomers/common";
 import { type Mapping } from "../mapping.ts";
-import { meaningOfWord } from "../outcome_words.ts";
-import { isNothing } from "../values.ts";
-import { isPair } from "../../util/keyed.ts";
 import { type Assumptions } from "../assumptions.ts";
-import { isListOfSteps, isWholeOperation } from "./pairing.ts";
+import { isWholeOperation } from "./pairing.ts";
 import { type Parts, signalsOf } from "./parts.ts";
 import {
   completionOf,
@@ -24,6 +19,20 @@ import {
   type RecordedOperation,
   type Timeline,
 } from "./recording.ts";
+import {
+  type Group,
+  groupSession,
+  idOf,
+  isEnding,
+  isOneTransaction,
+  isPlaceholder,
+} from "./sessions.ts";
+import {
+  findEmptyWrites,
+  type Transaction,
+  transactionOf,
+} from "./sql_transaction.ts";
+import { accessesData, parseStatement, type Statement } from "./sql_words.ts";
 import { missingInterval } from "./suggestions.ts";
 
 /** Operations that are paired and ordered. */
@@ -37,15 +46,14 @@ interface Statements extends Ordered {
   readonly hasProcesses: boolean;
 }
 
-const ROLLBACKS = ["rollback", "abort"];
-const ENDINGS = ["commit", ...ROLLBACKS];
-const CONTROLS = ["begin", ...ENDINGS];
-
 const AUTOCOMMIT =
-  "A statement without a transaction ID is read as a transaction of its own.";
+  "A statement outside a transaction is read as a transaction of its own.";
 const NO_ENDING = "A transaction with neither a commit nor a rollback is " +
   "indeterminate, so its reads are not checked. For autocommit, leave the " +
   "transaction ID empty.";
+
+/** The maximum number of lines that a message names. */
+const MAX_LISTED = 10;
 
 /**
  * Treats a record with neither an interval nor an outcome as a completion. A
@@ -79,24 +87,33 @@ export function groupStatements(
   log: Assumptions,
 ): Ordered {
   const { operations, timeline, mapping, hasProcesses } = statements;
-  const logsCommits = operations.some(({ f }) => fold(f) === "commit");
+  const all = timeline.events
+    .filter((event) =>
+      !isCompletion(event) || operations[operationOf(event)].process === NEMESIS
+    )
+    .map(operationOf)
+    .map((position) => parseStatement(operations[position], position, mapping));
+  const byFirstRow = readTransactions(
+    all.filter(({ process }) => process !== NEMESIS),
+    statements,
+    field,
+    log,
+  );
   const boundaries = new Map<EventId, EventId>();
-  const transactions = groupsOf(statements, field).map((group, position) => {
-    boundaries.set(invocationOf(group[0]), invocationOf(position));
-    boundaries.set(
-      completionOf(group[group.length - 1]),
-      completionOf(position),
+  const transactions: RecordedOperation[] = [];
+  for (const first of all) {
+    const isFault = first.process === NEMESIS;
+    const transaction = isFault ? first : byFirstRow.get(first);
+    if (transaction === undefined) continue;
+    const position = transactions.length;
+    boundaries.set(invocationOf(first.position), invocationOf(position));
+    boundaries.set(completionOf(transaction.position), completionOf(position));
+    transactions.push(
+      hasProcesses || isFault
+        ? transaction
+        : { ...transaction, process: position },
     );
-    const rows = group.map((member) => operations[member]);
-    if (rows[0].process === NEMESIS) return rows[0];
-    const isAutocommit = idOf(rows[0], field) === "";
-    const lacksEnding = logsCommits && !isAutocommit &&
-      !ENDINGS.includes(fold(rows[rows.length - 1].f));
-    if (isAutocommit) log.apply("pairing", AUTOCOMMIT, rows[0].line);
-    if (lacksEnding) log.apply("pairing", NO_ENDING, rows[0].line);
-    const transaction = transactionOf(rows, lacksEnding, mapping);
-    return hasProcesses ? transaction : { ...transaction, process: position };
-  });
+  }
   const isBoundary = (_: number, i: number): boolean =>
     boundaries.has(timeline.events[i]);
   return {
@@ -110,144 +127,90 @@ export function groupStatements(
   };
 }
 
-/** Returns a statement's transaction ID, or "" if it has none. */
-function idOf(
-  { request, response }: RecordedOperation,
+/** Returns the transactions by their first statements. */
+function readTransactions(
+  all: readonly Statement[],
+  { hasProcesses, mapping }: Statements,
   field: string,
-): unknown {
-  return request.kept?.[field] ?? response?.kept?.[field] ?? "";
-}
-
-/** Returns the positions of each transaction's statements, and of each fault. */
-function groupsOf(
-  { operations, timeline, hasProcesses }: Statements,
-  field: string,
-): number[][] {
-  const groups: number[][] = [];
-  const open = new Map<string, number[]>();
-  const latest = new Map<number, number[]>();
-  const hasIds = operations.some((row) => idOf(row, field) !== "");
-  for (const event of timeline.events) {
-    const position = operationOf(event);
-    const { process, f, line } = operations[position];
-    if (process === NEMESIS) groups.push([position]);
-    if (process === NEMESIS || isCompletion(event)) continue;
-    const value = idOf(operations[position], field);
-    if (value === "" && (!hasIds || CONTROLS.includes(fold(f)))) {
+  log: Assumptions,
+): Map<Statement, Transaction> {
+  const lacksId = (row: Statement): boolean => idOf(row, field) === "";
+  const hasBegins = all.some(({ kind }) => kind === "begin");
+  const logsCommits = all.some(({ kind }) => kind === "commit");
+  if (!hasProcesses || !hasBegins || !logsCommits) {
+    const unplaced = all.every(lacksId)
+      ? all[0]
+      : all.find((row) => row.kind === "begin" && lacksId(row));
+    if (unplaced !== undefined) {
       throw new HistoryError(
         `the statement has no transaction ID in "${field}"`,
-        line,
+        unplaced.line,
       );
     }
-    const id = canonicalJson([hasProcesses ? process : null, value]);
-    const group = open.getOrInsert(id, []);
-    if (group.length === 0) groups.push(group);
-    else if (hasProcesses && latest.get(process) !== group) {
-      throw new HistoryError(
-        "the client resumes a transaction after starting another. " +
-          "Give each connection its own process ID",
-        line,
+  }
+  const sessions = Map.groupBy(
+    all,
+    (row) => hasProcesses ? row.process : idOf(row, field),
+  )
+    .values().map((rows) => groupSession(rows, field)).toArray();
+  const alwaysBegins = hasBegins && logsCommits &&
+    sessions.flat().every(({ rows, isBegun }) =>
+      isBegun || !rows.some(isEnding) || !rows.some(accessesData)
+    );
+  const isAutocommit = ({ rows, id, isBegun }: Group): boolean =>
+    !isBegun && !rows.some(isEnding) &&
+    (id === "" || alwaysBegins && (rows.length === 1 || isPlaceholder(id)));
+  const acceptsUnfinished =
+    mapping.meaningOf("unfinished", "transaction") === "info";
+
+  const reading = { log, emptyWrites: findEmptyWrites(all) };
+  const transactions = new Map<Statement, Transaction>();
+  const unplaced: Statement[] = [];
+  for (const groups of sessions) {
+    for (const group of groups) {
+      const { rows, isBegun } = group;
+      if (isAutocommit(group)) {
+        for (const row of rows) {
+          log.apply("pairing", AUTOCOMMIT, row.line);
+          transactions.set(row, transactionOf([row], undefined, reading));
+        }
+        continue;
+      }
+      const last = rows[rows.length - 1];
+      const lacksEnding = logsCommits && !isEnding(last);
+      const isCutOff = group === groups.at(-1) &&
+        (isBegun || hasProcesses && !hasBegins && groups.length > 1);
+      const isExplained = lacksEnding && isOneTransaction(group, field) &&
+        (isCutOff || last.outcome !== "ok");
+      const hasFailed = last.outcome === "fail" &&
+        (rows.length === 1 ||
+          isExplained && last.response?.undoes !== "statement");
+      const implied = hasFailed ? "fail" : "info";
+      transactions.set(
+        rows[0],
+        transactionOf(rows, lacksEnding ? implied : undefined, reading),
       );
+      if (lacksEnding && !hasFailed) {
+        log.apply("pairing", NO_ENDING, rows[0].line);
+      }
+      if (!lacksEnding || isExplained) continue;
+      for (const row of rows) {
+        if (row.outcome === "ok" && accessesData(row)) unplaced.push(row);
+      }
     }
-    group.push(position);
-    latest.set(process, group);
-    if (value === "" || ENDINGS.includes(fold(f))) open.delete(id);
   }
-  return groups;
-}
-
-function transactionOf(
-  rows: readonly RecordedOperation[],
-  lacksEnding: boolean,
-  mapping: Mapping,
-): RecordedOperation {
-  const [{ line, request: opening }] = rows;
-  const last = rows[rows.length - 1];
-  const ending = fold(last.f);
-  const statements = rows.filter(({ f }) => !CONTROLS.includes(fold(f)));
-  let type = last.response?.type;
-  if (ROLLBACKS.includes(ending)) type = "fail";
-  else if (last.response === undefined || lacksEnding) {
-    type = "info";
-  } else if (rows.length > 1) requireSuccess(statements, mapping);
-
-  const contents: Parts = {
-    f: "txn",
-    key: undefined,
-    input: undefined,
-    output: undefined,
-    value: statements.flatMap((row) => stepsOf(row, row.response)),
-    unused: Object.assign(
-      {},
-      ...rows.flatMap((
-        { request, response },
-      ) => [request.unused, response?.unused]),
-    ),
-  };
-  const closing = { ...last.response ?? last.request, ...contents, type };
-  const request = opening.type === "invoke"
-    ? {
-      ...opening,
-      ...contents,
-      value: statements.flatMap((row) => stepsOf(row)),
-    }
-    : closing;
-  return {
-    ...last,
-    f: "txn",
-    request,
-    response: last.response && closing,
-    line,
-    responseLine: line,
-  };
-}
-
-function requireSuccess(
-  statements: readonly RecordedOperation[],
-  mapping: Mapping,
-): void {
-  const failed = statements.find(({ response }) =>
-    response === undefined || !hasSucceeded(response, mapping)
-  );
-  if (failed === undefined) return;
-  throw new HistoryError(
-    "the statement is not known to have succeeded, but its transaction has " +
-      "no rollback. PostgreSQL then rolls back, whereas MariaDB commits the " +
-      "rest, so record the rollback or remove the statement. If it did " +
-      "succeed, name its outcome, as in --map status=sqlstate --map status.00000=ok",
-    failed.responseLine,
-  );
-}
-
-/** Returns a statement's steps, with the results in `response` if it is given. */
-function stepsOf(
-  { f, request, line }: RecordedOperation,
-  response?: Parts,
-): readonly unknown[] {
-  const isRead = /^(r|read|get|select)$/.test(fold(f));
-  const argument = request.value ?? request.input;
-  const result = response?.output ?? response?.value;
-  if (!isNothing(request.key)) {
-    return [[
-      f,
-      request.key,
-      (isRead ? result : argument ?? response?.value) ?? null,
-    ]];
+  if (unplaced.length > 0 && !acceptsUnfinished) {
+    const lines = unplaced.slice(0, MAX_LISTED).map(({ line }) =>
+      `line ${line}`
+    );
+    if (unplaced.length > MAX_LISTED) lines.push("...");
+    log.unchecked(
+      `The log does not show whether some successful statements were committed (${
+        lines.join(", ")
+      }). ` +
+        "Record their COMMIT or ROLLBACK, or leave the ID empty for autocommit.",
+      "transaction.unfinished=info",
+    );
   }
-  if (isListOfSteps(argument)) return isListOfSteps(result) ? result : argument;
-  const pair = isRead ? result ?? argument : argument;
-  if (isPair(pair) && isPair(argument) && sameJson(pair[0], argument[0])) {
-    return [[f, ...pair]];
-  }
-  throw new HistoryError("the statement has no key", line);
-}
-
-function hasSucceeded(parts: Parts, mapping: Mapping): boolean {
-  if (parts.type === "fail" || parts.type === "info") return false;
-  return signalsOf(parts).every(({ field, role, value }) => {
-    if (role === "success" || role === "found") return value === true;
-    return !value ||
-      (mapping.meaningOf(`${value}`, field, role) ?? meaningOfWord(value)) ===
-        "ok";
-  });
+  return transactions;
 }

@@ -189,5 +189,5 @@ Deno.test("SQL logs: BEGIN, INSERT and autocommit need no flags", async () => {
     return check(await readHistory(chunksOf(log), { map }), "rw-register");
   };
   assert.equal((await resultOf("")).valid, false);
-  assert.match(`${(await resultOf("2")).notes}`, /reads are not checked/);
+  assert.equal((await resultOf("2")).valid, false);
 });

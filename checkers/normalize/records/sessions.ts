@@ -1,0 +1,137 @@
+/**
+ * Divides a session's statements into transactions, as a database does. The
+ * transaction ID is a check on that, and replaces a BEGIN that is not logged.
+ *
+ * @module
+ */
+// cspell:ignore implicittransactions
+import { canonicalJson } from "@glomers/common";
+import { fold } from "../../formats/field_names.ts";
+import { HistoryError } from "../../formats/format.ts";
+import { accessesData, type Statement } from "./sql_words.ts";
+
+/** The statements of one transaction. */
+export interface Group {
+  readonly rows: Statement[];
+  /** Whether BEGIN or a setting shows that the rows are not in autocommit mode. */
+  readonly isBegun: boolean;
+  id: string;
+}
+
+const AUTOCOMMIT_SETTING =
+  /(autocommit|implicittransactions)(?:=|to)?(?:(1|on|true)|0|off|false)/;
+
+/** Returns a statement's transaction ID as JSON, or "" if it has none. */
+export function idOf({ request, response }: Statement, field: string): string {
+  const [, id = ""] = [request, response]
+    .flatMap((parts) => Object.entries(parts?.kept ?? {}))
+    .find(([name, id]) => id !== null && fold(name) === fold(field)) ?? [];
+  return id === "" ? "" : canonicalJson(id);
+}
+
+/** Checks for an ID that may stand for none, as 0 does in PostgreSQL's log. */
+export function isPlaceholder(id: string): boolean {
+  return /^"?(|0|-1?|auto|autocommit)"?$/i.test(id);
+}
+
+export function isEnding({ kind }: Statement): boolean {
+  return kind === "commit" || kind === "rollback";
+}
+
+export function isAbort({ response }: Statement): boolean {
+  return response?.undoes === "transaction";
+}
+
+export function groupSession(
+  session: readonly Statement[],
+  field: string,
+): Group[] {
+  const groups: Group[] = [];
+  const unfinished = new Set<string>();
+  const hasEndings = session.some(isEnding);
+  let beginsImplicitly = false;
+  for (const row of session) {
+    if (row.kind === "setting") {
+      const text = fold([row.f, row.request.key, row.request.value].join(""));
+      const [, name, on] = AUTOCOMMIT_SETTING.exec(text) ?? [];
+      if (name) beginsImplicitly = name === "autocommit" ? !on : Boolean(on);
+      if (row.outcome === "ok") continue;
+    }
+    const id = idOf(row, field);
+    const open = groups.at(-1);
+    if (open !== undefined && continues(open, row, id)) {
+      open.rows.push(row);
+      if (!isPlaceholder(id)) open.id = id;
+      continue;
+    }
+    const isAssigned = hasEndings ? !isPlaceholder(id) : id !== "";
+    if (unfinished.has(id) && isAssigned && row.kind !== "begin") {
+      throw new HistoryError(
+        "the client resumes a transaction after starting another. " +
+          "Give each connection its own process ID",
+        row.line,
+      );
+    }
+    if (open?.rows.every((row) => !isEnding(row) && !isAbort(row))) {
+      unfinished.add(open.id);
+    }
+    const isBegun = row.kind === "begin" || beginsImplicitly;
+    groups.push({ rows: [row], id, isBegun });
+  }
+  return groups;
+}
+
+/** Checks whether a statement belongs to the session's latest transaction. */
+function continues(group: Group, row: Statement, id: string): boolean {
+  const { rows, isBegun } = group;
+  const last = rows[rows.length - 1];
+  const refuse = (problem: string): never => {
+    throw new HistoryError(
+      `the ${row.f} ${problem} on line ${rows[0].line}. Record every BEGIN, ` +
+        "COMMIT and ROLLBACK, and give each connection its own process ID",
+      row.line,
+    );
+  };
+  const isSame = id === group.id;
+  if (isEnding(last)) {
+    // SQLite lets a client repeat a COMMIT that found the database locked.
+    return last.kind === "commit" && last.outcome === "fail" && isSame &&
+      isEnding(row);
+  }
+  if (row.kind === "begin") {
+    const isNested = isBegun && isSame && last.outcome === "ok";
+    return isNested && refuse("is inside the transaction that begins");
+  }
+  if (!isBegun && group.id === "") {
+    const isStray = isEnding(row) && last.outcome === "ok";
+    return isStray && refuse("follows a statement without a transaction ID");
+  }
+  if (isAbort(last) && accessesData(row) && row.outcome === "ok") {
+    const mayBeAutocommit = rows[0].kind === "begin" && isSame &&
+      !isPlaceholder(id);
+    return mayBeAutocommit && refuse("succeeds in the aborted transaction");
+  }
+  if (isSame || isPlaceholder(id) && !accessesData(row)) return true;
+  if (!isBegun || isAbort(last) || last.outcome === "info") return false;
+  if (isPlaceholder(id) || isPlaceholder(group.id)) return true;
+  return last.outcome === "ok" &&
+    refuse(`has the ID ${id}, but is inside transaction ${group.id}`);
+}
+
+/**
+ * Checks that rows without an ending form one transaction. A statement that
+ * follows an error or lacks the assigned ID may have run in autocommit mode.
+ */
+export function isOneTransaction(
+  { rows, id, isBegun }: Group,
+  field: string,
+): boolean {
+  if (!isBegun && (rows.length === 1 || isPlaceholder(id))) return false;
+  const last = rows.findLastIndex((row) =>
+    row.outcome === "ok" && accessesData(row)
+  );
+  if (last < 0 || !isPlaceholder(idOf(rows[last], field))) return true;
+  return rows.slice(0, last).every((row) =>
+    row.outcome === "ok" && isPlaceholder(idOf(row, field))
+  );
+}

@@ -1,0 +1,209 @@
+/**
+ * Derives the steps and the outcome of a transaction from its statements.
+ *
+ * @module
+ */
+import { sameJson } from "@glomers/common";
+import { fold } from "../../formats/field_names.ts";
+import { HistoryError } from "../../formats/format.ts";
+import { isPair } from "../../util/keyed.ts";
+import { type Assumptions } from "../assumptions.ts";
+import { asFlags } from "../mapping.ts";
+import { isNothing } from "../values.ts";
+import { isListOfSteps } from "./pairing.ts";
+import { type Parts } from "./parts.ts";
+import { type RecordedOperation } from "./recording.ts";
+import { isAbort, isEnding } from "./sessions.ts";
+import { accessesData, type Statement } from "./sql_words.ts";
+
+const NO_ROWS = "A statement that changed no rows is not read as a write.";
+
+const ROW_COUNT =
+  /affected|^(n|num)?rows?(count|changed|updated|matched)?$|^changes$/;
+
+/** A transaction, with the position of its last statement. */
+export type Transaction = RecordedOperation & { readonly position: number };
+
+/** @param implied the outcome of a transaction whose ending is not recorded */
+export function transactionOf(
+  rows: readonly Statement[],
+  implied: "fail" | "info" | undefined,
+  { log, emptyWrites }: {
+    log: Assumptions;
+    emptyWrites: ReadonlySet<Statement>;
+  },
+): Transaction {
+  const [{ line, request: opening }] = rows;
+  const last = rows[rows.length - 1];
+  const effective = rows.filter((row) => !emptyWrites.has(row));
+  if (effective.length < rows.length) log.apply("pairing", NO_ROWS, line);
+  const kept = last.kind === "rollback"
+    ? effective
+    : applySavepoints(effective);
+  let type = last.response?.type;
+  if (implied !== undefined) type = implied;
+  else if (last.kind === "rollback" || kept.some(isAbort)) type = "fail";
+  else if (last.response === undefined) type = "info";
+  else if (rows.length > 1 && !(isEnding(last) && last.outcome === "fail")) {
+    requireSuccess(kept);
+  }
+
+  const hasFailed = type === "fail" ||
+    type !== "info" && last.outcome === "fail";
+  const statements = kept.filter((row) =>
+    accessesData(row) && (hasFailed || row.outcome !== "fail")
+  );
+  const contents: Parts = {
+    f: "txn",
+    key: undefined,
+    input: undefined,
+    output: undefined,
+    value: statements.flatMap((row) => stepsOf(row, row.response)),
+    unused: Object.assign(
+      {},
+      ...rows.filter((row) => row.outcome === "ok" || row === last).flatMap((
+        { request, response },
+      ) => [request.unused, response?.unused]),
+    ),
+  };
+  const closing = { ...last.response ?? last.request, ...contents, type };
+  const request = opening.type === "invoke"
+    ? {
+      ...opening,
+      ...contents,
+      value: statements.flatMap((row) => stepsOf(row)),
+    }
+    : closing;
+  return {
+    ...last,
+    f: "txn",
+    request,
+    response: last.response && closing,
+    line,
+    responseLine: line,
+  };
+}
+
+/** Returns the successful writes that report a row count of 0. */
+export function findEmptyWrites(all: readonly Statement[]): Set<Statement> {
+  const writes = all.filter(({ kind, outcome }) =>
+    kind === "write" && outcome === "ok"
+  );
+  const results = new Set(writes.map(({ response }) => response?.output ?? 0));
+  const returnsCounts = results.size === 2 && results.has(1) &&
+    writes.some((row) => row.response?.output === 1 && valueOf(row) !== 1);
+  return new Set(writes.filter(({ response }) => {
+    if (returnsCounts && response?.output === 0) return true;
+    const fields = { ...response?.unused, output: response?.output };
+    return Object.entries(fields).some(([name, value]) =>
+      ROW_COUNT.test(fold(name))
+        ? `${value}` === "0"
+        : /^(UPDATE|DELETE|INSERT 0) 0$/.test(`${value}`)
+    );
+  }));
+}
+
+/** Removes the writes and errors that a rollback to a savepoint undoes. */
+function applySavepoints(rows: readonly Statement[]): Statement[] {
+  const kept: Statement[] = [];
+  for (const row of rows) {
+    if (row.kind !== "undo" && row.kind !== "release" || row.outcome !== "ok") {
+      kept.push(row);
+      continue;
+    }
+    const mark = kept.findLastIndex(({ kind, savepoint }) =>
+      kind === "savepoint" && savepoint === row.savepoint
+    );
+    if (mark < 0) {
+      throw new HistoryError(
+        `the ${row.f} matches no SAVEPOINT of its transaction`,
+        row.line,
+      );
+    }
+    if (row.kind === "release") {
+      kept.splice(mark, 1);
+      continue;
+    }
+    const undone = kept.splice(mark + 1);
+    // CockroachDB restarts an aborted transaction with a new snapshot.
+    if (undone.some(isAbort) && !kept.some(accessesData)) continue;
+    const written = new Map<unknown, unknown>();
+    for (const statement of undone) {
+      if (
+        statement.outcome !== "ok" || !accessesData(statement)
+      ) continue;
+      const { key } = statement.request;
+      const value = valueOf(statement, statement.response);
+      const isRead = statement.kind === "read";
+      if (
+        isNothing(key) ||
+        isRead && written.has(key) && !sameJson(written.get(key), value)
+      ) {
+        throw new HistoryError(
+          `the ${statement.f} is undone by a rollback to a savepoint on line ${row.line}, ` +
+            "which is supported only if each statement has a key and reads return the transaction's latest write",
+          statement.line,
+        );
+      }
+      if (!isRead) written.set(key, value);
+      else if (!written.has(key)) kept.push(statement);
+    }
+  }
+  return kept;
+}
+
+/** Rejects a transaction with an error that may have undone more than itself. */
+function requireSuccess(rows: readonly Statement[]): void {
+  const lastSuccess = rows.findLastIndex((row) =>
+    row.outcome === "ok" && accessesData(row)
+  );
+  const failed = rows.find(({ outcome, response, kind }, i) => {
+    if (kind === "commit" && i === rows.length - 1) return false;
+    const isSurvived =
+      response?.undoes === "statement" && i < rows.length - 1 ||
+      outcome === "fail" && rows[0].kind === "begin" && i < lastSuccess;
+    return outcome !== "ok" && kind !== "begin" && !isSurvived;
+  });
+  if (failed === undefined) return;
+  throw new HistoryError(
+    "the statement is not known to have succeeded, but its transaction has " +
+      "no rollback. PostgreSQL then rolls back, whereas MariaDB commits the " +
+      "rest, so record the rollback or remove the statement. If it did " +
+      "succeed, name its outcome, as in --map status=sqlstate --map status.00000=ok",
+    failed.responseLine,
+  );
+}
+
+/** Returns the value that a statement with a key read or wrote. */
+function valueOf({ kind, request }: Statement, response?: Parts): unknown {
+  const value = kind === "read"
+    ? response?.output
+    : request.value ?? request.input;
+  return value ?? response?.value ?? null;
+}
+
+/** Returns a statement's steps, with the results in `response` if it is given. */
+function stepsOf(row: Statement, response?: Parts): readonly unknown[] {
+  const { request, line } = row;
+  const isRead = row.kind === "read";
+  const f = isRead ? "r" : row.f.replace(/^(upsert|replace|merge)$/i, "w");
+  if (!isNothing(request.key)) {
+    return [[f, request.key, valueOf(row, response)]];
+  }
+  const argument = request.value ?? request.input;
+  const result = response?.output ?? response?.value;
+  if (isListOfSteps(argument)) return isListOfSteps(result) ? result : argument;
+  const pair = isRead ? result ?? argument : argument;
+  if (isPair(pair) && isPair(argument) && sameJson(pair[0], argument[0])) {
+    return [[f, ...pair]];
+  }
+  throw new HistoryError(
+    isRead || /^(w|write|put|update|insert|delete|append)$/i.test(f)
+      ? `the ${row.f} has no key`
+      : `"${row.f}" is an unknown statement. Name its equivalent, as in ` +
+        `${
+          asFlags(`f.${row.f}=commit`)
+        }, or use "show" instead of "commit" if it has no effect`,
+    line,
+  );
+}

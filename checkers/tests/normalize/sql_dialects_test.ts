@@ -1,0 +1,119 @@
+/** Tests that a history keeps its verdict when it is written as SQL statements. */
+// cspell:ignore tran
+import assert from "node:assert/strict";
+import fc from "@glomers/test-support/fast-check";
+import { jsonLines, verdictOn } from "@glomers/test-support/histories";
+
+const OPTIONS = { map: ["transaction=txn"] };
+
+/** Writes rows of the form `session,txn,op,key,value,sqlstate,rows` as a log. */
+function logOf(rows: readonly string[]): string {
+  const lines = rows.map((row, i) =>
+    [2 * i + 1, 2 * i + 2, ...`${row},,,,`.split(",").slice(0, 7)].join()
+  );
+  return ["START,END,SESSION,TXN,OP,KEY,VALUE,SQLSTATE,ROWS", ...lines, ""]
+    .join("\n");
+}
+
+const dialects = fc.record({
+  begin: fc.constantFrom(
+    "BEGIN",
+    "start transaction;",
+    "BEGIN TRAN",
+    "BEGIN IMMEDIATE",
+    "SET autocommit=0",
+  ),
+  commit: fc.constantFrom("COMMIT;", "END", "commit work"),
+  abort: fc.constantFrom(
+    "ABORT",
+    "ROLLBACK;",
+    "COMMIT,,ROLLBACK",
+    "COMMIT,,,40001",
+    "UPDATE,y,1,40P01",
+    "UPDATE,y,1,1213",
+  ),
+  earlyId: fc.constantFrom(undefined, "", "0"),
+  noise: fc.constantFrom<string[]>(
+    [],
+    ["SET LOCAL lock_timeout=5"],
+    ["UPDATE,x,99,00000,0"],
+    ["INSERT,x,99,1062"],
+    ["SAVEPOINT a", "UPDATE,x,99", "SELECT,x,99", "ROLLBACK TO a"],
+  ),
+});
+const plans = fc.array(
+  fc.record({
+    client: fc.nat(2),
+    commits: fc.boolean(),
+    lag: fc.constantFrom(0, 0, 1),
+  }),
+  { minLength: 2, maxLength: 6 },
+);
+
+Deno.test("a history has the same verdict in every SQL dialect", async () => {
+  const verdicts = new Set<unknown>();
+  await fc.assert(fc.asyncProperty(plans, dialects, async (plan, dialect) => {
+    const committed: number[] = [];
+    const events: object[] = [];
+    const rows: string[] = [];
+    for (const [i, { client, commits, lag }] of plan.entries()) {
+      const id = i + 1;
+      const seen = committed.at(-1 - lag) ?? null;
+      if (commits) committed.push(id);
+      const value = [["r", "x", seen], ["w", "x", id]];
+      events.push({
+        client,
+        f: "txn",
+        value,
+        start: 2 * id,
+        end: 2 * id + 1,
+        status: commits ? "ok" : "fail",
+      });
+      const early = [dialect.begin, `SELECT,x,${seen ?? "NULL"},00000`];
+      const late = [
+        `UPDATE,x,${id},00000,1`,
+        ...dialect.noise,
+        commits ? dialect.commit : dialect.abort,
+      ];
+      rows.push(
+        ...early.map((row) => `${client},${dialect.earlyId ?? id},${row}`),
+        ...late.map((row) => `${client},${id},${row}`),
+      );
+    }
+    const original = await verdictOn(jsonLines(events), "rw-register");
+    const { valid, report } = await verdictOn(
+      logOf(rows),
+      "rw-register",
+      OPTIONS,
+    );
+    assert.equal(valid, original.valid, report);
+    verdicts.add(valid);
+  }));
+  assert.ok(verdicts.has(true) && verdicts.has(false));
+});
+
+const cases = [
+  ["a read that cannot be placed", ["b,0,SELECT,x,NULL"], "unknown", /line 5/],
+  [
+    "a read that lost its ID",
+    ["b,2,BEGIN", "b,,SELECT,x,NULL"],
+    "unknown",
+    /line 6/,
+  ],
+  ["a changing ID", ["b,2,BEGIN", "b,3,SELECT,x,1"], "refused", /line 5/],
+  ["an unknown statement", ["b,,VACUUM"], "refused", /VACUUM/],
+  ["a missing savepoint", ["b,2,ROLLBACK TO a"], "refused", /SAVEPOINT/],
+] as const;
+for (const [name, rows, expected, mention] of cases) {
+  Deno.test(`a statement log with ${name} is not valid`, async () => {
+    const log = logOf([
+      "a,1,INSERT,x,1",
+      "a,1,COMMIT",
+      "a,,SELECT,x,1",
+      ...rows,
+    ]);
+    const { valid, report } = await verdictOn(log, "rw-register", OPTIONS);
+    assert.equal(valid, expected, report);
+    assert.match(report.replace(log, ""), mention);
+  });
+}
