@@ -59,11 +59,12 @@ export function transactionOf(
     input: undefined,
     output: undefined,
     value: statements.flatMap((row) => stepsOf(row, row.response)),
-    unused: Object.assign(
-      {},
-      ...rows.filter((row) => row.outcome === "ok" || row === last).flatMap((
-        { request, response },
-      ) => [request.unused, response?.unused]),
+    unused: Object.fromEntries(
+      rows.filter((row) => row.outcome === "ok" || row === last)
+        .flatMap(({ request, response }) =>
+          Object.entries({ ...request.unused, ...response?.unused })
+        )
+        .filter(([name]) => !ROW_COUNT.test(fold(name))),
     ),
   };
   const closing = { ...last.response ?? last.request, ...contents, type };
