@@ -182,7 +182,7 @@ const directlyProhibited: Relation = {
   "read-atomic": ["internal", "G1a", "future-read", "fractured-read"],
   "read-your-writes": ["missing-your-writes"],
   "monotonic-reads": ["non-monotonic-reads"],
-  "PL-2.99": ["G1", "G2-item", "lost-update"],
+  "PL-2.99": ["G1", "G2-item", "lost-update", "missed-own-write"],
   "update-atomic": ["lost-update"],
   "PL-SS": ["G1", "G1c-realtime", "G2-realtime"],
   "strong-session-PL-1": ["G0-process"],

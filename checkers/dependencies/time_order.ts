@@ -82,3 +82,12 @@ export function addRealtimeOrder(
     }
   }
 }
+
+/** Checks whether transaction `a` committed before `b` began. */
+export function endsBefore(
+  { events, status }: Timeline,
+  a: number,
+  b: number,
+): boolean {
+  return status[a] === Status.ok && events.indexOf(~a) < events.indexOf(b);
+}

@@ -8,6 +8,7 @@
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { capital, sameJson } from "@glomers/common";
 import { Accesses } from "./accesses.ts";
+import { seesPartOf } from "./fractured.ts";
 import { eventFact } from "./facts.ts";
 import { type Description, type Step } from "./finding.ts";
 import { type Instance } from "./instance.ts";
@@ -70,9 +71,12 @@ export function describeCycle(
   // assumes one of those orders.
   const isByCases = instance.cycle === undefined ||
     dependencies.some(({ type, next }) => type === "ww" && next === undefined);
+  const isArbitrary = isByCases && !instance.apparentOrder;
+  // The other members only establish the order of writes.
+  const inCycle = members.slice(0, dependencies.length);
   for (const member of shown) {
-    if (isByCases) member.accesses.addAll();
-    else selectAccesses(member, dependencies);
+    if (isByCases || !inCycle.includes(member)) member.accesses.addAll();
+    if (!isArbitrary) selectAccesses(member, dependencies);
   }
   const witnesses = selectWitnesses(history, shown, dependencies);
   const steps = [
@@ -85,7 +89,11 @@ export function describeCycle(
     ...[...witnesses].map(([event, reads]) => witnessStep(event, reads)),
   ].toSorted((a, b) => a.at - b.at || (a.operation ?? 0) - (b.operation ?? 0));
   const remarks: Sentence[] = [];
-  if (isByCases) {
+  if (instance.apparentOrder) {
+    remarks.push(
+      say`The order of the writes is inferred from the order of the history. Every other order also leads to a dependency cycle.`,
+    );
+  } else if (isByCases) {
     remarks.push(
       say`The order of their writes is not recorded, but every possible order leads to a dependency cycle.`,
     );
@@ -98,13 +106,13 @@ export function describeCycle(
   if (omitted > 0) {
     remarks.push(say`The timeline omits ${omitted} of the transactions.`);
   }
-  const summary: Description = isByCases
-    ? {
+  const summary: Description = isArbitrary
+    ? describeMixture(members[0].end, members.slice(1)) ?? {
       headline:
         say`No permitted order of these ${members.length} transactions explains their reads`,
     }
-    : summarize(history, members, dependencies);
-  const called = isByCases ? undefined : summary.called ??
+    : summarize(history, inCycle, dependencies);
+  const called = isArbitrary ? undefined : summary.called ??
     nameOrderedCycle(history, edgesOf(shown, dependencies));
   return {
     ...summary,
@@ -136,8 +144,11 @@ function dependenciesOf({ steps }: Instance): Dependency[] {
   return steps.map((step) => ({ ...step, next: step.next ?? step["value'"] }));
 }
 
-function membersOf(history: History, { cycle, txns }: Instance): Member[] {
-  return (cycle ?? txns ?? []).flatMap((member, i) => {
+function membersOf(
+  history: History,
+  { cycle, txns, ops = [] }: Instance,
+): Member[] {
+  return [...cycle ?? txns ?? [], ...ops].flatMap((member, i) => {
     const index = typeof member === "number" ? member : member.index;
     const operation = operationAt(history, index);
     if (operation === undefined) return [];
@@ -288,7 +299,7 @@ function findListInOrder(
 
 /**
  * Returns the headline for a cycle whose dependencies all follow from the
- * history, without assuming an order of writes.
+ * history, without an arbitrary choice of the order of writes.
  */
 function summarize(
   history: History,
@@ -314,6 +325,9 @@ function summarize(
   if (witnessed !== undefined && witness !== undefined) {
     const { before, key, value } = witnessed;
     if (hasRead(witness, key, value)) return cycle;
+    const mixture = dependencies.every((step) => step.witness !== undefined) &&
+      describeMixture(witness, members);
+    if (mixture) return mixture;
     return {
       headline: say`${capital(who(witness))} missed ${before}'s write of ${
         token(value)
@@ -382,6 +396,25 @@ function summarize(
     return isEarlier ? lostAppend(unread) : cycle;
   }
   return { headline: pairHeadline(dependencies) ?? cycle.headline, ...name };
+}
+
+/**
+ * Describes a reader that saw only some writes of each of two transactions.
+ * Either of them may have written last, so neither is named as the missed one.
+ */
+function describeMixture(
+  reader: Op,
+  writers: readonly Member[],
+): Description | undefined {
+  const isMixed = writers.length === 2 &&
+    writers.every(({ operation }) => seesPartOf(reader, operation.invoke));
+  if (!isMixed) return undefined;
+  const [a, b] = writers.map(({ name }) => name);
+  return {
+    headline: say`${
+      capital(who(reader))
+    } read a mixture of the writes of ${a} and ${b}`,
+  };
 }
 
 /** Checks whether the second write of a dependency appears in no list. */

@@ -24,6 +24,11 @@ export interface Instance {
   readonly writer?: OpReference | null;
   readonly reader?: OpReference;
   readonly maxRead?: OpReference;
+  /**
+   * Whether a cycle orders writes as they appear in the history. Every other
+   * order must have been proved to create a cycle too.
+   */
+  readonly apparentOrder?: boolean;
   /** The key that is affected. */
   readonly key?: unknown;
   /**

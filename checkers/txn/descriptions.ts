@@ -23,7 +23,7 @@ import { canonicalJson, capital, sameJson, times } from "@glomers/common";
 import { displayValue, nameOf } from "../findings/words.ts";
 import { type History, type Op, type Pair, who } from "../history.ts";
 import { displayAgainst } from "../findings/differences.ts";
-import { hasFracturedRead } from "./fractured.ts";
+import { hasFracturedRead } from "../findings/fractured.ts";
 import { isNonRepeatableRead } from "./non_repeatable.ts";
 
 /** The maximum number of transactions in a timeline. */

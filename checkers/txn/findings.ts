@@ -3,6 +3,10 @@
  *
  * @module
  */
+import {
+  impliedBy,
+  prohibitedAnomalies,
+} from "../dependencies/consistency_models.ts";
 import { type Anomalies } from "../findings/anomalies.ts";
 import { describedDraft } from "../findings/build.ts";
 import { formatAnomalyName } from "../findings/anomaly_names.ts";
@@ -81,7 +85,10 @@ export function anomalyFindings(
     const described = candidatesOf(type, anomalies).map((instance) => ({
       type,
       instance,
-      description: describeAnomaly(history, type, instance, recheck),
+      description: {
+        ...(isReadSkew(type, instance, models) && { called: "G-single-item" }),
+        ...describeAnomaly(history, type, instance, recheck),
+      },
     }));
     const byName = Map.groupBy(
       described,
@@ -110,6 +117,21 @@ export function anomalyFindings(
       ...(instance.key !== undefined && { key: instance.key }),
     };
   });
+}
+
+/**
+ * Checks whether the cycle search would have reported an anomaly as read skew
+ * if it had known the order of the writes.
+ */
+function isReadSkew(
+  type: string,
+  { apparentOrder = false, steps }: Instance,
+  models: readonly string[],
+): boolean {
+  return apparentOrder && Array.isArray(steps) &&
+    steps.every(({ key }) => key !== undefined) &&
+    impliedBy([type]).has("G-single-item-process") &&
+    prohibitedAnomalies(models).has("G-single-item");
 }
 
 /** An instance of an anomaly with its description. */

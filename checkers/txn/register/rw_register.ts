@@ -319,8 +319,8 @@ class RwRegister {
     const stale = staleAmong();
     if (stale === undefined) return result;
     const named = findings.map((finding) => {
-      const { type, called, steps } = finding;
-      if (type !== "G-single-item-realtime" || called !== undefined) {
+      const { type, called = "stale", steps } = finding;
+      if (type !== "G-single-item-realtime" || called !== "stale") {
         return finding;
       }
       const shown = new Set(steps.map(({ operation }) => operation));

@@ -9,10 +9,11 @@ import { stringifyJson } from "@glomers/common";
 import { type Anomalies, type Instance } from "../../findings/anomalies.ts";
 import { describe, type Reason } from "../../dependencies/explain_cycles.ts";
 import { type PathFinder } from "../../dependencies/shortest_paths.ts";
-import { show } from "../../findings/words.ts";
+import { endsBefore } from "../../dependencies/time_order.ts";
+import { brief, show } from "../../findings/words.ts";
 import { INITIAL, type Registers } from "./registers.ts";
 import { NIL, transactionOf, type Transactions } from "../transactions.ts";
-import { type WeakStep } from "./pairs.ts";
+import { stepOf, type WeakStep } from "./pairs.ts";
 import {
   knownPaths,
   type Level,
@@ -139,14 +140,61 @@ class ViolationFormatter {
     private readonly model: Model,
   ) {}
 
+  /**
+   * Formats a cycle. If it orders a write before one that had already been
+   * committed, the instance shows the read that missed the newer write, and the
+   * rest of the cycle proves the order of the two writes.
+   */
   instance(steps: readonly WeakStep[]): Instance {
+    const { txnOf, readStart } = this.registers;
+    const inferred = steps.filter(({ kind }) => kind === "ww");
+    const [reader, ...otherReaders] = new Set(
+      inferred.map(({ read }) => transactionOf(readStart, read)),
+    );
+    const stale = inferred.find(({ from, to }) =>
+      endsBefore(this.txns, txnOf[to], txnOf[from])
+    );
+    if (!stale || otherReaders.length > 0) return this.#describe(steps);
+    const cycle: WeakStep[] = [
+      { from: reader, to: stale.from, kind: "rw", read: stale.read },
+      ...this.#path(stale.from, reader),
+    ];
+    const instance = this.#describe(cycle);
+    const names = namesOf(cycle);
+    const proof = steps.filter((step) => step !== stale).map((step) => {
+      const [a, b] = [step.from, step.to].map((t) => this.#name(t, names));
+      const why = step.kind === "so"
+        ? "one client ran them in that order"
+        : this.#reason(step, names).format(a, b);
+      return `  - ${a} < ${b}, because ${why}`;
+    });
+    const explanation = [
+      instance.explanation,
+      "The value that T1 read precedes the write of T2:",
+      ...proof,
+    ].join("\n");
+    const ops = steps.filter(({ from }) => !names.has(from))
+      .map(({ from }) => brief(this.#op(from)));
+    return { ...instance, ops, explanation, apparentOrder: true };
+  }
+
+  /** Returns the dependencies that make one transaction visible to another. */
+  #path(from: number, to: number): WeakStep[] {
+    this.#paths ??= knownPaths(
+      this.registers,
+      this.model.hasSessions ? this.registers.before : undefined,
+    );
+    return (this.#paths.shortest(from, to) ?? []).map(stepOf);
+  }
+
+  #describe(steps: readonly WeakStep[]): Instance {
     const { txnOf } = this.registers;
     const cycle = steps.map(({ from, to, kind }) => ({
       from: txnOf[from],
       to: txnOf[to],
       rel: relations[kind],
     }));
-    const names = new Map(steps.map(({ from }, i) => [from, `T${i + 1}`]));
+    const names = namesOf(steps);
     return describe(
       this.txns,
       { type: this.model.anomaly, steps: cycle },
@@ -174,12 +222,13 @@ class ViolationFormatter {
     const missed = this.#written(kind === "rw" ? to : from, readKey[read]);
     const missedText = stringifyJson(missed);
     if (kind === "rw") {
+      const state = shown === null ? "the initial state" : stringifyJson(shown);
       return {
         key,
-        value: null,
+        value: shown,
         "value'": missed,
         format: (a, b) =>
-          `${a} read the initial state of key ${name}, and ${b} wrote ` +
+          `${a} read ${state} of key ${name}, and ${b} wrote ` +
           missedText,
       };
     }
@@ -199,7 +248,7 @@ class ViolationFormatter {
 
   /** Explains why `other` must be visible to `t`. */
   #sees(t: number, other: number, read: number, names: Names): string {
-    const { before, readStart, readKey, readFrom, sessionOf } = this.registers;
+    const { readStart, readKey, readFrom, sessionOf } = this.registers;
     const a = this.#name(other, names);
     const { level, hasSessions } = this.model;
     const end = level === "monotonic" ? read : readStart[t + 1];
@@ -213,11 +262,7 @@ class ViolationFormatter {
     if (hasSessions && sessionOf[t] === sessionOf[other]) {
       return `client ${this.#op(t).process} ran after ${a}`;
     }
-    this.#paths ??= knownPaths(
-      this.registers,
-      hasSessions ? before : undefined,
-    );
-    const between = (this.#paths.shortest(other, t) ?? []).slice(1)
+    const between = this.#path(other, t).slice(1)
       .map(({ from }) => this.#name(from, names));
     return `depends on ${a} through ${elided(between)}`;
   }
@@ -259,6 +304,10 @@ export function writtenBy(
 }
 
 type Names = ReadonlyMap<number, string>;
+
+function namesOf(steps: readonly WeakStep[]): Names {
+  return new Map(steps.map(({ from }, i) => [from, `T${i + 1}`]));
+}
 
 function elided(names: readonly string[]): string {
   const maxNames = 4;

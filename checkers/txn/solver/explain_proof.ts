@@ -6,7 +6,9 @@
 import { stringifyJson } from "@glomers/common";
 import { type Op } from "../../history.ts";
 import { type Instance } from "../../findings/anomalies.ts";
+import { Rel } from "../../dependencies/cycles.ts";
 import { introduce, timeReason } from "../../dependencies/explain_cycles.ts";
+import { endsBefore } from "../../dependencies/time_order.ts";
 import { type CycleStep } from "../../result.ts";
 import { brief } from "../../findings/words.ts";
 import { type Registers } from "../register/registers.ts";
@@ -20,7 +22,7 @@ import { cyclesOf, type Proof, stepOf } from "./prove.ts";
  * because a diagram labels them by their position in the cycle.
  */
 export class ProofFormatter {
-  /** The shortest cycle of the proof. */
+  /** The cycle that best shows what happened. */
   readonly #evidence: readonly Edge[];
   /** The transactions of the proof, in the order of their names. */
   readonly #named: readonly number[];
@@ -33,7 +35,14 @@ export class ProofFormatter {
     private readonly proof: Proof,
   ) {
     const cycles = cyclesOf(proof).toSorted((a, b) => a.length - b.length);
-    this.#evidence = cycles[0];
+    const apparent = cycles.filter((cycle) => this.#isApparent(cycle));
+    const dataOnly = apparent.find((cycle) =>
+      cycle.every(({ key }) => key >= 0)
+    );
+    const cycle = dataOnly ?? apparent[0] ?? cycles[0];
+    // As in the cycle search, T1 is a transaction that missed a write.
+    const first = Math.max(0, cycle.findIndex(({ rel }) => rel === Rel.rw));
+    this.#evidence = [...cycle.slice(first), ...cycle.slice(0, first)];
     const inCycle = this.#evidence.map(({ from }) => from);
     this.#named = [...new Set([...inCycle, ...numbers.keys()])];
   }
@@ -44,6 +53,7 @@ export class ProofFormatter {
     return {
       type,
       txns: ops.map(brief),
+      ...(this.#isApparent(cycle) && { apparentOrder: true }),
       steps: cycle.map((edge) => {
         const { operation: _, kind, ...step } = this.#step(edge);
         const [before, after] = [this.#name(edge.from), this.#name(edge.to)];
@@ -61,6 +71,37 @@ export class ProofFormatter {
         ...this.#lines(this.proof, "  "),
       ].join("\n"),
     };
+  }
+
+  /**
+   * Checks whether the history shows each order of writes that a cycle assumes.
+   * Either one writer ended before the other began, or they overlapped and a
+   * transaction that began after both of them read the second one's value.
+   */
+  #isApparent(cycle: readonly Edge[]): boolean {
+    const precedes = (a: number, b: number): boolean =>
+      endsBefore(this.txns, this.#txn(a), this.#txn(b));
+    return cycle.every(({ given, key }) => {
+      if (given === undefined || precedes(...given)) return true;
+      const [first, second] = given;
+      const survives = (writer: number): boolean =>
+        this.numbers.some((_, reader) =>
+          precedes(first, reader) && precedes(second, reader) &&
+          this.#sources(reader, key).includes(this.numbers[writer])
+        );
+      return !precedes(second, first) && survives(second) && !survives(first);
+    });
+  }
+
+  /** Returns the writers of the values that a transaction read from a key. */
+  #sources(reader: number, key: number): number[] {
+    const { readStart, readKey, readFrom } = this.registers;
+    const t = this.numbers[reader];
+    const writers: number[] = [];
+    for (let i = readStart[t]; i < readStart[t + 1]; i++) {
+      if (readKey[i] === key) writers.push(readFrom[i]);
+    }
+    return writers;
   }
 
   #lines({ inferred, end }: Proof, indent: string): string[] {
@@ -128,12 +169,7 @@ export class ProofFormatter {
    * overwrote it.
    */
   #readBefore({ from, to, given }: Edge, key: number): unknown {
-    const { readStart, readKey, readFrom } = this.registers;
-    const t = this.numbers[from];
-    const writers: number[] = [];
-    for (let i = readStart[t]; i < readStart[t + 1]; i++) {
-      if (readKey[i] === key) writers.push(readFrom[i]);
-    }
+    const writers = this.#sources(from, key);
     const before = given === undefined ? undefined : this.numbers[given[0]];
     const writer = writers.find((candidate) => candidate === before) ??
       writers.find((candidate) => candidate !== this.numbers[to]) ?? NIL;

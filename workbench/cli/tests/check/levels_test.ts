@@ -23,7 +23,7 @@ async function tableOf(
     "history.jsonl",
     "--no-report",
     "--json",
-    "--consistency-models=repeatable-read",
+    "--consistency-models=read-committed",
     ...flags,
   );
   assert.equal(code, 0);

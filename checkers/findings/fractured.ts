@@ -8,7 +8,7 @@ import {
   microOperationsOf,
   readsOf,
   shows,
-} from "../findings/micro_operations.ts";
+} from "./micro_operations.ts";
 import { type Op, type Pair } from "../history.ts";
 import { sameJson } from "@glomers/common";
 
@@ -22,7 +22,8 @@ export function hasFracturedRead(transactions: readonly Pair[]): boolean {
   );
 }
 
-function seesPartOf(reader: Op, writer: Op): boolean {
+/** Checks whether a reader saw one write of a writer and missed another. */
+export function seesPartOf(reader: Op, writer: Op): boolean {
   const writes = microOperationsOf(writer).filter(({ f }) => f !== "r");
   const seen = writes.filter(({ key, value }) => hasRead(reader, key, value));
   const missed = writes.filter(({ key, value }) =>
