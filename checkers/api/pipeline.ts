@@ -11,7 +11,7 @@ export {
   ruledOut,
   weakerThan,
 } from "../dependencies/consistency_models.ts";
-export { looksKeyed } from "../linearizability/calls.ts";
+export { checkerOfModel } from "../models/custom.ts";
 export { checkers, knownModel } from "../models/by_name.ts";
 export { prepareContents } from "../pipeline/contents.ts";
 export { type Checker, type ModelOptions } from "../models/definition.ts";
@@ -22,5 +22,4 @@ export {
   type OutcomeCounts,
 } from "../pipeline/outcome_counts.ts";
 export { checkPrepared, type Prepared } from "../pipeline/pipeline.ts";
-export { explainRealTime } from "../pipeline/real_time_notes.ts";
 export { schemaOfWorkload } from "../models/schemas.ts";

@@ -8,7 +8,6 @@ import { camel, type Flag } from "@glomers/flags";
 import { refuseDeepRecords } from "../formats/nesting.ts";
 import { formats } from "../formats/read.ts";
 import { type History } from "../history.ts";
-import { checkLinearizability } from "../linearizability/check.ts";
 import { type HistoryModel, type Model } from "../linearizability/model.ts";
 import { type Limits } from "../linearizability/search/search.ts";
 import { entriesOf, type MapEntries } from "../normalize/mapping.ts";
@@ -22,6 +21,7 @@ import { type CheckResult } from "../result.ts";
 import { type Inspection, inspectionOf } from "./inspection.ts";
 import { type Checker, type ModelOptions } from "../models/definition.ts";
 import { checkers, knownModel } from "../models/by_name.ts";
+import { checkerOfModel } from "../models/custom.ts";
 import { checkPrepared, normalizeFor, prepare } from "./pipeline.ts";
 
 /** Options for {@linkcode check}. */
@@ -129,10 +129,7 @@ export function check<State>(
       isExplicit: options.consistencyModels !== undefined,
     },
   );
-  const result = checkPrepared(prepared);
-  const { notes } = prepared;
-  if (notes.length === 0) return result;
-  return { ...result, notes: [...notes, ...result.notes ?? []] };
+  return checkPrepared(prepared);
 }
 
 /**
@@ -199,16 +196,6 @@ function checkerNamed(name: string): Checker {
   if (checker !== undefined) return checker;
   const names = checkers.map(({ name }) => name).join(", ");
   throw new TypeError(`unknown model ${name}. The models are ${names}`);
-}
-
-function checkerOfModel<State>(model: Model<State>, limits?: Limits): Checker {
-  return {
-    name: model.name,
-    about: "linearizable according to the model",
-    schema: "own-model",
-    functions: model.functions,
-    check: (history) => checkLinearizability(history, model, { limits }),
-  };
 }
 
 /** Validates a model's options and fills in the defaults. */

@@ -8,6 +8,7 @@
 import { CompactHistory } from "../compact/compact_history.ts";
 import { abridge } from "../findings/abridge.ts";
 import { DELETES } from "../findings/deletes.ts";
+import { findingsOf } from "../findings/from_prose.ts";
 import { HistoryError, show } from "../formats/format.ts";
 import { withFileLines } from "../formats/merge.ts";
 import { type History, NEMESIS, type Op } from "../history.ts";
@@ -26,6 +27,7 @@ import { isPair } from "../util/keyed.ts";
 import { counted } from "@glomers/common";
 import { type Checker, type ModelOptions } from "../models/definition.ts";
 import { modelsWithFunctions } from "./functions.ts";
+import { explainRealTime } from "./real_time_notes.ts";
 import { checkStandard } from "./standard_pipeline.ts";
 import { uncheckedResult } from "../models/unchecked.ts";
 import { unknownResult } from "../models/unknown_result.ts";
@@ -128,14 +130,28 @@ export function prepare(
   };
 }
 
-/** Checks a history against the model that it was prepared for. */
-export function checkPrepared(
-  { checker, history, checkerOptions, isVerbatim, ambiguous, truncated = [] }:
-    Prepared,
-): CheckResult {
-  if (history instanceof CompactHistory) {
-    return checkStandard(history, checker, checkerOptions);
+/**
+ * Checks a history against the model that it was prepared for. The library
+ * returns this result, and the command prints it.
+ */
+export function checkPrepared(prepared: Prepared): CheckResult {
+  const { checker, history, checkerOptions, options, notes } = prepared;
+  const isCompact = history instanceof CompactHistory;
+  let result = isCompact
+    ? checkStandard(history, checker, checkerOptions)
+    : checkEvents({ ...prepared, history });
+  if (notes.length > 0) {
+    result = { ...result, notes: [...notes, ...result.notes ?? []] };
   }
+  return result.valid === true && prepared.hasRealTime && !isCompact
+    ? explainRealTime(history, checker, options, result)
+    : result;
+}
+
+function checkEvents(
+  { checker, history, checkerOptions, isVerbatim, ambiguous, truncated = [] }:
+    Prepared<History>,
+): CheckResult {
   let result = checker.check(history, checkerOptions);
   if (ambiguous !== undefined) {
     const { recording } = ambiguous;
@@ -263,7 +279,7 @@ function ambiguousResult(
   ambiguities: readonly Ambiguity[],
 ): CheckResult {
   const flags = asFlags(...ambiguities.map(({ entry }) => entry));
-  const violation = strict.explanation?.at(0);
+  const violation = findingsOf(strict).at(0)?.details[0];
   const confirmations = ambiguities.flatMap(({ confirmation }) =>
     confirmation ?? []
   );
@@ -296,7 +312,7 @@ function truncatedResult(
       names.join(", ")
     }. If each client flushes a request ` +
       "to its log before sending it, add --map truncated=ignore to confirm " +
-      `the violation. ${result.explanation?.at(0) ?? ""}`,
+      `the violation. ${findingsOf(result).at(0)?.details[0] ?? ""}`,
   );
 }
 

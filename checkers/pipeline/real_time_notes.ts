@@ -19,8 +19,8 @@ const MAX_EVENTS = 1000;
 const STRICT = "strict-serializable";
 
 /**
- * Returns a note explaining that the selected consistency models do not require
- * real-time order, and the result with the cited violation in its table of
+ * Adds a note explaining that the selected consistency models do not require
+ * real-time order, and enters the cited violation in the table of
  * isolation levels. Call it only for a valid history.
  */
 export function explainRealTime(
@@ -28,31 +28,32 @@ export function explainRealTime(
   checker: Checker,
   options: ModelOptions,
   checked: CheckResult,
-): { notes: string[]; checked: CheckResult } {
+): CheckResult {
   const { consistencyModels: models } = options;
   if (!Array.isArray(models) || checker.needsRealTime?.(options) !== false) {
-    return { notes: [], checked };
+    return checked;
   }
+  const { notes = [] } = checked;
   const allowed =
     `Real-time order is not required by ${models.join(" and ")}, ` +
     "so a transaction may be ordered before one that ended before it began.";
   const flag = `--consistency-models ${STRICT}`;
   if (history.length > MAX_EVENTS) {
-    return { notes: [`${allowed} ${flag} forbids that.`], checked };
+    return {
+      ...checked,
+      notes: [`${allowed} ${flag} forbids that.`, ...notes],
+    };
   }
   const strict = checker.check(history, {
     ...options,
     consistencyModels: [STRICT],
     allLevels: false,
   });
-  const story = strict.stories?.find(({ type }) =>
+  const finding = strict.findings?.find(({ type }) =>
     /-(realtime|process)$/.test(type)
   );
-  if (story === undefined) return { notes: [], checked };
-  return {
-    notes: [
-      `${allowed}\nWith ${flag} this is invalid: ${plain(story.headline)}.`,
-    ],
-    checked: withViolationsOf(checked, strict),
-  };
+  if (finding === undefined) return checked;
+  const headline = plain(finding.headline);
+  const note = `${allowed}\nWith ${flag} this is invalid: ${headline}.`;
+  return { ...withViolationsOf(checked, strict), notes: [note, ...notes] };
 }

@@ -47,7 +47,11 @@ async function compare(
     isExplicit: false,
   });
   assert.deepEqual(compact.notes, general.notes, text);
-  assert.deepEqual(compact.result, checkPrepared(general), text);
+  assert.deepEqual(
+    compact.result,
+    checkPrepared({ ...general, notes: [] }),
+    text,
+  );
   assert.equal(standard.hasTimes, recording.timeline.hasTimes);
   assert.deepEqual(
     quantiles(compact.history.latencies()),

@@ -62,8 +62,10 @@ for (const write of ["w", "append"] as const) {
       assert.deepEqual(result, check(history, { consistencyModels }), seed);
       for (const { level, status, requested } of isolation?.levels ?? []) {
         const separate = check(history, { consistencyModels: [level] });
-        // A level without dependencies to check follows from a stronger row.
-        const isImplied = hasNoDependencies(separate) &&
+        // A level without dependencies to check follows from a stronger row,
+        // unless the verdict itself is unknown for that reason.
+        const isImplied = !(requested && hasNoDependencies(result)) &&
+          hasNoDependencies(separate) &&
           isolation?.levels.some((row) =>
             row.status === "not violated" &&
             weakerThan([row.level]).has(canonical(level)) &&

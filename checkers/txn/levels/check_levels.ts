@@ -9,6 +9,7 @@ import {
 } from "../../dependencies/consistency_models.ts";
 import { type History } from "../../history.ts";
 import { type CheckResult } from "../../result.ts";
+import { hasNoDependencies } from "../each_model.ts";
 import { modelsOf, type TxnOptions } from "../result.ts";
 import { type Analysis } from "./analysis.ts";
 import { LevelKnowledge } from "./knowledge.ts";
@@ -16,6 +17,12 @@ import { rowNotes, unreadWritesNotes } from "./notes.ts";
 import { ALL_LEVELS_HINT, type IsolationLevel } from "./table.ts";
 
 const STRICT = "strict-serializable";
+
+const STATUS_OF_VERDICT = {
+  true: "not violated",
+  false: "violated",
+  unknown: "unknown",
+} as const;
 
 /** The levels that every table has. */
 const COMMON_LEVELS: readonly string[] = [
@@ -70,11 +77,18 @@ export function checkLevels<Options extends LevelOptions>(
     }
   }
   const levels = names.map((level): IsolationLevel => {
-    const status = knowledge.statusOf(level);
+    const isRequested = requested.map(canonical).includes(canonical(level));
+    // The further checks must not change a row that the verdict describes.
+    const isVerdict = isRequested &&
+      (result.valid === true || hasNoDependencies(result) ||
+        requested.every((model) => weakerThan([level]).has(canonical(model))));
+    const status = isVerdict
+      ? STATUS_OF_VERDICT[`${result.valid}`]
+      : knowledge.statusOf(level);
     const applies = isCheckable(level) || status === "violated";
     return {
       level,
-      requested: requested.map(canonical).includes(canonical(level)),
+      requested: isRequested,
       status: applies ? status : "not checked",
       anomalies: knowledge.anomaliesOf(level),
     };

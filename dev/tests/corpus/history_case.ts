@@ -15,12 +15,16 @@ export interface HistoryCase {
   readonly kind: "history";
   readonly name: string;
   readonly model: string;
+  /** Returns the content of the file. */
+  content(): string | Uint8Array;
   run(): Promise<CheckedHistory>;
 }
 
 export interface CheckedHistory {
   /** The normalized history, whose indices the result refers to. */
   readonly history: History;
+  /** Whether the history was checked in columns. */
+  readonly isColumnar: boolean;
   readonly result: CheckResult;
   /** The model's options that were in effect. */
   readonly options: Readonly<Record<string, unknown>>;
@@ -44,6 +48,7 @@ export function historyCase(
     kind: "history",
     name,
     model,
+    content,
     run: () => checkContent(content(), ["--model", model, ...flags]),
   };
 }
@@ -67,6 +72,7 @@ async function checkContent(
       history: checked.history instanceof CompactHistory
         ? checked.history.events()
         : checked.history,
+      isColumnar: checked.history instanceof CompactHistory,
       result: checked.verdict.checked,
       options: checked.own,
       json: summaryOf({ ...checked, source }, stored),

@@ -6,8 +6,8 @@
  * @module
  */
 import { pathToFileURL } from "node:url";
-import { type Checker, looksKeyed } from "@glomers/checkers/pipeline";
-import { checkLinearizability, type Model } from "@glomers/checkers/workloads";
+import { type Checker, checkerOfModel } from "@glomers/checkers/pipeline";
+import { type Model } from "@glomers/checkers/workloads";
 import { RunError } from "@glomers/common";
 import { Choices, objectsWith } from "@glomers/cluster/options";
 
@@ -27,20 +27,14 @@ export const customModels = new Choices<Checker, Model<unknown>>({}, {
   adopt: linearizabilityCheck,
 });
 
-/**
- * Creates a linearizability checker for a model that was loaded from a file.
- */
+/** Creates the checker of a model, and attributes its errors to its file. */
 function linearizabilityCheck(model: Model<unknown>, path: string): Checker {
-  const hasPartition = model.partition !== undefined;
+  const checker = checkerOfModel(model);
   return {
-    name: model.name,
-    about: "linearizable with respect to the model",
-    schema: "own-model",
-    functions: model.functions,
-    check(history) {
+    ...checker,
+    check(history, options) {
       try {
-        const isKeyed = !hasPartition && looksKeyed(history);
-        return checkLinearizability(history, model, { isKeyed });
+        return checker.check(history, options);
       } catch (error) {
         throw new RunError(
           `${path}: the model ${model.name} threw an error: ${

@@ -20,7 +20,6 @@ import {
 import { latenciesOf } from "@glomers/checkers/run";
 import {
   countOutcomes,
-  explainRealTime,
   type OutcomeCounts,
   type Prepared,
 } from "@glomers/checkers/pipeline";
@@ -41,25 +40,22 @@ export interface Verdict extends Reported {
   readonly notes: readonly string[];
 }
 
-/** Builds the verdict from a checker's result. */
+/** Adds the statistics of a history to the library's result. */
 export function verdictOn(prepared: Prepared, checked: CheckResult): Verdict {
-  const { checker, history, options, notes } = prepared;
+  const { history } = prepared;
   const isCompact = history instanceof CompactHistory;
   const latencies = () =>
     isCompact ? quantiles(history.latencies()) ?? {} : latenciesOf(history);
   const outcomes = countOutcomes(history, prepared.recordedCount);
-  const explained = checked.valid === true && prepared.hasRealTime && !isCompact
-    ? explainRealTime(history, checker, options, checked)
-    : { notes: [], checked };
   return {
     valid: checked.valid,
     asMaelstrom: asMaelstrom([checked]),
-    checked: explained.checked,
+    checked,
     latencies: prepared.hasTimestamps ? latencies() : {},
     operations: outcomes.checked + outcomes.failed + outcomes.indeterminate,
     outcomes,
     ...reported(findingsOf(checked)),
-    notes: [...explained.notes, ...notes, ...checked.notes ?? []],
+    notes: checked.notes ?? [],
   };
 }
 
