@@ -10,7 +10,7 @@
  */
 
 import { nameKinds } from "./findings/kinds.ts";
-import { type Draft, type Finding } from "./findings/finding.ts";
+import { type Finding, type FindingGroup } from "./findings/finding.ts";
 import { findingsOf } from "./findings/from_prose.ts";
 import { reported, type Story } from "./findings/stories.ts";
 import { type IsolationTable } from "./txn/levels/table.ts";
@@ -233,29 +233,17 @@ export function combine(...results: readonly CheckResult[]): CheckResult {
   if (merged.asMaelstrom !== undefined) {
     merged.asMaelstrom = asMaelstrom(results);
   }
-  if (merged.anomalies !== undefined) {
-    merged.anomalies = collect((result) => result.anomalies);
+  if (merged.details !== undefined) merged.details = mergeDetails(results);
+  for (const field of ["anomalies", "evidence", "notes"] as const) {
+    if (merged[field] === undefined) continue;
+    Object.assign(merged, { [field]: collect<unknown>((part) => part[field]) });
   }
-  if (merged.details !== undefined) {
-    merged.details = mergeDetails(results);
-  }
-  if (merged.evidence !== undefined) {
-    merged.evidence = collect((result) => result.evidence);
-  }
-  if (merged.forms !== undefined) {
-    merged.forms = Object.assign({}, ...results.map(({ forms }) => forms));
-  }
-  if (merged.figures !== undefined) {
-    merged.figures = Object.assign(
-      {},
-      ...results.map(({ figures }) => figures),
-    );
+  for (const field of ["forms", "figures"] as const) {
+    if (merged[field] === undefined) continue;
+    merged[field] = Object.assign({}, ...results.map((part) => part[field]));
   }
   if (merged.explanation ?? merged.findings) {
     Object.assign(merged, reported(collect(findingsOf)));
-  }
-  if (merged.notes !== undefined) {
-    merged.notes = collect((result) => result.notes);
   }
   return merged;
 }
@@ -276,22 +264,20 @@ function mergeDetails(
 
 /**
  * Adds a violation that Maelstrom's checker does not look for. Returns the
- * result unchanged if there are no findings.
+ * result unchanged if the group has no instances.
  *
  * @param ignores a noun phrase for the property that Maelstrom ignores
  */
 export function withStricterFindings(
   result: CheckResult,
-  anomaly: Anomaly,
   ignores: string,
-  findings: readonly Draft[],
+  group: FindingGroup,
 ): CheckResult {
-  if (findings.length === 0) return result;
+  if (group.count === 0) return result;
   return combine(result, {
     valid: false,
     asMaelstrom: { valid: true, ignores: [ignores] },
-    anomalies: [anomaly],
-    ...reported(findings),
+    ...reported([group]),
   });
 }
 

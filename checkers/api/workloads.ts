@@ -35,6 +35,6 @@ export {
   needsSecondRound,
 } from "../txn/register/convergence.ts";
 export { checkRwRegister } from "../txn/register/rw_register.ts";
-export { anomalyFields } from "../txn/result.ts";
+export { elleFields } from "../txn/result.ts";
 export { checkEcho } from "../workloads/echo.ts";
 export { checkUniqueIds } from "../workloads/unique_ids.ts";

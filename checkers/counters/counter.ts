@@ -8,7 +8,6 @@ import {
   MAX_FINDINGS,
   nothingRead,
   uncheckable,
-  wrongOperations,
 } from "../findings/anomalies.ts";
 import { type CheckResult, withStricterFindings } from "../result.ts";
 import {
@@ -131,14 +130,14 @@ export function checkCounter(
       ...explainWrongRead(history, read, isPossible),
     }, explainFinalRead(read, sums));
   });
-  const explanation = drafts.flatMap(({ details }) => details);
+  const operations = errors.map(({ index }) => index);
+  const wrong = { type: "wrong", count: errors.length, operations, drafts };
   const result: CheckResult = {
     ...(reads.length === 0
       ? nothingRead(
         "No final read of the counter succeeded",
       )
-      : { valid: errors.length === 0, ...reported(drafts) }),
-    ...wrongOperations(errors, explanation),
+      : { valid: errors.length === 0, ...reported([wrong]) }),
     details: {
       errors: errors.map(({ index, process, value }) => ({
         index,
@@ -163,12 +162,12 @@ function withDivergence(result: CheckResult, reads: [Op, Op]): CheckResult {
   );
   const text = `counter: the final reads disagree: ${first}, but ${second}.`;
   const operations = reads.map(({ index }) => index);
-  return withStricterFindings(
-    result,
-    { type, count: 1, explanation: [text], operations },
-    "whether the final reads agree",
-    [describedDraft(type, { steps: reads.map(readStep) }, text)],
-  );
+  return withStricterFindings(result, "whether the final reads agree", {
+    type,
+    count: 1,
+    operations,
+    drafts: [describedDraft(type, { steps: reads.map(readStep) }, text)],
+  });
 }
 
 function explainFinalRead(
@@ -284,17 +283,12 @@ function withBoundsCheck(
   }
   const drafts = found.slice(0, MAX_FINDINGS)
     .map((violation) => outOfBoundsDraft(history, violation));
-  return withStricterFindings(
-    result,
-    {
-      type: "out-of-bounds",
-      count: found.length,
-      explanation: drafts.flatMap(({ details }) => details),
-      operations: found.map(({ read }) => read.index),
-    },
-    "reads before the final ones",
+  return withStricterFindings(result, "reads before the final ones", {
+    type: "out-of-bounds",
+    count: found.length,
+    operations: found.map(({ read }) => read.index),
     drafts,
-  );
+  });
 }
 
 function outOfBoundsDraft(

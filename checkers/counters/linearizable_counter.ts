@@ -463,20 +463,15 @@ function notIntegers(events: readonly Op[]): CheckResult {
     `counter: ${eventName(first)} read ${stringifyJson(value)}, which ` +
     "is not an integer.";
   const operations = events.map(({ index }) => index);
+  const drafts = [describedDraft(type, {
+    headline: say`A read returned ${
+      displayValue(value)
+    }, which is not an integer`,
+    subject: token(value),
+    steps: [readStep(first)],
+  }, text)];
   return {
     valid: false,
-    anomalies: [{
-      type,
-      count: events.length,
-      explanation: [text],
-      operations,
-    }],
-    ...reported([describedDraft(type, {
-      headline: say`A read returned ${
-        displayValue(value)
-      }, which is not an integer`,
-      subject: token(value),
-      steps: [readStep(first)],
-    }, text)]),
+    ...reported([{ type, count: events.length, operations, drafts }]),
   };
 }

@@ -6,10 +6,10 @@
  */
 import { type History } from "../history.ts";
 import { type Instance, operationsOf } from "./instance.ts";
-import { type Anomaly, type CheckResult, type Evidence } from "../result.ts";
-import { type Draft } from "./finding.ts";
+import { type CheckResult, type Evidence } from "../result.ts";
+import { type Draft, type FindingGroup } from "./finding.ts";
 import { reported } from "./stories.ts";
-import { draftOf } from "./build.ts";
+import { draftOf, focusOf } from "./build.ts";
 
 export { type Instance } from "./instance.ts";
 
@@ -38,23 +38,17 @@ export function uncheckable(error: Error): CheckResult {
 
 /** Returns the default diagram data for an instance that has a key. */
 function evidenceOf(anomaly: string, instance: Instance): Evidence[] {
-  const { key, explanation, skipped, messages, element, values, value } =
-    instance;
+  const { key, explanation } = instance;
   const offset = instance.offset ?? instance.position;
   if (key === undefined) return [];
-  const found = [skipped, messages, values].find((list) =>
-    Array.isArray(list) && list.length > 0
-  );
-  const single = element ?? value;
-  const fallback = single === undefined ? undefined : [single];
-  const affected = Array.isArray(found) ? found : fallback;
+  const { values } = focusOf(instance, instance.value);
   return [{
     kind: "operations",
     anomaly,
     why: explanation,
     operations: operationsOf(instance),
     key,
-    ...(affected && { values: affected }),
+    ...(values.length > 0 && { values }),
     ...(offset !== undefined && { offset }),
   }];
 }
@@ -82,11 +76,7 @@ export function verdictOf(
         ignores: [...new Set(stricter.map((type) => ignoredByJepsen[type]))],
       },
     }),
-    ...(types.length > 0 && {
-      anomalies: anomalies.found(types),
-      evidence: anomalies.evidence(types),
-    }),
-    ...reported(types.flatMap((type) => anomalies.drafts(type, MAX_FINDINGS))),
+    ...reported(anomalies.groups(types, MAX_FINDINGS)),
   };
 }
 
@@ -116,7 +106,6 @@ const MAX_DIAGRAMS = 40;
 /** Collects anomalies by type. */
 export class Anomalies {
   readonly #shown = new Map<string, Instance[]>();
-  readonly #evidence = new Map<string, Evidence[]>();
   /**
    * Maps each instance as it appears in a result, where some fields are
    * omitted, to the complete instance.
@@ -136,13 +125,10 @@ export class Anomalies {
     this.counts.set(type, count + 1);
     if (count >= MAX_INSTANCES) return;
     const whole = describe();
-    const { evidence, describe: _, senders: __, keys: ___, ...instance } =
+    const { evidence: _, describe: __, senders: ___, keys: ____, ...instance } =
       whole;
     this.#whole.set(instance, whole);
     this.#shown.getOrInsert(type, []).push(instance);
-    const evidences = this.#evidence.getOrInsert(type, []);
-    if (evidences.length >= MAX_DIAGRAMS_PER_TYPE) return;
-    evidences.push(...(evidence ? [evidence] : evidenceOf(type, instance)));
   }
 
   /** Removes all anomalies of the matching types. */
@@ -150,7 +136,6 @@ export class Anomalies {
     for (const type of [...this.counts.keys()].filter(isForgotten)) {
       this.counts.delete(type);
       this.#shown.delete(type);
-      this.#evidence.delete(type);
     }
   }
 
@@ -172,48 +157,34 @@ export class Anomalies {
   }
 
   /** Returns the findings for the first instances of a type. */
-  drafts(type: string, count: number): Draft[] {
+  #drafts(type: string, count: number): Draft[] {
     const instances = this.of(type);
     return instances.slice(0, count).map((instance) => {
       const elements = new Set(instances.map(({ element }) => element));
       const others = [...elements].filter((element) =>
         element !== undefined && element !== instance.element
       );
-      const whole = this.#whole.get(instance) ?? instance;
-      return draftOf(this.history, type, whole, others);
+      return draftOf(this.history, type, this.complete(instance), others);
     });
   }
 
-  /** Returns the diagram data for the anomalies of these types. */
-  evidence(types: readonly string[]): Evidence[] {
-    return types.flatMap((type) => this.#evidence.get(type) ?? [])
-      .slice(0, MAX_DIAGRAMS);
-  }
-
-  /** Returns the `anomalies` field of a result for these types. */
-  found(types: readonly string[]): Anomaly[] {
+  /** Returns a group for each type, with at most `examples` findings in it. */
+  groups(types: readonly string[], examples = 0): FindingGroup[] {
+    let diagramsLeft = MAX_DIAGRAMS;
     return types.map((type) => {
       const instances = this.of(type);
+      const evidence = instances.flatMap((instance) =>
+        this.complete(instance).evidence ?? evidenceOf(type, instance)
+      ).slice(0, Math.min(MAX_DIAGRAMS_PER_TYPE, diagramsLeft));
+      diagramsLeft -= evidence.length;
       return {
         type,
         count: this.counts.get(type) ?? 0,
         explanation: instances.map(({ explanation }) => explanation),
         operations: [...new Set(instances.flatMap(operationsOf))],
+        drafts: this.#drafts(type, examples),
+        evidence,
       };
     });
   }
 }
-
-/** Returns the `anomalies` field for operations with a wrong result, if any. */
-export const wrongOperations = (
-  errors: readonly { readonly index: number }[],
-  explanation: readonly string[],
-): Pick<CheckResult, "anomalies"> =>
-  errors.length === 0 ? {} : {
-    anomalies: [{
-      type: "wrong",
-      count: errors.length,
-      explanation,
-      operations: errors.map(({ index }) => index),
-    }],
-  };

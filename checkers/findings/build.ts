@@ -147,7 +147,7 @@ export function meaningOf(
  * Returns the keys and values that a finding is about. If the instance
  * specifies no value, `affected` is used instead.
  */
-function focusOf(instance: Instance, affected: unknown): Focus {
+export function focusOf(instance: Instance, affected: unknown): Focus {
   const { evidence, skipped, messages, element, value } = instance;
   const { values } = evidence?.kind === "operations" ? evidence : instance;
   const found = [skipped, messages, values].find((list) =>

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { type Anomaly, type Evidence } from "../result.ts";
 import { type Fact } from "./facts.ts";
 import { type Sentence, type Token } from "./sentence.ts";
 
@@ -108,6 +109,17 @@ export interface Cause {
 export type Draft =
   & Omit<Finding, "id" | "steps" | "operations" | "messages">
   & Partial<Pick<Finding, "steps" | "operations" | "messages">>;
+
+/**
+ * All instances of one type of anomaly, of which only a few are described. The
+ * `explanation` defaults to the details of the drafts.
+ */
+export interface FindingGroup extends Anomaly {
+  /** The examples. A checker that ranks them across types lists them itself. */
+  readonly drafts?: readonly Draft[];
+  /** The data for diagrams. */
+  readonly evidence?: readonly Evidence[];
+}
 
 /** The parts of a finding that a checker can write for one instance. */
 export type Description = Partial<

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { type Anomaly } from "../result.ts";
 import { completeFindings, type Draft, type Finding } from "./finding.ts";
 import { type Story } from "./stories.ts";
 
@@ -13,13 +14,7 @@ export interface Described {
   readonly findings?: readonly Finding[];
   readonly explanation?: readonly string[];
   readonly stories?: readonly Story[];
-  readonly anomalies?: readonly DescribedAnomaly[];
-}
-
-interface DescribedAnomaly {
-  readonly type?: string;
-  readonly explanation?: readonly string[];
-  readonly operations?: readonly number[];
+  readonly anomalies?: readonly Partial<Anomaly>[];
 }
 
 /**

@@ -1,57 +1,31 @@
 /**
- * Derives the `explanation` and `stories` fields of a result from its findings.
+ * Derives the `findings`, `anomalies`, `evidence`, `explanation` and `stories`
+ * fields of a result from one list.
  *
  * @module
  */
+import { type Anomaly, type CheckResult } from "../result.ts";
 import {
-  type Cause,
   completeFindings,
   type Draft,
   type Finding,
+  type FindingGroup,
+  type Step,
 } from "./finding.ts";
-import { type Sentence, type Token } from "./sentence.ts";
 
 /** An event in the timeline of a story. */
-export interface StoryStep {
-  /** The time of the event, in ms since the start of the run. */
-  readonly at: number;
-  /** A description of the event. */
-  readonly text: Sentence;
-  /** The index of the event, if it is in the history. */
-  readonly operation?: number;
-  /** The ID of the message, if the event is in the journal. */
-  readonly message?: number;
-}
+export type StoryStep = Pick<Step, "at" | "text" | "operation" | "message">;
 
 /**
  * An older form of a finding, which contains only its human-readable parts. New
  * code should use {@linkcode Finding} instead.
  */
-export interface Story {
-  /** The type of anomaly, such as `lost` or `G1a`. */
-  readonly type: string;
-  /**
-   * A more specific anomaly type to display, if it describes this instance
-   * better than `type` does.
-   */
-  readonly called?: string;
-  /** One line that states what went wrong. */
-  readonly headline: Sentence;
+export interface Story
+  extends
+    Pick<Finding, "type" | "called" | "headline" | "remarks">,
+    Pick<Finding, "cause" | "meaning" | "subject" | "others"> {
   /** The events that demonstrate the problem, in chronological order. */
   readonly steps: readonly StoryStep[];
-  /**
-   * Further reasoning, such as the individual cases of a proof by case
-   * analysis.
-   */
-  readonly remarks?: readonly Sentence[];
-  /** The cause of the problem, if the recorded events prove it. */
-  readonly cause?: Cause;
-  /** The definition of the anomaly. */
-  readonly meaning?: Sentence;
-  /** The value that is affected, such as the one that was lost. */
-  readonly subject?: Token;
-  /** Other values that have the same problem. */
-  readonly others?: readonly Token[];
   /** The first paragraph of the checker's full description. */
   readonly exactly: string;
   /** The remaining paragraphs. */
@@ -66,15 +40,39 @@ export interface Reported {
 }
 
 /**
- * Builds the `findings`, `explanation` and `stories` fields of a result from
- * draft findings.
+ * Builds the fields of a result that describe its problems. Only groups set
+ * `anomalies` and `evidence`, so rewording a result's findings preserves them.
  */
-export function reported(drafts: readonly Draft[]): Reported {
-  const findings = completeFindings(drafts);
+export function reported(
+  entries: readonly (Draft | FindingGroup)[],
+): Reported & Pick<CheckResult, "anomalies" | "evidence"> {
+  const groups = entries.filter(isGroup);
+  const anomalies = groups.filter(({ count }) => count > 0).map(toAnomaly);
+  const findings = completeFindings(
+    entries.flatMap((entry) => isGroup(entry) ? entry.drafts ?? [] : entry),
+  );
   return {
+    ...(anomalies.length > 0 && { anomalies }),
+    ...(groups.some(({ evidence }) => evidence) &&
+      { evidence: groups.flatMap(({ evidence = [] }) => evidence) }),
     findings,
     explanation: findings.flatMap(({ details }) => details),
     ...(findings.length > 0 && { stories: findings.map(toStory) }),
+  };
+}
+
+function isGroup(entry: Draft | FindingGroup): entry is FindingGroup {
+  return !("details" in entry);
+}
+
+function toAnomaly(group: FindingGroup): Anomaly {
+  const { type, count, drafts, operations } = group;
+  const { explanation = drafts?.flatMap(({ details }) => details) } = group;
+  return {
+    type,
+    count,
+    ...(explanation && { explanation }),
+    ...(operations && { operations }),
   };
 }
 

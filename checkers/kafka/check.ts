@@ -149,8 +149,8 @@ function check(
           ],
         },
       }),
-    anomalies: anomalies.found(bad),
-    evidence: anomalies.evidence(bad),
+    anomalies: [],
+    evidence: [],
     details: {
       badErrorTypes: bad,
       errorTypes: types,
@@ -169,6 +169,7 @@ function check(
     },
     forms: { badErrorTypes: "keywords", errorTypes: "keywords" },
     ...reported([
+      ...anomalies.groups(bad),
       ...kafkaFindings(
         history,
         anomalies,

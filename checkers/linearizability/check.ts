@@ -5,7 +5,7 @@
  */
 import { parseJson } from "@glomers/common";
 import { type History } from "../history.ts";
-import { type Anomaly, type CheckResult, type Validity } from "../result.ts";
+import { type CheckResult, type Validity } from "../result.ts";
 import { looksKeyed, partsOf } from "./calls.ts";
 import { withExplanations } from "./explain/describe.ts";
 import { DEFAULT_LIMITS } from "./search/linearize.ts";
@@ -16,7 +16,7 @@ import {
   evidenceOf,
   type KeyDecision,
 } from "./parts.ts";
-import { type Draft } from "../findings/finding.ts";
+import { type FindingGroup } from "../findings/finding.ts";
 import { reported } from "../findings/stories.ts";
 import { describedDraft } from "../findings/build.ts";
 import { type Limits } from "./search/search.ts";
@@ -139,9 +139,8 @@ export function resultOf(
   byKey: readonly KeyDecision[],
   keyCount: number | undefined,
 ): CheckResult {
-  const violations = anomalyOf("nonlinearizable", decisions, false);
-  const inconclusive = anomalyOf("undecided", decisions, "unknown");
-  const anomalies = [violations, inconclusive].filter(({ count }) => count > 0);
+  const violations = groupOf("nonlinearizable", decisions, false);
+  const inconclusive = groupOf("undecided", decisions, "unknown");
   const keys = (verdict: Validity) =>
     byKey.flatMap(({ key, decision }) =>
       key !== undefined && decision.linearizable === verdict
@@ -156,7 +155,6 @@ export function resultOf(
       : inconclusive.count > 0
       ? "unknown"
       : true,
-    ...(anomalies.length > 0 && { anomalies }),
     ...(keyCount !== undefined && {
       details: {
         keyCount,
@@ -164,10 +162,9 @@ export function resultOf(
         ...(undecided.length > 0 && { undecided }),
       },
     }),
-    ...(evidence.length > 0 && { evidence }),
     ...reported([
-      ...draftsFor("nonlinearizable", decisions, false),
-      ...draftsFor("undecided", decisions, "unknown"),
+      evidence.length > 0 ? { ...violations, evidence } : violations,
+      inconclusive,
     ]),
   };
 }
@@ -178,41 +175,23 @@ export function resultOf(
  */
 const MAX_REPORTED = 3;
 
-function withVerdict(
+/** Counts the decisions with the given verdict, and describes the first few. */
+export function groupOf(
+  type: string,
   decisions: readonly (Decision | undefined)[],
   verdict: Validity,
-): Decision[] {
-  return decisions.flatMap((decision) =>
+): FindingGroup {
+  const matching = decisions.flatMap((decision) =>
     decision?.linearizable === verdict ? [decision] : []
   );
-}
-
-/** Returns the findings for the first few decisions with the given verdict. */
-export function draftsFor(
-  type: string,
-  decisions: readonly (Decision | undefined)[],
-  verdict: Validity,
-): Draft[] {
-  return withVerdict(decisions, verdict).slice(0, MAX_REPORTED).map(
-    ({ describe, explanation }) => {
-      const { details = [], ...description } = describe?.() ?? {};
-      return describedDraft(type, description, explanation, ...details);
-    },
-  );
-}
-
-/** Returns an anomaly that counts all decisions with the given verdict. */
-export function anomalyOf(
-  type: string,
-  decisions: readonly (Decision | undefined)[],
-  verdict: Validity,
-): Anomaly {
-  const matching = withVerdict(decisions, verdict);
+  const shown = matching.slice(0, MAX_REPORTED);
   return {
     type,
     count: matching.length,
-    explanation: matching.slice(0, MAX_REPORTED).map(({ explanation }) =>
-      explanation
-    ),
+    explanation: shown.map(({ explanation }) => explanation),
+    drafts: shown.map(({ describe, explanation }) => {
+      const { details = [], ...description } = describe?.() ?? {};
+      return describedDraft(type, description, explanation, ...details);
+    }),
   };
 }

@@ -8,12 +8,7 @@ import { canonicalJson, parseJson, stringifyJson } from "@glomers/common";
 import { type History, who } from "../history.ts";
 import { type CheckResult, combine, withStricterFindings } from "../result.ts";
 import { partitionOfEvents, valueOf } from "./calls.ts";
-import {
-  anomalyOf,
-  draftsFor,
-  type LinearizabilityOptions,
-  resultOf,
-} from "./check.ts";
+import { groupOf, type LinearizabilityOptions, resultOf } from "./check.ts";
 import {
   type Context,
   keyOf,
@@ -209,25 +204,22 @@ export function report(
       ...result,
       ...(isKeyed && { details: { ...result.details, failures } }),
     },
-    anomalyOf("forgotten", forgotten, false),
     "reads that found nothing",
-    draftsFor("forgotten", forgotten, false),
+    groupOf("forgotten", forgotten, false),
   );
-  const open = anomalyOf("undecided", refused, "unknown");
+  const open = groupOf("undecided", refused, "unknown");
   const notes = initialValueNotes(parts);
   const combined = combine(
     ...(notes.length === 0 ? [] : [{ valid: true, notes }]),
     withStricterFindings(
       withForgotten,
-      anomalyOf("refused", refused, false),
       "refused compare-and-sets",
-      draftsFor("refused", refused, false),
+      groupOf("refused", refused, false),
     ),
     ...(open.count === 0 ? [] : [{
       valid: "unknown" as const,
       asMaelstrom: { valid: true, ignores: ["refused compare-and-sets"] },
-      anomalies: [open],
-      ...reported(draftsFor("undecided", refused, "unknown")),
+      ...reported([open]),
     }]),
   );
   if (combined.valid !== false) return combined;

@@ -22,7 +22,6 @@ export function unknownResult(
   const draft = describedDraft(type, { headline: say`${headline}` }, text);
   return {
     valid: "unknown",
-    anomalies: [{ type, count: 1, explanation: [text] }],
-    ...reported([{ ...draft, operations }]),
+    ...reported([{ type, count: 1, drafts: [{ ...draft, operations }] }]),
   };
 }

@@ -32,11 +32,13 @@ export function checkAvailability(
     `but ${required === "total" ? "all" : `${100 * minimum}%`} must succeed`;
   return {
     valid,
-    ...(!valid && {
-      anomalies: [{ type: "unavailable", count: invoked - ok }],
-    }),
     details: { okFraction },
     forms: { okFraction: "float" },
-    ...reported(valid ? [] : [unavailableDraft(history, details, ignored)]),
+    ...reported(
+      valid ? [] : [
+        { type: "unavailable", count: invoked - ok },
+        unavailableDraft(history, details, ignored),
+      ],
+    ),
   };
 }

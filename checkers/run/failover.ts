@@ -140,18 +140,23 @@ export function checkFailover(
   ];
   return withStricterFindings(
     validResult,
-    { type, count: outages.length, explanation: details, operations },
     "whether a majority serves clients during a partition",
-    [{
+    {
       type,
-      headline: say`${names} formed a majority but did not serve their clients`,
-      steps: [
-        eventStep(begin, say`A partition separated ${names} from ${others}.`),
-        requestStep(invoke),
-        failureStep(complete),
-      ],
+      count: outages.length,
       operations,
-      details,
-    }],
+      drafts: [{
+        type,
+        headline:
+          say`${names} formed a majority but did not serve their clients`,
+        steps: [
+          eventStep(begin, say`A partition separated ${names} from ${others}.`),
+          requestStep(invoke),
+          failureStep(complete),
+        ],
+        operations,
+        details,
+      }],
+    },
   );
 }

@@ -234,11 +234,11 @@ export function checkRecovery(
     const operations = affected.flatMap(({ served, last }) =>
       (served ?? last)?.index ?? []
     );
-    return withStricterFindings(
-      result,
-      { type, count: affected.length, explanation: details, operations },
-      "how soon nodes recover",
-      [{
+    return withStricterFindings(result, "how soon nodes recover", {
+      type,
+      count: affected.length,
+      operations,
+      drafts: [{
         type,
         headline: say`${nodesOf(affected)} ${predicate}`,
         steps: stepsOf(since, affected[0]),
@@ -246,7 +246,7 @@ export function checkRecovery(
         operations,
         details,
       }],
-    );
+    });
   }, validResult);
 }
 

@@ -194,13 +194,12 @@ function resultOf(found: readonly Violation[]): CheckResult {
   const drafts = found.slice(0, MAX_FINDINGS).map(({ describe }) => describe());
   return withStricterFindings(
     { valid: true, details: { sessionErrorCount: found.length } },
+    "session guarantees",
     {
       type: "session",
       count: found.length,
-      explanation: drafts.flatMap(({ details }) => details),
       operations: found.map(({ read }) => read.index),
+      drafts,
     },
-    "session guarantees",
-    drafts,
   );
 }

@@ -10,6 +10,7 @@ import {
   combine,
   type Forms,
   quantiles,
+  withStricterFindings,
 } from "../result.ts";
 import { type History, type Op, pairs, who } from "../history.ts";
 import { type FaultPeriod, faultPeriods, meanwhile } from "../run/faults.ts";
@@ -407,20 +408,9 @@ function summarize(
         .map((other) => token(other.value)),
     };
   });
-  const explanation = losses.map(({ details }) => details[0]);
   const verdictWithoutLoss = stable.length + forgiven.size > 0 || "unknown";
   const result: CheckResult = {
     valid: lost.length > 0 ? false : verdictWithoutLoss,
-    ...(lost.length > 0 && {
-      anomalies: [{
-        type: "lost",
-        count: lost.length,
-        explanation,
-        operations: lost.flatMap(({ known, lastAbsent }) =>
-          [known, lastAbsent].flatMap((op) => op?.index ?? [])
-        ),
-      }],
-    }),
     // Maelstrom does not excuse any loss.
     ...(forgiven.size > 0 && { asMaelstrom: { valid: false, ignores: [] } }),
     details: {
@@ -459,7 +449,15 @@ function summarize(
         forgiven: `${forgiven.size}, known only to nodes that were killed`,
       },
     }),
-    ...reported(losses),
+    ...reported([{
+      type: "lost",
+      count: lost.length,
+      explanation: losses.map(({ details }) => details[0]),
+      operations: lost.flatMap(({ known, lastAbsent }) =>
+        [known, lastAbsent].flatMap((op) => op?.index ?? [])
+      ),
+      drafts: losses,
+    }]),
   };
   const lacking = gapsBeyond(gaps, forgiven.union(new Set(lost)));
   const phantomDrafts = [...phantoms.values()].slice(0, MAX_FINDINGS)
@@ -513,14 +511,10 @@ function addViolation(
   const distinct = result.findings?.some(isTypeChange)
     ? drafts.filter((draft) => !isTypeChange(draft))
     : drafts;
-  return combine(result, {
-    valid: false,
-    asMaelstrom: { valid: true, ignores: [ignores] },
-    anomalies: [{
-      ...anomaly,
-      explanation: drafts.flatMap(({ details }) => details),
-    }],
-    ...reported(distinct),
+  return withStricterFindings(result, ignores, {
+    ...anomaly,
+    explanation: drafts.flatMap(({ details }) => details),
+    drafts: distinct,
   });
 }
 

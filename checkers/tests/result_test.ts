@@ -41,7 +41,7 @@ function withIgnored(
 ): CheckResult {
   const { type, explanation = [] } = anomaly;
   const drafts = explanation.map((text) => textDraft(type, text));
-  return withStricterFindings(result, anomaly, ignores, drafts);
+  return withStricterFindings(result, ignores, { ...anomaly, drafts });
 }
 
 Deno.test("results: a combination has the worst verdict and all findings", () => {

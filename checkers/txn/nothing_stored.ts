@@ -14,7 +14,7 @@ import { type CheckResult } from "../result.ts";
 import { sameJson, stringifyJson } from "@glomers/common";
 import { transactionStep } from "./descriptions.ts";
 import { isZeroValue } from "./register/versions.ts";
-import { anomalyFields } from "./result.ts";
+import { elleFields } from "./result.ts";
 
 /**
  * The minimum number of reads that must miss their own client's write before a
@@ -100,11 +100,11 @@ export function checkNothingStored(history: History): CheckResult {
       valid: true,
       ignores: ["whether anything is stored at all"],
     },
-    ...anomalyFields([{
+    ...elleFields(["nothing-stored"]),
+    ...reported([{
       type: "nothing-stored",
       count: missed.length,
-      explanation: [explanation],
+      drafts: [{ ...finding, key }],
     }]),
-    ...reported([{ ...finding, key }]),
   };
 }

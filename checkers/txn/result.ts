@@ -18,7 +18,7 @@ import {
 } from "../dependencies/time_order.ts";
 import { addKeyRealtimeOrder } from "../dependencies/key_realtime_order.ts";
 import { type SearchCaveats } from "../dependencies/explain_cycles.ts";
-import { type Anomaly, type CheckResult } from "../result.ts";
+import { type CheckResult } from "../result.ts";
 import { type Recheck } from "../findings/failed_writes.ts";
 import { reported } from "../findings/stories.ts";
 import { type History } from "../history.ts";
@@ -177,48 +177,43 @@ export function verdict(
         ignores: [...new Set(ignores)],
       },
     }),
-    ...anomalyFields(
-      [
-        ...anomalies.found(violations),
-        ...unknown.map((type) => ({ type, count: 1 })),
-      ],
-      {
-        anomalyCounts: Object.fromEntries(
-          violations.map((type) => [type, anomalies.counts.get(type)]),
-        ),
-        anomalies: Object.fromEntries(
-          violations.map((t) => [t, anomalies.of(t)]),
-        ),
-        ...excluded,
-      },
-    ),
+    ...elleFields([...violations, ...unknown], {
+      anomalyCounts: Object.fromEntries(
+        violations.map((type) => [type, anomalies.counts.get(type)]),
+      ),
+      anomalies: Object.fromEntries(
+        violations.map((t) => [t, anomalies.of(t)]),
+      ),
+      ...excluded,
+    }),
+    evidence: [],
     // An invalid result does not list the reasons for an unknown verdict.
-    ...(violations.length > 0 && { anomalies: anomalies.found(violations) }),
-    evidence: anomalies.evidence(violations),
     ...reported(
       violations.length > 0
-        ? anomalyFindings(violations, anomalies, {
-          history,
-          models,
-          ruledOut: excluded.not,
-          recheck,
-        })
-        : unknown.map((type) => inconclusiveFinding(type, undecided)),
+        ? [
+          ...anomalies.groups(violations),
+          ...anomalyFindings(violations, anomalies, {
+            history,
+            models,
+            ruledOut: excluded.not,
+            recheck,
+          }),
+        ]
+        : unknown.flatMap((type) => [
+          { type, count: 1 },
+          inconclusiveFinding(type, undecided),
+        ]),
     ),
   };
 }
 
-/**
- * Returns the result fields that list anomalies, including the fields of Elle's
- * format.
- */
-export function anomalyFields(
-  anomalies: readonly Anomaly[],
+/** Returns the details of a result in Elle's format. */
+export function elleFields(
+  anomalyTypes: readonly string[],
   details: Readonly<Record<string, unknown>> = {},
-): Pick<CheckResult, "anomalies" | "details" | "forms"> {
+): Pick<CheckResult, "details" | "forms"> {
   return {
-    anomalies,
-    details: { anomalyTypes: anomalies.map(({ type }) => type), ...details },
+    details: { anomalyTypes, ...details },
     forms: {
       anomalyTypes: "keywords",
       not: "keyword-set",

@@ -71,7 +71,7 @@ export function findSingleObjectAnomalies(
   const prohibited = prohibitedAnomalies([interpretation.model]);
   for (const name of found.counts.keys()) {
     if (!prohibited.has(name)) continue;
-    const evidence = found.evidence([name]);
+    const [{ evidence = [] }] = found.groups([name]);
     found.of(name).forEach((instance, i) => {
       const picture = evidence[i]?.kind === "cycle"
         ? { evidence: { ...evidence[i], anomaly: type } }

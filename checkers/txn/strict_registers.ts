@@ -119,8 +119,7 @@ export function checkStrictRegisters(
   }, explanation);
   return withStricterFindings(
     withoutPassedLevels(result),
-    { type, count: 1, explanation: [explanation] },
     "a transaction's own writes, initial values or the final values",
-    [{ ...finding, key: keys[0] }],
+    { type, count: 1, drafts: [{ ...finding, key: keys[0] }] },
   );
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { MAX_FINDINGS, wrongOperations } from "../findings/anomalies.ts";
+import { MAX_FINDINGS } from "../findings/anomalies.ts";
 import { sameJson, stringifyJson } from "@glomers/common";
 import { type History, type Op, pairs, who } from "../history.ts";
 import { type CheckResult } from "../result.ts";
@@ -58,10 +58,6 @@ export function checkEcho(history: History): CheckResult {
   return {
     valid: errors.length === 0,
     ...(excused > 0 && { asMaelstrom: { valid: false, ignores: [] } }),
-    ...wrongOperations(
-      errors.map(({ complete }) => complete),
-      drafts.flatMap(({ details }) => details),
-    ),
     details: {
       errors: errors.map(({ invoke, complete }) => ({
         sent: invoke.value,
@@ -69,7 +65,12 @@ export function checkEcho(history: History): CheckResult {
       })),
     },
     forms: { errors: "list", sent: "value", received: "value" },
-    ...reported(drafts),
+    ...reported([{
+      type: "wrong",
+      count: errors.length,
+      operations: errors.map(({ complete }) => complete.index),
+      drafts,
+    }]),
   };
 }
 

@@ -42,19 +42,17 @@ export function checkUniqueIds(history: History): CheckResult {
   const groups = [...duplicated.values()];
   const drafts = groups.slice(0, MAX_FINDINGS)
     .map((group) => duplicateDraft(history, group, groups));
-  const explanation = drafts.flatMap(({ details }) => details);
+  const operations = groups.flat().map(({ index }) => index);
+  const found = {
+    type: "duplicated",
+    count: groups.length,
+    operations,
+    drafts,
+  };
   return {
     ...(acknowledged === 0
       ? nothingRead("No ID was generated")
-      : { valid: duplicated.size === 0, ...reported(drafts) }),
-    ...(duplicated.size > 0 && {
-      anomalies: [{
-        type: "duplicated",
-        count: duplicated.size,
-        explanation,
-        operations: groups.flat().map(({ index }) => index),
-      }],
-    }),
+      : { valid: duplicated.size === 0, ...reported([found]) }),
     details: {
       attemptedCount: attempted,
       acknowledgedCount: acknowledged,

@@ -317,7 +317,11 @@ Deno.test("solver: the transactions of a proof's evidence are named in the order
       registersOf(txns, versions.happened, (v) => versions.seenWriter(v)),
       prohibitedBy({ consistencyModels: ["strict-serializable"] }),
     ).report(anomalies);
-    for (const evidence of anomalies.evidence(types)) {
+    for (
+      const evidence of anomalies.groups(types).flatMap(({ evidence = [] }) =>
+        evidence
+      )
+    ) {
       assert.ok(evidence.kind === "cycle");
       proofs++;
       const { steps } = evidence;

@@ -13,7 +13,7 @@ import { who } from "../../history.ts";
 import { type CheckResult } from "../../result.ts";
 import { transactionStep } from "../descriptions.ts";
 import { inconclusiveFinding } from "../findings.ts";
-import { anomalyFields } from "../result.ts";
+import { elleFields } from "../result.ts";
 import { type Transactions } from "../transactions.ts";
 import { type NullRead } from "./sources.ts";
 
@@ -27,8 +27,11 @@ export function undecidedResult(model: string, reads: number): CheckResult {
     "state or a delete, and the search among these sources reached its limit";
   return {
     valid: "unknown",
-    ...anomalyFields([{ type: "undecided", count: 1 }]),
-    ...reported([inconclusiveFinding("undecided", [`${model} (${why})`])]),
+    ...elleFields(["undecided"]),
+    ...reported([
+      { type: "undecided", count: 1 },
+      inconclusiveFinding("undecided", [`${model} (${why})`]),
+    ]),
   };
 }
 
@@ -72,18 +75,22 @@ export function unexplainedResult(
   }, explanation);
   return {
     valid: false,
-    ...anomalyFields([{ type: TYPE, count: 1, explanation: [explanation] }], {
+    ...elleFields([TYPE], {
       anomalyCounts: { [TYPE]: 1 },
       not: [model],
     }),
-    evidence: reads.slice(0, 1).map(({ step }) => ({
-      kind: "operations",
-      anomaly: TYPE,
-      why: explanation,
-      operations,
-      key: txns.keys[txns.key[step]],
-    })),
-    ...reported([{ ...finding, operations }]),
+    ...reported([{
+      type: TYPE,
+      count: 1,
+      drafts: [{ ...finding, operations }],
+      evidence: reads.slice(0, 1).map(({ step }) => ({
+        kind: "operations",
+        anomaly: TYPE,
+        why: explanation,
+        operations,
+        key: txns.keys[txns.key[step]],
+      })),
+    }]),
   };
 }
 

@@ -9,7 +9,7 @@ import { eventStep } from "../../findings/steps.ts";
 import { readFact } from "../../findings/micro_operations.ts";
 import { reported } from "../../findings/stories.ts";
 import { isEmptyValue } from "../nothing_stored.ts";
-import { anomalyFields } from "../result.ts";
+import { elleFields } from "../result.ts";
 import { displayAgainst } from "../../findings/differences.ts";
 
 /** The maximum number of keys that an explanation lists. */
@@ -83,13 +83,16 @@ export function checkConvergence(history: History): CheckResult {
     return {
       valid: "unknown",
       asMaelstrom,
-      ...anomalyFields([{ type: "too-few-final-reads", count: 1 }]),
-      ...reported([describedDraft(
-        "too-few-final-reads",
-        { headline: say`Fewer than two final reads succeeded` },
-        "Convergence cannot be checked, because fewer than two final reads " +
-          "succeeded.",
-      )]),
+      ...elleFields(["too-few-final-reads"]),
+      ...reported([
+        { type: "too-few-final-reads", count: 1 },
+        describedDraft(
+          "too-few-final-reads",
+          { headline: say`Fewer than two final reads succeeded` },
+          "Convergence cannot be checked, because fewer than two final reads " +
+            "succeeded.",
+        ),
+      ]),
     };
   }
   const forgotten = findForgotten(
@@ -116,11 +119,13 @@ export function checkConvergence(history: History): CheckResult {
   return {
     valid: false,
     asMaelstrom,
-    ...anomalyFields([...divergence, ...losses], {
+    ...elleFields([...divergence, ...losses].map(({ type }) => type), {
       divergentKeyCount: divergent.size,
       forgottenKeyCount: forgotten.length,
     }),
     ...reported([
+      ...divergence,
+      ...losses,
       ...divergence.map((anomaly) => divergenceFinding(anomaly, differences)),
       ...losses.map((anomaly) => forgottenFinding(anomaly, forgotten[0])),
     ]),

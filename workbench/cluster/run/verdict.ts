@@ -193,12 +193,11 @@ function violationsFirst<T extends Draft>(findings: readonly T[]): T[] {
 function resultOf({ kind, at, text }: Broken): CheckResult {
   const paragraph = `At ${(at / 1000).toFixed(3)} s: ${text}`;
   const type = `${INVARIANT}${kind}`;
-  return withStricterFindings(
-    { valid: true },
-    { type, count: 1, explanation: [paragraph] },
-    "the state of the nodes",
-    [textDraft(type, paragraph)],
-  );
+  return withStricterFindings({ valid: true }, "the state of the nodes", {
+    type,
+    count: 1,
+    drafts: [textDraft(type, paragraph)],
+  });
 }
 
 /**

@@ -24,7 +24,7 @@ import {
   who,
   withoutPassedLevels,
 } from "@glomers/checkers/history";
-import { anomalyFields } from "@glomers/checkers/workloads";
+import { elleFields } from "@glomers/checkers/workloads";
 
 /**
  * The prefix that identifies a `MalformedReply` in an event's `error` field.
@@ -106,10 +106,9 @@ export function checkReplies(
   const type = "malformed-answer";
   const explanation = `${type} (${count}): a reply must contain the ` +
     "operations of its request, with well-formed results for the reads.";
-  const found = anomalyFields([
-    { type, count, explanation: [explanation] },
-    ...result.anomalies ?? [],
-  ]);
+  const { anomalies = [] } = result;
+  const draft = describedDraft(type, describeMalformed(history), explanation);
+  const found = elleFields([type, ...anomalies.map(({ type }) => type)]);
   return {
     ...withoutPassedLevels(result),
     valid: false,
@@ -120,7 +119,8 @@ export function checkReplies(
     ...found,
     details: { ...result.details, ...found.details },
     ...reported([
-      describedDraft(type, describeMalformed(history), explanation),
+      { type, count, drafts: [draft] },
+      ...anomalies,
       // If the checker's verdict is unknown, omit its findings, because they
       // are only a consequence of the malformed replies.
       ...result.valid === false ? result.findings ?? [] : [],
