@@ -191,3 +191,23 @@ Deno.test("SQL logs: BEGIN, INSERT and autocommit need no flags", async () => {
   assert.equal((await resultOf("")).valid, false);
   assert.equal((await resultOf("2")).valid, false);
 });
+
+Deno.test("SQL logs: an abandoned transaction is accepted only on request", async () => {
+  const log = [
+    "session,txn,op,key,value,status,start,end",
+    "a,1,BEGIN,,,ok,1,2",
+    "a,1,SELECT,x,7,ok,3,4",
+    "a,2,BEGIN,,,ok,5,6",
+    "a,2,INSERT,x,1,ok,7,8",
+    "a,2,COMMIT,,,ok,9,10",
+    "b,,SELECT,x,1,ok,11,12",
+  ].join("\n");
+  const resultWith = async (...entries: string[]) => {
+    const map = ["transaction=txn", ...entries];
+    return check(await readHistory(chunksOf(log), { map }), "rw-register");
+  };
+  const { valid, explanation } = await resultWith();
+  assert.equal(valid, "unknown");
+  assert.match(`${explanation}`, /line 3\b/);
+  assert.equal((await resultWith("transaction.unfinished=info")).valid, true);
+});
