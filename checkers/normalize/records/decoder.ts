@@ -473,10 +473,12 @@ const BOOLEANS: ReadonlyMap<unknown, boolean> = new Map<unknown, boolean>([
   [true, true],
   [1, true],
   ["true", true],
+  ["t", true],
   ["yes", true],
   [false, false],
   [0, false],
   ["false", false],
+  ["f", false],
   ["no", false],
 ]);
 
@@ -490,7 +492,11 @@ function byShape(field: Field): Field {
     const word = typeof value === "string" ? value.toLowerCase() : value;
     const flag = BOOLEANS.get(word);
     if (flag !== undefined) return { ...field, value: flag };
-    const isStatus = role === "success" && meaningOfWord(value) !== undefined;
+    // An unknown word in a field of this name must be mapped, not ignored.
+    const isWord = fold(field.path) === "success" &&
+      typeof value === "string" && value !== "";
+    const isStatus = role === "success" &&
+      (isWord || meaningOfWord(value) !== undefined);
     return { ...field, role: isStatus ? "status" : undefined };
   }
   const isRequestId = role === "input" && field.claim === Claim.VagueAlias &&

@@ -92,7 +92,7 @@ const ERRORS: readonly [RegExp, "fail" | "info", Parts["undoes"]?][] = [
   [/^ORA-(00060|08177)/, "fail", "statement"],
   [/^(4000[012]|40P01|25P02|1213|3960)\b|^rollback$/i, "fail", "transaction"],
   [
-    /deadlock|could not serialize|serialization.?failure|restart transaction|transaction is aborted/i,
+    /deadlock|could not serialize|serialization.?failure|restart transaction|\bRETRY_(WRITE_TOO_OLD|SERIALIZABLE)\b|transaction is aborted/i,
     "fail",
     "transaction",
   ],

@@ -211,3 +211,33 @@ Deno.test("SQL logs: an abandoned transaction is accepted only on request", asyn
   assert.match(`${explanation}`, /line 3\b/);
   assert.equal((await resultWith("transaction.unfinished=info")).valid, true);
 });
+
+Deno.test("SQL logs: a retry error of CockroachDB ends the attempt", async () => {
+  const log = [
+    "session,txn,op,key,value,error",
+    "a,1,UPSERT,x,1,RETRY_SERIALIZABLE",
+    "a,1,UPSERT,y,2,",
+    "a,1,COMMIT,,,",
+    "b,,SELECT,x,1,",
+  ].join("\n");
+  const map = ["transaction=txn"];
+  const history = await readHistory(chunksOf(log), { map });
+  const { anomalies } = check(history, "rw-register", {
+    consistencyModels: ["serializable"],
+  });
+  assert.deepEqual(anomalies?.map(({ type }) => type), ["G1a"]);
+});
+
+Deno.test("SQL logs: a success flag is never ignored because of its spelling", async () => {
+  const verdictWith = (success: unknown, failure: unknown) =>
+    verdictOn(
+      jsonLines(rows(
+        { f: "write", value: 1, success: failure },
+        { f: "read", value: 1, success },
+      )),
+      "register",
+    );
+  // As with `false`, the write may have failed or timed out.
+  assert.equal((await verdictWith("t", "f")).valid, "unknown");
+  assert.equal((await verdictWith("+", "-")).valid, "refused");
+});
