@@ -6,26 +6,55 @@
  */
 import { type Anomaly, type CheckResult } from "../result.ts";
 import {
+  type Cause,
   completeFindings,
   type Draft,
   type Finding,
   type FindingGroup,
-  type Step,
 } from "./finding.ts";
+import { type Sentence, type Token } from "./sentence.ts";
 
 /** An event in the timeline of a story. */
-export type StoryStep = Pick<Step, "at" | "text" | "operation" | "message">;
+export interface StoryStep {
+  /** The time of the event, in ms since the start of the run. */
+  readonly at: number;
+  /** A description of the event. */
+  readonly text: Sentence;
+  /** The index of the event, if it is in the history. */
+  readonly operation?: number;
+  /** The ID of the message, if the event is in the journal. */
+  readonly message?: number;
+}
 
 /**
  * An older form of a finding, which contains only its human-readable parts. New
  * code should use {@linkcode Finding} instead.
  */
-export interface Story
-  extends
-    Pick<Finding, "type" | "called" | "headline" | "remarks">,
-    Pick<Finding, "cause" | "meaning" | "subject" | "others"> {
+export interface Story {
+  /** The type of anomaly, such as `lost` or `G1a`. */
+  readonly type: string;
+  /**
+   * A more specific anomaly type to display, if it describes this instance
+   * better than `type` does.
+   */
+  readonly called?: string;
+  /** One line that states what went wrong. */
+  readonly headline: Sentence;
   /** The events that demonstrate the problem, in chronological order. */
   readonly steps: readonly StoryStep[];
+  /**
+   * Further reasoning, such as the individual cases of a proof by case
+   * analysis.
+   */
+  readonly remarks?: readonly Sentence[];
+  /** The cause of the problem, if the recorded events prove it. */
+  readonly cause?: Cause;
+  /** The definition of the anomaly. */
+  readonly meaning?: Sentence;
+  /** The value that is affected, such as the one that was lost. */
+  readonly subject?: Token;
+  /** Other values that have the same problem. */
+  readonly others?: readonly Token[];
   /** The first paragraph of the checker's full description. */
   readonly exactly: string;
   /** The remaining paragraphs. */
