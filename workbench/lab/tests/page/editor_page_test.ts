@@ -43,8 +43,12 @@ async function goTo(page: Page, text: string): Promise<number> {
   assert.ok(line >= 0, text);
   await editor(page).focus();
   await page.keyboard.press("ControlOrMeta+Home");
-  for (let i = 0; i < line; i++) await page.keyboard.press("ArrowDown");
-  await page.keyboard.press("End");
+  for (let i = 0; i <= line; i++) {
+    if (i > 0) await page.keyboard.press("ArrowRight");
+    // In a wrapped line, the first press stops at the end of the first row.
+    await page.keyboard.press("End");
+    await page.keyboard.press("End");
+  }
   return line + 1;
 }
 
