@@ -121,7 +121,9 @@ export class Mapping {
     const role = [...ROLES, "ignore" as const].find((role) => role === name);
     if (role === undefined) {
       throw new TypeError(
-        `"${name}" is not a role. The roles are ${ROLES.join(", ")} and ignore`,
+        `"${name}" is not a role. The roles are ${
+          ROLES.join(", ")
+        }, transaction and ignore`,
       );
     }
     for (const field of fields.split(",")) this.#roles.set(fold(field), role);

@@ -21,8 +21,12 @@ const NO_ROWS = "A statement that changed no rows is not read as a write.";
 const ROW_COUNT =
   /affected|^(n|num)?rows?(count|changed|updated|matched)?$|^changes$/;
 
-/** A transaction, with the position of its last statement. */
-export type Transaction = RecordedOperation & { readonly position: number };
+/** The operation that a transaction's statements form. */
+export interface Transaction extends RecordedOperation {
+  /** The position of its last statement. */
+  readonly position: number;
+  readonly isCommitted: boolean;
+}
 
 /** @param implied the outcome of a transaction whose ending is not recorded */
 export function transactionOf(
@@ -82,6 +86,7 @@ export function transactionOf(
     response: last.response && closing,
     line,
     responseLine: line,
+    isCommitted: !hasFailed && type !== "info" && last.outcome === "ok",
   };
 }
 
@@ -177,6 +182,11 @@ function requireSuccess(rows: readonly Statement[]): void {
 
 /** Returns the value that a statement with a key read or wrote. */
 function valueOf({ kind, request }: Statement, response?: Parts): unknown {
+  // PostgreSQL's command tag counts the rows, so it is not the value.
+  const isTag = /^SELECT \d+$/.test(`${response?.output}`);
+  if (kind === "read" && isTag && response?.value !== undefined) {
+    return response.value;
+  }
   const value = kind === "read"
     ? response?.output
     : request.value ?? request.input;

@@ -19,6 +19,7 @@ import {
   type RecordedOperation,
   type Timeline,
 } from "./recording.ts";
+import { orderInsertsFirst } from "./row_existence.ts";
 import {
   type Group,
   groupSession,
@@ -143,7 +144,10 @@ function readTransactions(
       : all.find((row) => row.kind === "begin" && lacksId(row));
     if (unplaced !== undefined) {
       throw new HistoryError(
-        `the statement has no transaction ID in "${field}"`,
+        `the statement has no transaction ID in "${field}"` +
+          (hasProcesses
+            ? ""
+            : ". To group by BEGIN and COMMIT instead, name the column of sessions with --map process=FIELD"),
         unplaced.line,
       );
     }
@@ -153,7 +157,7 @@ function readTransactions(
     (row) => hasProcesses ? row.process : idOf(row, field),
   )
     .values().map((rows) => groupSession(rows, field)).toArray();
-  const alwaysBegins = hasBegins && logsCommits &&
+  const alwaysBegins = hasBegins &&
     sessions.flat().every(({ rows, isBegun }) =>
       isBegun || !rows.some(isEnding) || !rows.some(accessesData)
     );
@@ -212,5 +216,6 @@ function readTransactions(
       "transaction.unfinished=info",
     );
   }
+  orderInsertsFirst(transactions, all, log);
   return transactions;
 }

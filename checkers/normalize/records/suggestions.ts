@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { stringifyJson } from "@glomers/common";
 import { isDuration, isTimeLike } from "../../formats/field_names.ts";
 import { type HistoryError, show } from "../../formats/format.ts";
 import {
@@ -19,6 +20,9 @@ import { fieldOf, type Parts } from "./parts.ts";
 const UNCLASSIFIABLE =
   "the record has neither an event type (invoke, ok, fail " +
   "or info) nor the start and end times of a whole operation";
+
+/** The smallest timestamp that is taken to count from 1970. */
+const MIN_EPOCH_TIME = 1e9;
 
 /** The roles that any field can fill, so that a test would prove nothing. */
 const UNTESTABLE_ROLES: readonly string[] = ["f", "key", "process"];
@@ -74,7 +78,16 @@ export function missingInterval(
   parts: Parts,
   line: number,
 ): HistoryError | undefined {
-  const readings = intervalsOf(parts);
+  // A number far below the timestamp, such as a count of attempts, is no time.
+  const time = Number(stringifyJson(parts.time ?? 0));
+  const plausible = Object.entries(parts.unused ?? {}).filter(([name, value]) =>
+    isDuration(name) ||
+    !(time > MIN_EPOCH_TIME && typeof value === "number" && value < time / 2)
+  );
+  const readings = intervalsOf({
+    ...parts,
+    unused: Object.fromEntries(plausible),
+  });
   return readings.length === 0
     ? undefined
     : new ReadingsError(UNCLASSIFIABLE, line, readings);

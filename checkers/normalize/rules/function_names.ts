@@ -94,6 +94,16 @@ function refuseUnknown(
 ): HistoryError {
   const names = [...unknown.keys()].slice(0, MAX_LISTED);
   const [first] = unknown.values();
+  const commit = [...unknown].find(([name]) => fold(name) === "commit");
+  if (commit !== undefined && "txn" in schema.operations) {
+    return new MappingError(
+      `${commit[0]} is a statement of a transaction`,
+      commit[1].recorded.line,
+      ["transaction=txn_id"],
+      "To group the statements",
+      "(use the name of your column of transaction IDs, if there is one)",
+    );
+  }
   return unknownFunction(
     `${modelName} has no function ${names.join(" or ")}`,
     first.recorded.line,

@@ -28,8 +28,10 @@ export const ungrouped: Rule = {
     const areSingle = hasOnlySingleSteps(context);
     if (areSingle) {
       log.observe(
-        "Every transaction has one step, so isolation between steps is not tested. " +
-          "If the records are statements, group them with --map transaction=FIELD.",
+        "Every transaction has one step, so isolation between steps is not tested." +
+          (mapping.transactionField === undefined
+            ? " If the records are statements, group them with --map transaction=FIELD."
+            : ""),
       );
     }
     if (mapping.transactionField !== undefined) return;

@@ -241,3 +241,44 @@ Deno.test("SQL logs: a success flag is never ignored because of its spelling", a
   assert.equal((await verdictWith("t", "f")).valid, "unknown");
   assert.equal((await verdictWith("+", "-")).valid, "refused");
 });
+
+/** Checks a log for serializability. Its rows are separated by semicolons. */
+async function serializability(log: string, map = ["transaction=txn"]) {
+  const text = log.replaceAll(/\s*;\s*/g, "\n");
+  return check(await readHistory(chunksOf(text), { map }), "rw-register", {
+    consistencyModels: ["serializable"],
+  });
+}
+
+Deno.test("SQL logs: an UPDATE cannot be ordered before the INSERT of its row, but an UPSERT can", async () => {
+  const writeSkew = (write: string): string =>
+    `session,txn,op,key,value; s,,INSERT,x,1; s,,INSERT,y,1;
+    a,1,SELECT,x,1; b,2,SELECT,y,1; a,1,${write},y,2; b,2,${write},x,2;
+    a,1,COMMIT,,; b,2,COMMIT,,`;
+  assert.equal((await serializability(writeSkew("UPDATE"))).valid, false);
+  assert.equal((await serializability(writeSkew("UPSERT"))).valid, true);
+});
+
+for (
+  const [name, log] of Object.entries({
+    "the ID 0 means autocommit even if no transaction commits":
+      `session,txn,op,key,value; a,0,UPSERT,x,1; b,0,SELECT,x,1; c,5,BEGIN,,;
+      c,5,ROLLBACK,,; a,0,UPSERT,x,2; b,0,SELECT,x,2`,
+    "a command tag is not the value of a read":
+      `session,txn,op,key,value,result; a,1,INSERT,x,5,INSERT 0 1;
+      b,2,SELECT,x,5,SELECT 1; b,2,SELECT,y,,SELECT 0`,
+    "a count of attempts is not the end of a statement":
+      `time,session,txn,attempt,op,key,value; 1700000001.0,a,1,1,INSERT,x,5;
+      1700000002,b,2,1,SELECT,x,5`,
+  })
+) {
+  Deno.test(`SQL logs: ${name}`, async () => {
+    const { valid, explanation } = await serializability(log);
+    assert.equal(valid, true, `${explanation}`);
+  });
+}
+
+Deno.test("SQL logs: an ungrouped COMMIT names the entry that groups statements", async () => {
+  const log = "session,op,key,value,start,end; a,BEGIN,,,1,2; a,COMMIT,,,3,4";
+  await assert.rejects(serializability(log, []), /transaction=/);
+});
