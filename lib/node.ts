@@ -391,13 +391,13 @@ export class Node implements RpcClient {
    *
    * @example
    * ```ts
-   * import { type Node, workloads } from "glomers";
+   * import { canonicalJson, type Node, workloads } from "glomers";
    *
    * export default function program(node: Node): void {
-   *   const seen = new Set<number>();
-   *   node.reveal("seen", { seen });
+   *   const elements = new Map<string, unknown>();
+   *   node.reveal("sets", { elements, isLasting: false });
    *   node.on(workloads.broadcast.broadcast, ({ message }) => {
-   *     seen.add(Number(message));
+   *     elements.set(canonicalJson(message), message);
    *     return { type: "broadcast_ok" };
    *   });
    * }

@@ -7,6 +7,7 @@
  */
 import { type Packet } from "./network/journal.ts";
 import { type NodeHost } from "./hosts/node_host.ts";
+import { observedHost } from "./hosts/observed_host.ts";
 import { type Random } from "@glomers/common/random";
 
 /**
@@ -103,30 +104,16 @@ export class Knowledge {
     // With `--down-queue unbounded`, the network also delivers to a killed
     // node.
     let isKilled = false;
-    return {
-      start: () => {
-        isKilled = false;
-        host.start();
-      },
+    return observedHost(host, {
+      start: () => void (isKilled = false),
       deliver: (packet) => {
         if (!isKilled) this.delivered(id, packet);
-        host.deliver(packet);
       },
-      kill: (kind) => {
+      kill: () => {
         isKilled = true;
         this.killed(id);
-        host.kill(kind);
       },
-      pause: () => host.pause(),
-      resume: () => host.resume(),
-      stop: () => host.stop(),
-      get evidence() {
-        return host.evidence;
-      },
-      get outputAdvice() {
-        return host.outputAdvice;
-      },
-    };
+    });
   }
 
   delivered(id: string, packet: Packet): void {

@@ -330,6 +330,8 @@ async function performGuarded(
     hash: sha?.digest("hex"),
     ..."shared" in program && program.shared.length > 0 &&
       { sharedModules: program.shared },
+    // The output of a stored or failed run already includes these notes.
+    ...!hasFailed && storePath === undefined && { stateNotes: run.stateNotes },
     figures: wantsFigures ? figuresOfRun(run) : undefined,
   };
 }

@@ -148,6 +148,8 @@ export interface Verdict {
   readonly isAborted?: boolean;
   /** Descriptions of the program's modules that all nodes share, if any. */
   readonly sharedModules?: readonly string[];
+  /** The notes about revealed state that nothing checks, if any. */
+  readonly stateNotes?: readonly string[];
   /** The result of a job with `findsBreakpoint`. */
   readonly breakpoint?: MessageBreakpoint;
 }

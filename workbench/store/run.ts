@@ -136,6 +136,7 @@ export async function replay(
     citedOperations: _cited,
     faults: _faults,
     skippedFaultNotes: _notes,
+    stateNotes: _stateNotes,
     script: _script,
     neverOk: _neverOk,
     ...result

@@ -1,11 +1,13 @@
 /**
  * Checks invariants on the internal state that simulated nodes expose through
- * `node.reveal`.
+ * `node.reveal` or on stderr.
  *
  * @module
  */
 import { UnusableError } from "../errors.ts";
 import { type History } from "@glomers/checkers/history";
+import { didYouMean } from "@glomers/flags";
+import { DecidedInvariant } from "./decided.ts";
 import { type Invariant } from "./invariant.ts";
 import { KafkaInvariant } from "./kafka.ts";
 import { ListsInvariant } from "./lists.ts";
@@ -18,6 +20,7 @@ import { TxnInvariant } from "./txn.ts";
 
 /** The invariant for each kind of state that programs pass to `node.reveal`. */
 const kinds: Readonly<Record<string, () => Invariant<never>>> = {
+  decided: () => new DecidedInvariant(),
   kafka: () => new KafkaInvariant(),
   lists: () => new ListsInvariant(),
   raft: () => new RaftInvariant(),
@@ -27,6 +30,11 @@ const kinds: Readonly<Record<string, () => Invariant<never>>> = {
   sums: () => new SumsInvariant(),
   txn: () => new TxnInvariant(),
 };
+
+/** The kind of state that is drawn instead of checked. */
+const DRAWN_KIND = "log";
+/** The maximum number of unknown kinds that a run reports. */
+const MAX_NOTES = 10;
 
 /** The first violation of an invariant in a run. */
 export interface Broken {
@@ -59,6 +67,7 @@ interface Intact {
 /** The invariants of one run. */
 export class Invariants {
   readonly #invariants = new Map<string, Invariant<never>>();
+  readonly #notes = new Set<string>();
   readonly #broken: Broken[] = [];
   /**
    * The invariants that have not been violated. This list is replaced instead
@@ -81,10 +90,30 @@ export class Invariants {
     return [...this.#broken];
   }
 
+  /** A note for each kind of state that was revealed but has no invariant. */
+  get notes(): readonly string[] {
+    return [...this.#notes];
+  }
+
+  /** Records that a node revealed a kind that is not among the `known` ones. */
+  noteUnchecked(kind: string, known: readonly string[]): void {
+    if (this.#notes.size === MAX_NOTES) return;
+    const advice = didYouMean(`${kind}`, known) ||
+      `. The known kinds are ${known.join(", ")}.`;
+    this.#notes.add(
+      `Nothing checks revealed state of the kind "${kind}"${advice}`,
+    );
+  }
+
   observe(id: string): Observer {
     return {
       revealed: (kind, state) => {
-        if (!Object.hasOwn(this.known, kind)) return;
+        if (!Object.hasOwn(this.known, kind)) {
+          if (kind !== DRAWN_KIND) {
+            this.noteUnchecked(kind, [...Object.keys(this.known), DRAWN_KIND]);
+          }
+          return;
+        }
         const invariant = this.#invariants.getOrInsertComputed(
           kind,
           () => this.#create(kind),

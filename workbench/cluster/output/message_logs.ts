@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { STATE_PREFIX } from "./state_lines.ts";
 
 // cspell:ignore receiv
 
@@ -18,7 +19,9 @@ export function repeatsMessage(line: string): boolean {
   return words.every((word) => ROUTINE_WORD.test(word));
 }
 
-/** Returns the lines of a logged text that add to the journal. */
+/** Returns the lines of a logged text that add to the journal and the state. */
 export const tellingLines = (text: string): string[] =>
   text.split("\n").map((line) => line.trimEnd())
-    .filter((line) => line !== "" && !repeatsMessage(line));
+    .filter((line) =>
+      line !== "" && !repeatsMessage(line) && !line.startsWith(STATE_PREFIX)
+    );

@@ -27,6 +27,7 @@ import { type TestResult } from "./test_result.ts";
 import { type Workload } from "../workloads/workload.ts";
 import { LogBudget } from "../output/log_limit.ts";
 import { type Launcher } from "../hosts/launcher.ts";
+import { withPrintedState } from "../hosts/printed_state.ts";
 import { LogRecorder } from "../revealed_logs/recorder.ts";
 import { ReplicaRecorder } from "../revealed_logs/replica_recorder.ts";
 import { type LogRecord } from "../revealed_logs/log_records.ts";
@@ -47,6 +48,8 @@ export interface Simulation
   readonly neverOk: readonly string[];
   /** The numbers of the main operations in the first finding. */
   readonly citedOperations?: readonly number[];
+  /** The notes about revealed state that nothing checks, if there are any. */
+  readonly stateNotes?: readonly string[];
   /** The faults and events of a run with a fault plan. */
   readonly adversary?: AdversaryReport;
   /** The schedule and the untried branches of a run of an exhaustive search. */
@@ -56,7 +59,7 @@ export interface Simulation
 /** The outcome of a run, with the reports of its optional parts. */
 type SimulatedOutcome =
   & RunRecord
-  & Pick<Simulation, "adversary" | "exploration">
+  & Pick<Simulation, "adversary" | "exploration" | "stateNotes">
   & Pick<Launcher, "review">;
 
 /** Optional settings and callbacks of a simulated run. */
@@ -133,10 +136,12 @@ export async function simulateLoaded(
   }
   const logged = [...result.logged ?? [], ...scanner.finish()]
     .filter((problem) => !isReportedBy(outcome.error, problem));
+  const { stateNotes = [] } = outcome;
   const hostNotes = outcome.review?.(result, history) ?? [];
   return {
     ...result,
-    notes: [...result.notes, ...hostNotes],
+    notes: [...result.notes, ...hostNotes, ...stateNotes],
+    ...stateNotes.length > 0 && { stateNotes },
     ...logged.length > 0 && { logged },
     journal,
     history,
@@ -186,7 +191,7 @@ async function runCluster(
       // Other runs may not pass through the state that violated an invariant.
       if (invariants.broken.length === 0) abandonment?.abort();
     });
-  const launcher = await simulatedLauncher(program, {
+  const hosts = await simulatedLauncher(program, {
     run: options,
     scheduler,
     logBudget: new LogBudget(() => scheduler.now()),
@@ -195,6 +200,13 @@ async function runCluster(
     log,
     onSync: adversary && ((id, ms) => adversary.onSync(id, ms)),
   }, settings);
+  const launcher = withPrintedState(hosts, {
+    now: () => scheduler.now(),
+    invariants,
+    observerOf,
+    // The variables of a TypeScript program are recorded without its help.
+    onStateStep: "withVariables" in program ? undefined : settings.onStateStep,
+  });
   const workbenchScope = new WorkbenchScope(
     scheduler,
     new Random(options.seed),
@@ -226,6 +238,7 @@ async function runCluster(
   return {
     ...outcome,
     broken: invariants.broken,
+    stateNotes: invariants.notes,
     adversary: adversary?.report(),
     exploration: driver?.report(),
     review: launcher.review,

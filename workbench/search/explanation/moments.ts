@@ -64,6 +64,10 @@ export function momentsOf({ events, messages }: RunEvents): Moment[] {
         break;
       case "state": {
         const { step } = event;
+        if (step.event === "print") {
+          current(time, step.node).steps.push(step);
+          break;
+        }
         const draft = step.event === "start"
           ? undefined
           : active.get(step.node);

@@ -10,6 +10,7 @@ import { messageOf } from "@glomers/maelstrom/basics";
 import { InternalError, RunError } from "@glomers/common";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import { Watchdog } from "@glomers/cluster/system";
+import { warn } from "@glomers/terminal";
 import { inOrder, type SeedRunner } from "../seeds.ts";
 import { reportSharedModules } from "./shared_modules.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
@@ -37,6 +38,7 @@ export class SeedPool implements SeedRunner {
   readonly #queue: QueuedJob[] = [];
   readonly #idle: SeedProcess[] = [];
   readonly #processes = new Set<SeedProcess>();
+  readonly #printedNotes = new Set<string>();
   readonly #watchdog: Watchdog;
   readonly #setup: Promise<WorkerSetup>;
   /** The `TMPDIR` of workers that trace executables. */
@@ -150,6 +152,10 @@ export class SeedPool implements SeedRunner {
         : new UnusableProgram(verdict.unusable);
     }
     reportSharedModules(verdict.sharedModules ?? []);
+    for (const note of verdict.stateNotes ?? []) {
+      if (!this.#printedNotes.has(note)) warn(`Note: ${note}`);
+      this.#printedNotes.add(note);
+    }
     return verdict;
   }
 

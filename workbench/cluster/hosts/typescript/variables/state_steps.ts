@@ -1,5 +1,5 @@
 /**
- * The record of how a TypeScript node's variables change during a run.
+ * The record of how a node's variables change during a run.
  *
  * @module
  */
@@ -20,8 +20,11 @@ export interface StateStep {
   /** The virtual time, in ms. */
   readonly time: number;
   readonly node: string;
-  /** The event. The changes of a `start` begin from no variables at all. */
-  readonly event: "start" | "message" | "timer";
+  /**
+   * The event. The changes of a `start` begin from no variables at all. Those of
+   * a `print` come from lines on stderr, which do not name their cause.
+   */
+  readonly event: "start" | "message" | "timer" | "print";
   /** The journal ID of the message that was handled. */
   readonly message?: number;
   /**
