@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { type Anomaly, type Evidence } from "../result.ts";
+import { type Anomaly, type Evidence } from "./evidence.ts";
 import { type Fact } from "./facts.ts";
 import { type Sentence, type Token } from "./sentence.ts";
 

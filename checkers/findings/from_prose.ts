@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type Anomaly } from "../result.ts";
+import { type Anomaly } from "./evidence.ts";
 import { completeFindings, type Draft, type Finding } from "./finding.ts";
 import { type Story } from "./stories.ts";
 

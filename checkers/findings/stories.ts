@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Anomaly, type CheckResult } from "../result.ts";
+import { type Anomaly, type Evidence } from "./evidence.ts";
 import {
   type Cause,
   completeFindings,
@@ -74,7 +74,10 @@ export interface Reported {
  */
 export function reported(
   entries: readonly (Draft | FindingGroup)[],
-): Reported & Pick<CheckResult, "anomalies" | "evidence"> {
+): Reported & {
+  anomalies?: readonly Anomaly[];
+  evidence?: readonly Evidence[];
+} {
   const groups = entries.filter(isGroup);
   const anomalies = groups.filter(({ count }) => count > 0).map(toAnomaly);
   const findings = completeFindings(
