@@ -21,6 +21,7 @@ import {
   type Style,
   type Timeline,
 } from "./recording.ts";
+import { sqlTextError } from "./sql_text.ts";
 import { withSqlOutcome } from "./sql_words.ts";
 import { asStatement, groupStatements } from "./statements.ts";
 
@@ -64,6 +65,18 @@ export interface Recording {
  * @throws {TypeError} if a `--map` entry is malformed
  */
 export function interpret(
+  file: Records,
+  interpretation: Interpretation,
+): Recording {
+  try {
+    return interpretWithAdvice(file, interpretation);
+  } catch (error) {
+    throw error instanceof HistoryError &&
+        sqlTextError(file, interpretation.map) || error;
+  }
+}
+
+function interpretWithAdvice(
   file: Records,
   interpretation: Interpretation,
 ): Recording {

@@ -18,7 +18,7 @@ import { accessesData, type Statement } from "./sql_words.ts";
 
 const NO_ROWS = "A statement that changed no rows is not read as a write.";
 
-const ROW_COUNT =
+export const ROW_COUNT =
   /affected|^(n|num)?rows?(count|changed|updated|matched)?$|^changes$/;
 
 /** The operation that a transaction's statements form. */
@@ -181,7 +181,10 @@ function requireSuccess(rows: readonly Statement[]): void {
 }
 
 /** Returns the value that a statement with a key read or wrote. */
-function valueOf({ kind, request }: Statement, response?: Parts): unknown {
+export function valueOf(
+  { kind, request }: Statement,
+  response?: Parts,
+): unknown {
   // PostgreSQL's command tag counts the rows, so it is not the value.
   const isTag = /^SELECT \d+$/.test(`${response?.output}`);
   if (kind === "read" && isTag && response?.value !== undefined) {

@@ -28,6 +28,7 @@ import {
   isOneTransaction,
   isPlaceholder,
 } from "./sessions.ts";
+import { requireColumns, requireValues } from "./sql_columns.ts";
 import {
   findEmptyWrites,
   type Transaction,
@@ -65,6 +66,7 @@ export function asStatement(
   line: number,
   log: Assumptions,
 ): Parts {
+  requireColumns(parts, line);
   const hasOutcome = parts.type !== undefined || signalsOf(parts).length > 0;
   if (
     hasOutcome || parts.process === NEMESIS || isWholeOperation(parts) ||
@@ -94,6 +96,7 @@ export function groupStatements(
     )
     .map(operationOf)
     .map((position) => parseStatement(operations[position], position, mapping));
+  requireValues(all);
   const byFirstRow = readTransactions(
     all.filter(({ process }) => process !== NEMESIS),
     statements,

@@ -282,3 +282,28 @@ Deno.test("SQL logs: an ungrouped COMMIT names the entry that groups statements"
   const log = "session,op,key,value,start,end; a,BEGIN,,,1,2; a,COMMIT,,,3,4";
   await assert.rejects(serializability(log, []), /transaction=/);
 });
+
+Deno.test("SQL logs: keys that are only in SQL text are refused with that reason", async () => {
+  const log = "time,conn,query; 1,7,UPDATE kv SET v = 2 WHERE k = 1";
+  for (const map of [[], ["transaction=txn", "f=query"]]) {
+    await assert.rejects(serializability(log, map), /SQL text/);
+  }
+});
+
+Deno.test("SQL logs: a column that lacks its role is named", async () => {
+  for (
+    const [log, entry] of [
+      ["conn,txn,stmt,id,value; 1,1,INSERT,7,5", /f=.*"stmt"/],
+      ["session,txn,op,account,value; a,1,INSERT,x,5", /key=.*"account"/],
+      ["session,txn,op,key,balance; a,1,INSERT,x,5", /value=.*"balance"/],
+      [
+        "session,txn,op,key,value,fetched; a,1,INSERT,x,5,; b,2,SELECT,x,,6",
+        /output=.*"fetched"/,
+      ],
+      [
+        "session,txn,op,key,amount; a,1,INSERT,x,5; b,2,SELECT,x,6",
+        /value=amount/,
+      ],
+    ] as const
+  ) await assert.rejects(serializability(log), entry);
+});

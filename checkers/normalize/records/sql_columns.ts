@@ -1,0 +1,78 @@
+/**
+ * Rejects a statement log in which a column that the verdict needs has no role.
+ *
+ * @module
+ */
+import { sameJson } from "@glomers/common";
+import { fold } from "../../formats/field_names.ts";
+import { unknownField } from "../advice.ts";
+import { MappingError } from "../mapping.ts";
+import { isNothing } from "../values.ts";
+import { fieldOf, type Parts } from "./parts.ts";
+import { ROW_COUNT, valueOf } from "./sql_transaction.ts";
+import { accessesData, type Statement } from "./sql_words.ts";
+import { unusedFields } from "./suggestions.ts";
+
+const WRITE = /^(insert|update|upsert)$/i;
+/** The words with which the first statement of a log usually begins. */
+const FIRST_WORD = /^(begin|start|select|insert|update|upsert)\b/i;
+
+const filledFields = (parts: Parts): string[] =>
+  unusedFields(parts, (cell) => !isNothing(cell));
+
+/** Asks for a statement's own columns before any other could be taken for a time. */
+export function requireColumns(parts: Parts, line: number): void {
+  const { f, key, value, input } = parts;
+  const verbs = unusedFields(
+    parts,
+    (word) => typeof word === "string" && FIRST_WORD.test(word),
+  );
+  if (f === undefined && verbs.length > 0) {
+    throw unknownField(
+      "the record does not name its statement",
+      line,
+      "f",
+      verbs,
+    );
+  }
+  const keys = filledFields(parts);
+  const lacksKey = typeof f === "string" && WRITE.test(f) && isNothing(key) &&
+    !Array.isArray(value ?? input);
+  if (lacksKey && keys.length > 0) {
+    throw unknownField(`the ${f} has no key`, line, "key", keys);
+  }
+}
+
+/** Rejects a log whose reads or writes are all empty, if a column may hold their values. */
+export function requireValues(all: readonly Statement[]): void {
+  const keyed = all.filter(({ outcome, request }) =>
+    outcome === "ok" && !isNothing(request.key)
+  );
+  const writes = keyed.filter(({ f }) => WRITE.test(f));
+  const reads = keyed.filter(({ kind }) => kind === "read");
+  for (const [rows, role] of [[writes, "value"], [reads, "output"]] as const) {
+    if (rows.some((row) => !isNothing(valueOf(row, row.response)))) continue;
+    // A column that a BEGIN or a COMMIT fills holds no values.
+    const others = new Set(
+      all.filter((row) => !accessesData(row)).flatMap((
+        { request, response = request },
+      ) => filledFields(response)),
+    );
+    for (const { f, line, request, response = request } of rows) {
+      const problem = `no ${f} has a value`;
+      if (!isNothing(request.input) && !sameJson(request.input, request.key)) {
+        const field = fieldOf(request, "input");
+        throw new MappingError(
+          problem,
+          line,
+          [`value=${field}`],
+          `If "${field}" holds it`,
+        );
+      }
+      const fields = filledFields(response).filter((name) =>
+        !others.has(name) && !ROW_COUNT.test(fold(name))
+      );
+      if (fields.length > 0) throw unknownField(problem, line, role, fields);
+    }
+  }
+}
