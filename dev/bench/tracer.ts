@@ -1,18 +1,20 @@
 /**
  * Measures how fast the tracer simulates unchanged nodes in five runtimes, on
- * one core. Each run includes the start of the nodes and the verdict.
+ * one core. Each run includes the start of the nodes and the verdict. Also
+ * measures the cost of one message.
  *
  * @module
  */
 import { openTracer, simulate } from "@glomers/cluster/run";
 import {
+  compiled,
   isAvailable,
   type RuntimeName,
   RUNTIMES,
   tracedRun,
 } from "@glomers/test-support/system";
-import { type SimulatedRun } from "@glomers/cluster/options";
-import { atLeast, type Row } from "./row.ts";
+import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
+import { atLeast, atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 
 /** Twenty seconds of requests, which ten seconds of recovery follow. */
@@ -68,7 +70,52 @@ async function measureSpeed(run: SimulatedRun): Promise<number> {
   return virtual / Math.min(performance.now() - start, cpuTime() - cpuStart);
 }
 
+const BARE_STOPS = 100_000;
+const HEARTBEAT_FLAGS = "-w unique-ids --node-count 3 --time-limit 100 " +
+  "--latency 1 --seed bench -- poll 1";
+
+/** Returns the lowest CPU time per unit of a piece of work, in µs. */
+async function costOf(countUnits: () => Promise<number>): Promise<number> {
+  const costs: number[] = [];
+  while (costs.length < RUNS) {
+    const start = cpuTime();
+    const units = await countUnits();
+    costs.push(1000 * (cpuTime() - start) / units);
+  }
+  return Math.min(...costs);
+}
+
+/** Compares a message of a trivial node with a bare ptrace stop. */
+async function messageCostRow(): Promise<Row> {
+  const run = parseRun([
+    "--program",
+    compiled("heartbeat"),
+    ...HEARTBEAT_FLAGS.split(" "),
+  ]);
+  const message = await costOf(async () => {
+    using tracer = await openTracer(run);
+    return valid(await simulate(run, tracer)).net.all.sendCount;
+  });
+  const baseline = new Deno.Command(compiled("bare_stops"), {
+    args: [`${BARE_STOPS}`],
+  });
+  const stop = await costOf(async () => {
+    const { success } = await baseline.output();
+    if (!success) throw new Error("bare_stops could not trace its child");
+    return BARE_STOPS;
+  });
+  return atMost(7, {
+    area: "tracer",
+    figure: "a message of four system calls: CPU time",
+    value: message / stop,
+    unit: "x a bare ptrace stop",
+    peer: `${message.toFixed(0)} µs against ${stop.toFixed(1)} µs`,
+  });
+}
+
 export async function* rows(): AsyncGenerator<Row> {
+  if (isAvailable("cc")) yield await messageCostRow();
+  else console.error("tracer: skipped the cost of a message, which needs cc");
   for (const runtime of RUNTIMES) {
     const missing = runtime.tools.find((tool) => !isAvailable(tool));
     if (missing !== undefined) {

@@ -1,6 +1,8 @@
 /**
  * Handles `poll`, `select` and `epoll_wait`. The tracer executes each call with
- * a timeout of zero, and repeats it after events that may change the result.
+ * a timeout of zero, and repeats it after events that may change the result. That
+ * costs two more stops each time, so the tracer answers a wait for stdin alone
+ * from its own end of the pipe.
  *
  * @module
  */
@@ -14,6 +16,7 @@ import {
   deadlineAfterMs,
   finishUnless,
   park,
+  POLL,
   signalMaskAt,
   ZERO_TIMEOUT,
 } from "./blocking.ts";
@@ -21,6 +24,8 @@ import {
 /** A placeholder that keeps an argument of the original call. */
 const SAME = undefined;
 const SIZEOF_POLLFD = 8;
+/** The offset of `revents` in `struct pollfd`. */
+const REVENTS = 6;
 
 /** Returns the descriptors in an `fd_set`. */
 const membersOf = (set: Uint8Array): number[] =>
@@ -67,6 +72,24 @@ function epoll(thread: Thread, system: System, until: number, mask = 0): void {
   thread.idleEpoll = fd;
 }
 
+/** Answers a `poll` that waits only for input on stdin, and no other call. */
+function pollStdin(thread: Thread, { streams }: System): number | undefined {
+  if (thread.argument(1) !== 1) return undefined;
+  const address = thread.argument(0);
+  const { ints } = thread.memory.peek(address, SIZEOF_POLLFD);
+  const fd = ints[0];
+  const events = ints[1] & 0xffff;
+  const revents = ints[1] >>> 16;
+  if (events !== POLL.IN || streams.kindOf(thread, fd) !== "stdin") {
+    return undefined;
+  }
+  const ready = streams.stdin.available > 0 ? POLL.IN : 0;
+  if (ready !== revents) {
+    thread.memory.write(address + REVENTS, Uint8Array.of(ready, 0));
+  }
+  return ready === 0 ? 0 : 1;
+}
+
 function poll(thread: Thread, system: System, until: number, mask = 0): void {
   if (until <= system.clock.now) return system.polling.poll(thread);
   block(thread, system, {
@@ -77,8 +100,11 @@ function poll(thread: Thread, system: System, until: number, mask = 0): void {
       return [...new Int32Array(buffer)].filter((_, i) => i % 2 === 0);
     },
     expire: () => thread.finish(0),
-    retry: () =>
-      finishUnless(thread, thread.perform(SYS.poll, SAME, SAME, 0), 0),
+    retry() {
+      const count = pollStdin(thread, system) ??
+        thread.perform(SYS.poll, SAME, SAME, 0);
+      return finishUnless(thread, count, 0);
+    },
     signalMask: signalMaskAt(thread, mask),
   });
 }
@@ -97,6 +123,16 @@ function select(thread: Thread, system: System, unit: number, mask = 0): void {
   const restoreSets = () => {
     for (const { address, bytes } of sets) memory.write(address, bytes);
   };
+  const selectStdin = (): number | undefined => {
+    const used = sets.filter(({ bytes }) => bytes.some(Boolean));
+    const isOnlyStdin = thread.intArgument(0) === 1 && used.length === 1 &&
+      used[0].address === thread.argument(1) && used[0].bytes[0] === 1 &&
+      system.streams.kindOf(thread, 0) === "stdin";
+    if (!isOnlyStdin) return undefined;
+    const count = system.streams.stdin.available > 0 ? 1 : 0;
+    memory.write(used[0].address, Uint8Array.of(count));
+    return count;
+  };
   block(thread, system, {
     until,
     descriptors: () => sets.flatMap(({ bytes }) => membersOf(bytes)),
@@ -105,11 +141,10 @@ function select(thread: Thread, system: System, unit: number, mask = 0): void {
       thread.finish(0);
     },
     retry() {
-      restoreSets();
-      const count = thread.withBytes(
-        ZERO_TIMEOUT,
-        (zero) => thread.perform(SYS.select, SAME, SAME, SAME, SAME, zero),
-      );
+      const count = selectStdin() ?? thread.withBytes(ZERO_TIMEOUT, (zero) => {
+        restoreSets();
+        return thread.perform(SYS.select, SAME, SAME, SAME, SAME, zero);
+      });
       if (count > 0) reportRemainder(thread, system, until, unit);
       return finishUnless(thread, count, 0);
     },
