@@ -114,7 +114,10 @@ export class Arguments {
   readonly #typedNames = new Map<string, string>();
 
   /** @throws {UsageError} for flags that the command does not accept */
-  constructor(args: readonly string[], command: Command) {
+  constructor(
+    private readonly args: readonly string[],
+    private readonly command: Command,
+  ) {
     const {
       takesPositionals,
       takesNodeArguments,
@@ -188,6 +191,14 @@ export class Arguments {
 
   has(name: string): boolean {
     return this.#given.has(name);
+  }
+
+  /** Returns a copy in which a flag is given once, with another value. */
+  with(name: string, text: string): Arguments {
+    const copy = new Arguments(this.args, this.command);
+    for (const [key, texts] of this.#given) copy.#given.set(key, texts);
+    copy.#given.set(name, [text]);
+    return copy;
   }
 
   /** Returns the text of each occurrence of a flag, in order. */

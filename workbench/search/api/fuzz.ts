@@ -13,3 +13,4 @@ export { fuzz, type FuzzResult, isFailure } from "../fuzz/fuzzer.ts";
 export { withScript } from "../fuzz/minimize.ts";
 export { defaultSearchSpace, type SearchSpace } from "../fuzz/search_space.ts";
 export { type Range, Statistics, type Totals } from "../fuzz/statistics.ts";
+export { Startups } from "../fuzz/startups.ts";

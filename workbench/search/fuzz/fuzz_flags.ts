@@ -19,6 +19,7 @@ import {
 } from "@glomers/cluster/options";
 import { Arguments } from "@glomers/flags/command";
 import { knownWorkload } from "@glomers/cluster/workloads";
+import { nodeCountsFlag } from "./node_counts.ts";
 import {
   type ChosenSetting,
   defaultSearchSpace,
@@ -84,7 +85,7 @@ const claimFlags = {
 
 /** The flags that fix a setting which the fuzzer would otherwise choose. */
 const settingFlags = {
-  "node-count": chosen(described(nodeFlags["node-count"], "number of nodes")),
+  "node-count": chosen(nodeCountsFlag),
   "concurrency": chosen(nodeFlags.concurrency),
   "time-limit": chosen(
     described(
@@ -127,20 +128,26 @@ export const searchSpaceFlags = {
 /**
  * Builds a search space from its flags.
  *
- * @param base the run that the flags would describe for `simulate`
+ * @param runOf returns the run that flags would describe for `simulate`
  * @throws {UsageError}
  */
 export function searchSpaceOf(
   given: Arguments,
-  base: SimulatedRun,
+  runOf: (given: Arguments) => SimulatedRun,
 ): SearchSpace {
+  const { vary, concurrency, nodeCount } = given.values(searchSpaceFlags);
+  // The largest cluster is the one that may exceed a limit.
+  const base = runOf(
+    nodeCount.length === 0
+      ? given
+      : given.with("node-count", `${nodeCount.at(-1)}`),
+  );
   if (typeof base.availability === "number") {
     throw new UsageError(
       "fuzz accepts only --availability total, because the fraction of " +
         "operations that succeed depends on the faults that it chooses",
     );
   }
-  const { vary, concurrency } = given.values(searchSpaceFlags);
   for (const { name } of vary) {
     if (!base.args.some((word) => word.split("=")[0] === `--${name}`)) continue;
     throw new UsageError(
@@ -150,6 +157,7 @@ export function searchSpaceOf(
   const isPerNode = given.has("concurrency") && concurrency.each;
   const fixed = Object.keys(settingFlags)
     .filter((name) => given.has(name) && !(name === "concurrency" && isPerNode))
+    .filter((name) => name !== "node-count" || nodeCount.length === 1)
     .map((name) =>
       name === "node-count" ? "nodeIds" : camel(name) as ChosenSetting
     );
@@ -160,6 +168,7 @@ export function searchSpaceOf(
   return {
     ...defaultSearchSpace(base, givenWorkloadFlags),
     fixed,
+    ...nodeCount.length > 1 && { nodeCounts: nodeCount },
     clientsPerNode: isPerNode ? concurrency.clients : undefined,
     variations: vary,
   };
@@ -179,5 +188,5 @@ export function parseSearchSpace(words: readonly string[]): SearchSpace {
     takesNodeArguments: true,
   };
   const given = new Arguments(words, withWorkload(command, words));
-  return searchSpaceOf(given, simulatedRun(given));
+  return searchSpaceOf(given, simulatedRun);
 }

@@ -29,6 +29,8 @@ export interface SearchSpace {
   readonly base: SimulatedRun;
   /** The settings that keep their values from `base`. */
   readonly fixed: readonly ChosenSetting[];
+  /** The sizes of the cluster in ascending order, if the user has named several. */
+  readonly nodeCounts?: readonly number[];
   /** The number of clients per node, if the user has fixed it. */
   readonly clientsPerNode: number | undefined;
   /** The values to choose among for workload flags, by camel-case name. */
@@ -73,9 +75,10 @@ export function defaultSearchSpace(
 
 /** Checks whether a run has the settings that the user has fixed. */
 export function hasFixedSettings(
-  { base, fixed, clientsPerNode }: SearchSpace,
+  { base, fixed, nodeCounts, clientsPerNode }: SearchSpace,
   run: SimulatedRun,
 ): boolean {
+  if (nodeCounts?.includes(run.nodeIds.length) === false) return false;
   const isSame = (name: ChosenSetting) => `${run[name]}` === `${base[name]}`;
   return fixed.every(isSame) && (clientsPerNode === undefined ||
     run.concurrency === clientsPerNode * run.nodeIds.length);

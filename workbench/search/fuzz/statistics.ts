@@ -104,6 +104,12 @@ export class Statistics {
     return types.length === 0 ? { reason: "no request was sent" } : undefined;
   }
 
+  /** Whether the last tenth of the runs still reached a new behavior. */
+  get isTooShort(): boolean {
+    const { lastNewBehavior, runs } = this.totals;
+    return lastNewBehavior > runs * 9 / 10;
+  }
+
   /** Sentences about claimed faults that had no effect in any run. */
   get notes(): readonly string[] {
     return this.#membershipNotes ?? [];

@@ -170,7 +170,7 @@ class RunDraw {
     const nodeIds = unlessFixed(
       this.space,
       "nodeIds",
-      numberedNodeIds(random.pick(NODE_COUNTS)),
+      numberedNodeIds(random.pick(space.nodeCounts ?? NODE_COUNTS)),
     );
     const clientsPerNode = space.clientsPerNode ??
       (isDense ? DENSE_CLIENTS : random.pick(CLIENTS_PER_NODE));
@@ -358,8 +358,10 @@ export function drawJob(
 /** Returns a calm run that measures the program's time scale. */
 export function measuringJob(space: SearchSpace, seed: string): FuzzJob {
   const { run, faultPlan } = drawJob(space, seed, 1, []);
-  const { base, fixed, clientsPerNode = 4 } = space;
-  const nodeIds = unlessFixed(space, "nodeIds", numberedNodeIds(3));
+  const { base, fixed, nodeCounts = [3], clientsPerNode = 4 } = space;
+  const size = nodeCounts.find((count) => count >= 3) ??
+    Math.max(...nodeCounts);
+  const nodeIds = unlessFixed(space, "nodeIds", numberedNodeIds(size));
   const maxShares = { drop: 0, duplicate: 0 };
   return {
     run: {

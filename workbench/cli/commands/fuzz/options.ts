@@ -229,7 +229,7 @@ export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
       `-w is required: one of ${names}, or a file with a custom workload`,
     );
   }
-  const space = searchSpaceOf(given, runOfProgram(given));
+  const space = searchSpaceOf(given, runOfProgram);
   const { duration, runs, shrinkTime, ...limits } = given.values(limitFlags);
   const exhaustive = exhaustiveOptions(given, space);
   checkShardFlags(given);
@@ -247,7 +247,7 @@ export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
 /** @throws {UsageError} if a flag does not suit the kind of search */
 function exhaustiveOptions(
   given: Arguments,
-  { base }: SearchSpace,
+  { base, nodeCounts }: SearchSpace,
 ): FuzzOptions["exhaustive"] {
   if (!given.has("exhaustive")) {
     const misplaced = Object.keys(boundFlags).find((name) => given.has(name));
@@ -258,6 +258,11 @@ function exhaustiveOptions(
   if (misplaced !== undefined) {
     throw new UsageError(
       `--${misplaced} applies only to the random search; omit it or --exhaustive`,
+    );
+  }
+  if (nodeCounts !== undefined) {
+    throw new UsageError(
+      "--exhaustive requires a single number for --node-count",
     );
   }
   const unsupported = base.nemesis.find((name) => name !== "kill");

@@ -8,6 +8,7 @@ import {
   type FuzzResult,
   isFailure,
   type SearchSpace,
+  Startups,
   Statistics,
 } from "@glomers/search/fuzz";
 import { unknownAtLimit } from "@glomers/search/pool";
@@ -39,6 +40,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
   progress.inform(describeSearch(options, pool.size));
   const statistics = new Statistics();
   const { totals } = statistics;
+  const startups = new Startups();
   const groups = new Map<string, FailureGroup>();
   const runner = {
     size: pool.size,
@@ -50,6 +52,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
   const results = fuzz(spaceOfShard(options), runner, progress.allows);
   for await (const result of untilInterrupted(results, context.signal)) {
     statistics.add(result);
+    const startupNote = startups.add(result);
     if (isFailure(result.verdict)) {
       const [kind] = result.verdict.kinds;
       const group = groups.get(kind);
@@ -58,6 +61,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
         const { seconds } = progress;
         progress.erase();
         const shrink = await announceFailure(context, result, seconds, pool);
+        if (startupNote !== undefined) progress.inform(`Note: ${startupNote}`);
         groups.set(kind, { first: result, seconds, shrink, count: 1 });
       }
       if (!options.keepGoing) break;
@@ -94,16 +98,22 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
 
 /** Describes what a search has covered. */
 function summarize(
-  { totals, notes: skipped }: Statistics,
+  { totals, notes: skipped, isTooShort }: Statistics,
   { base }: SearchSpace,
   seconds: number,
 ): Discovery {
-  const notes = base.disk && !base.nemesis.includes("kill")
-    ? [
-      ...skipped,
+  const notes = [...skipped];
+  if (base.disk && !base.nemesis.includes("kill")) {
+    notes.push(
       "No node was killed, so durability was not tested. Add --nemesis kill.",
-    ]
-    : skipped;
+    );
+  }
+  if (isTooShort) {
+    notes.push(
+      "This search was too short, because it was still finding new behavior " +
+        "at its end. Raise --duration or --runs.",
+    );
+  }
   const checksLiveness = base.recoversWithin !== undefined ||
     base.availability !== undefined;
   const lines = [

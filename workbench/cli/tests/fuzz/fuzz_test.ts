@@ -287,3 +287,33 @@ Deno.test("fuzz: invalid command lines are rejected", async () => {
     await rejections(lines, run),
   );
 });
+
+const NEEDS_PEERS = `export default function (node) {
+  node.onInit(() => node.peers[0].length && undefined);
+  node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
+}`;
+
+Deno.test(
+  "fuzz: a size that does not start is named, and only a short search is called too short",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () =>
+    withStore({ "node.ts": NEEDS_PEERS }, async (folder) => {
+      const search = (flags: string) =>
+        glomers(
+          folder,
+          `fuzz -w echo --program node.ts --seed a --no-report ${flags}`,
+        );
+      const { code, text } = await search("--runs 30 --node-count 1..3");
+      assert.equal(code, 1, text);
+      const [, advice] = /^Note: .*(--node-count [23,]+)/m.exec(text) ??
+        assert.fail(text);
+      for (const [runs, noteCount] of [[1, 1], [30, 0]]) {
+        const { valid, notes } = JSON.parse(
+          (await search(`${advice} --runs ${runs} --json`)).text,
+        );
+        assert.deepEqual([valid, notes.length], [true, noteCount]);
+      }
+    }),
+);

@@ -29,9 +29,15 @@ export class Streams implements StandardStreams {
   readonly socketPairs = new Set<string>();
   /** The input that has not fit into the pipe yet. */
   readonly #backlog: Uint8Array<ArrayBuffer>[] = [];
+  #bytesFed = 0;
 
   constructor() {
     this.stdin.makeWriteNonblocking();
+  }
+
+  /** Whether the program has read any of its input. */
+  get hasBeenRead(): boolean {
+    return this.#bytesFed > this.stdin.available;
   }
 
   enqueue(bytes: Uint8Array<ArrayBuffer>): void {
@@ -44,6 +50,7 @@ export class Streams implements StandardStreams {
     while (this.#backlog.length > 0) {
       const [bytes] = this.#backlog;
       const written = this.stdin.write(bytes);
+      this.#bytesFed += written;
       hasMoved ||= written > 0;
       if (written < bytes.length) {
         this.#backlog[0] = bytes.subarray(written);

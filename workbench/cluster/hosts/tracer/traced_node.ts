@@ -191,6 +191,7 @@ export class TracedNode implements NodeHost, Disposable {
   }
 
   #exited(status: number): void {
+    const hasReadInit = this.#machine?.streams.hasBeenRead;
     this.#noteFailure();
     this.#terminate();
     this.#stdout?.end();
@@ -198,6 +199,8 @@ export class TracedNode implements NodeHost, Disposable {
       ? "during the run"
       : this.#starts > 1
       ? "right after a restart"
+      : hasReadInit
+      ? "after it had read init, and before it had printed anything to stdout"
       : `before it had printed anything to stdout. ${ENVIRONMENT_ADVICE}`;
     const { failed, exited = failed } = this.events;
     exited(

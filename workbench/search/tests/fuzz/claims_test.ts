@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { counter, linKv } from "@glomers/solutions";
 import { message, type Node, type Program } from "@glomers/maelstrom";
+import { UsageError } from "@glomers/flags";
 import { MAX_HOLD } from "@glomers/cluster/internals";
 import { type Simulation } from "@glomers/cluster/simulation";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import { hasFixedSettings } from "../../fuzz/search_space.ts";
-import { drawJob, type FuzzJob } from "../../fuzz/swarm.ts";
+import { drawJob, type FuzzJob, measuringJob } from "../../fuzz/swarm.ts";
 import { simulate } from "@glomers/cluster/run";
 import { parseRun, wordsFor } from "@glomers/cluster/options";
 
@@ -180,4 +181,29 @@ Deno.test("fuzz claims: every incarnation receives init first, whichever setting
     restarts += firstTypes.length - run.nodeIds.length;
   }
   assert.ok(restarts > 30, `only ${restarts} restarts`);
+});
+
+Deno.test("claims: searching and shrinking stay within a range or a list of sizes", () => {
+  for (
+    const [text, sizes] of [["4..6", [4, 5, 6]], ["5,2", [2, 5]], ["2..2", [
+      2,
+    ]]] as const
+  ) {
+    const flags = `-w echo --node-count ${text}`;
+    const space = spaceOf(flags);
+    const runs = [measuringJob(space, "a"), ...jobsOf(flags, 30)].map((
+      { run },
+    ) => run);
+    assert.deepEqual(
+      new Set(runs.map(({ nodeIds }) => nodeIds.length)),
+      new Set(sizes),
+    );
+    assert.ok(runs.every((run) => hasFixedSettings(space, run)));
+    assert.ok(!hasFixedSettings(space, { ...runs[0], nodeIds: ["n0"] }));
+  }
+  for (
+    const text of ["5..3", "3-5", "0..2", "1..2..3", "1,,2", "1..1e9", "1,3..5"]
+  ) {
+    assert.throws(() => spaceOf(`-w echo --node-count ${text}`), UsageError);
+  }
 });
