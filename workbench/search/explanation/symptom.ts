@@ -9,6 +9,7 @@ import { stringifyJson } from "@glomers/common";
 import { reportsAssertion } from "@glomers/cluster";
 import { FIRST_PROBE_VALUE } from "@glomers/cluster/workloads";
 import { type RecordedMessage } from "../run_events.ts";
+import { contradictedBy } from "./conflicts.ts";
 import { isSetup, type MessageIndex, ROUNDING } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { MIN_REPETITIONS } from "./stall.ts";
@@ -176,6 +177,11 @@ function triggersOf(finding: Finding, index: MessageIndex): Moment[] {
     ) ??
       handled.findLast(({ time }) => time <= end);
   if (last === undefined) return [];
+  // The finding's time is rounded, so later events may be within it.
+  const conflict = handled.filter(({ time }) => time <= end && time >= end - 1)
+    .map((moment) => [...contradictedBy(moment, handled), moment])
+    .find((moments) => moments.length > 1);
+  if (conflict !== undefined) return conflict;
   const simultaneous = handled.filter(({ node, time, index }) =>
     node === last.node && time === last.time && index <= last.index
   ).slice(-MAX_TRIGGERS);
