@@ -30,7 +30,8 @@ export function main(words: readonly string[]): Promise<never> {
     if (process.env.GLOMERS_EXPECTS_MAELSTROM) {
       throw new RunError("This program is glomers, not the real Maelstrom.");
     }
-    const selection = selectCommand(repairDashes(words, warn));
+    const repaired = repairDashes(words, warn);
+    const selection = selectCommand(repaired);
     if ("task" in selection) {
       const perform = async (signal: AbortSignal) => {
         const { maintain } = await import("./commands/maintenance.ts");
@@ -39,13 +40,18 @@ export function main(words: readonly string[]): Promise<never> {
       return { name: selection.task, perform };
     }
     const { entry, args } = selection;
-    return { ...entry, perform: (signal) => perform(entry, args, signal) };
+    return {
+      ...entry,
+      perform: (signal) => perform(entry, args, repaired, signal),
+    };
   });
 }
 
+/** @param words the whole command line, with which Deno selects the same command */
 async function perform(
   entry: UserCommand,
   args: readonly string[],
+  words: readonly string[],
   signal: AbortSignal,
 ): Promise<number> {
   if (wantsHelp(args)) {
@@ -61,10 +67,7 @@ async function perform(
     const { provideDeno, runInDeno } = await import(
       "./dispatch/run_in_deno.ts"
     );
-    if (entry.simulates?.(args)) {
-      const words = entry.name === "" ? args : [entry.name, ...args];
-      return await runInDeno(words, signal);
-    }
+    if (entry.simulates?.(args)) return await runInDeno(words, signal);
     provideDeno();
   }
   const { command } = await entry.load();
