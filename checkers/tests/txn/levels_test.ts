@@ -71,7 +71,10 @@ for (const write of ["w", "append"] as const) {
             weakerThan([row.level]).has(canonical(level)) &&
             check(history, { consistencyModels: [row.level] }).valid === true
           );
-        const valid = isImplied ? true : separate.valid;
+        // Such a level also passes along with another requested one.
+        const isPassed = requested && result.valid === true &&
+          hasNoDependencies(separate);
+        const valid = isImplied || isPassed ? true : separate.valid;
         const agrees = {
           "not violated": valid === true,
           "violated": valid === false,

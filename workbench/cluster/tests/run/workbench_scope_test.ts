@@ -8,7 +8,7 @@ import { simulate } from "../../run/run.ts";
 
 async function collectGarbage(): Promise<void> {
   // A weak reference keeps its target until the current task ends.
-  await new Promise((resolve) => setTimeout(resolve));
+  await new Promise((resolve) => setTimeout(resolve, 50));
   // The flag defines `gc` only in contexts that are created later.
   setFlagsFromString("--expose-gc");
   runInNewContext("gc()");
@@ -24,8 +24,12 @@ Deno.test("the nodes' memory is free once the history is being checked", async (
   let isKept: boolean[] = [];
   await simulate(parseTestOptions(flags.split(" ")), program, {
     async uncaught() {
-      await collectGarbage();
-      isKept = nodes.map((node) => node.deref() !== undefined);
+      // A background compilation can keep a node for a while, but not forever.
+      for (let attempt = 0; attempt < 50; attempt++) {
+        await collectGarbage();
+        isKept = nodes.map((node) => node.deref() !== undefined);
+        if (!isKept.includes(true)) break;
+      }
       return [];
     },
   });
