@@ -22,6 +22,8 @@ export interface FuzzResult {
  * program's timeouts are random.
  */
 const MEASURING_RUNS = 2;
+/** The same number for executables, whose searches have few runs. */
+const TRACED_MEASURING_RUNS = 1;
 
 /**
  * The number of runs per worker that may be started while an earlier run is
@@ -46,11 +48,14 @@ export async function* fuzz(
   runner: Pick<SeedRunner, "size" | "run">,
   mayStart: (number: number) => boolean,
 ): AsyncGenerator<FuzzResult> {
+  const measuringRuns = space.base.isExecutable
+    ? TRACED_MEASURING_RUNS
+    : MEASURING_RUNS;
   const timeScales: number[] = [];
   function* jobs(first: number, last: number): Generator<FuzzJob> {
     for (let number = first; number <= last && mayStart(number); number++) {
       const seed = `${space.base.seed}/${number}`;
-      const position = number - MEASURING_RUNS;
+      const position = number - measuringRuns;
       yield position > 0
         ? drawJob(space, seed, position, timeScales)
         : measuringJob(space, seed);
@@ -60,12 +65,12 @@ export async function* fuzz(
   const run = (job: FuzzJob) => runner.run(job);
   let number = 0;
   for await (
-    const [job, verdict] of inOrder(jobs(1, MEASURING_RUNS), run, ahead)
+    const [job, verdict] of inOrder(jobs(1, measuringRuns), run, ahead)
   ) {
     timeScales.push(...verdict.adversary?.timeScales ?? []);
     yield { number: ++number, job, verdict };
   }
-  if (number < MEASURING_RUNS) return;
+  if (number < measuringRuns) return;
   for await (
     const [job, verdict] of inOrder(jobs(number + 1, Infinity), run, ahead)
   ) {

@@ -39,6 +39,8 @@ export interface SearchSpace {
   readonly variations: readonly Variation[];
   /** The largest number of requests in a run that the fuzzer sizes. */
   readonly maxRequests: number;
+  /** Whether starting a node costs as much as hundreds of messages. */
+  readonly startsSlowly?: boolean;
 }
 
 /**

@@ -31,6 +31,12 @@ function weighted(weights: Readonly<Record<number, number>>): number[] {
 const NODE_COUNTS = weighted({ 1: 2, 2: 3, 3: 26, 4: 2, 5: 6, 7: 1 });
 const CLIENTS_PER_NODE = weighted({ 1: 1, 2: 2, 4: 1, 8: 2 });
 
+/** The cluster that finds the most bugs per message. */
+const TYPICAL_NODES = 3;
+const TYPICAL_CLIENTS = 4;
+/** The number of an executable's runs among which one has a random cluster. */
+const TRACED_CLUSTER_PERIOD = 4;
+
 /**
  * The probabilities with which a run uses each optional technique. One bug needs
  * a run without any of them, and another needs several at once.
@@ -60,6 +66,8 @@ const MAX_TRACED_REQUESTS = 1024;
  * The largest number of kills for executables, each of which starts a process.
  */
 const MAX_TRACED_KILLS = 8;
+/** The number of times that the size of a run is doubled if nodes start slowly. */
+const SLOW_START_DOUBLINGS = 2;
 
 /** The time scale of a program whose timers send no messages, in ms. */
 const DEFAULT_TIME_SCALE = 300;
@@ -123,6 +131,12 @@ function unlessFixed<Name extends ChosenSetting>(
   return fixed.includes(name) ? base[name] : value;
 }
 
+/** Returns the permitted size of the cluster that is closest to the typical one. */
+function typicalNodeCount({ nodeCounts = NODE_COUNTS }: SearchSpace): number {
+  return nodeCounts.find((count) => count >= TYPICAL_NODES) ??
+    Math.max(...nodeCounts);
+}
+
 /** Draws the parts of one run from a search space. */
 class RunDraw {
   readonly #base: SimulatedRun;
@@ -152,9 +166,10 @@ class RunDraw {
     const maxRequests = this.#base.isExecutable
       ? Math.min(space.maxRequests, MAX_TRACED_REQUESTS)
       : space.maxRequests;
-    const doublings = doublingsOf(
-      number,
-      Math.log2(maxRequests / SMALLEST_RUN),
+    const maxDoublings = Math.floor(Math.log2(maxRequests / SMALLEST_RUN));
+    const doublings = Math.max(
+      doublingsOf(number, maxDoublings),
+      space.startsSlowly ? Math.min(SLOW_START_DOUBLINGS, maxDoublings) : 0,
     );
     const isDense = this.focus === "unsynced" || this.focus === "quorums";
     const length = timeScale * random.logUniform(MIN_LENGTH, MAX_LENGTH) *
@@ -167,13 +182,18 @@ class RunDraw {
     const requests = SMALLEST_RUN * 2 ** doublings;
     const denseRequests = Math.min(maxRequests, DENSE_REQUESTS * requests);
     const rate = rounded((isDense ? denseRequests : requests) / timeLimit);
+    const isTypical = this.#base.isExecutable &&
+      number % TRACED_CLUSTER_PERIOD !== TRACED_CLUSTER_PERIOD - 1;
+    const nodeCounts = space.nodeCounts ??
+      (isTypical ? [TYPICAL_NODES] : NODE_COUNTS);
+    const clientCounts = isTypical ? [TYPICAL_CLIENTS] : CLIENTS_PER_NODE;
     const nodeIds = unlessFixed(
       this.space,
       "nodeIds",
-      numberedNodeIds(random.pick(space.nodeCounts ?? NODE_COUNTS)),
+      numberedNodeIds(random.pick(nodeCounts)),
     );
     const clientsPerNode = space.clientsPerNode ??
-      (isDense ? DENSE_CLIENTS : random.pick(CLIENTS_PER_NODE));
+      (isDense ? DENSE_CLIENTS : random.pick(clientCounts));
     return {
       nodeIds,
       concurrency: unlessFixed(
@@ -358,9 +378,8 @@ export function drawJob(
 /** Returns a calm run that measures the program's time scale. */
 export function measuringJob(space: SearchSpace, seed: string): FuzzJob {
   const { run, faultPlan } = drawJob(space, seed, 1, []);
-  const { base, fixed, nodeCounts = [3], clientsPerNode = 4 } = space;
-  const size = nodeCounts.find((count) => count >= 3) ??
-    Math.max(...nodeCounts);
+  const { base, fixed, clientsPerNode = TYPICAL_CLIENTS } = space;
+  const size = typicalNodeCount(space);
   const nodeIds = unlessFixed(space, "nodeIds", numberedNodeIds(size));
   const maxShares = { drop: 0, duplicate: 0 };
   return {

@@ -6,6 +6,7 @@
  */
 import { UsageError } from "@glomers/flags";
 import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
+import { isCompiled } from "@glomers/cluster/system";
 import { SeedPool } from "@glomers/search/pool";
 import { type CommandModule } from "@glomers/flags/command";
 import { loadCustomWorkload } from "../../custom_workload.ts";
@@ -54,8 +55,10 @@ async function fuzzCommand(
     );
   }
   using program = prepareProgram(given.space.base, host);
+  // A measured time would make the search depend on the machine's speed.
+  const startsSlowly = host === "traced" && !isCompiled(base.program);
   const context: SearchContext = {
-    options: { ...given, space: { ...given.space, base } },
+    options: { ...given, space: { ...given.space, base, startsSlowly } },
     args,
     signal,
     openPool: (overrides) =>

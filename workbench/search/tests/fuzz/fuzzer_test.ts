@@ -253,3 +253,27 @@ Deno.test("fuzzer: an error of the runner ends the search", async () => {
     RangeError,
   );
 });
+
+/** Draws the first runs of an executable's search. */
+function tracedRuns(startsSlowly: boolean) {
+  const space = spaceOf("-w lin-kv --nemesis kill");
+  const base = { ...space.base, isExecutable: true } as const;
+  return Array.from(
+    { length: 400 },
+    (_, i) =>
+      drawJob({ ...space, base, startsSlowly }, `${i}`, i + 1, [200]).run,
+  );
+}
+
+Deno.test("fuzzer: an executable mostly gets three nodes, but also other sizes", () => {
+  const sizes = tracedRuns(false).map(({ nodeIds }) => nodeIds.length);
+  assert(sizes.filter((size) => size === 3).length > 0.85 * sizes.length);
+  for (const size of [1, 2, 5]) assert(sizes.includes(size), `${size} nodes`);
+});
+
+Deno.test("fuzzer: nodes that start slowly get more requests per run", () => {
+  const [fast, slow] = [false, true].map((startsSlowly) =>
+    median(tracedRuns(startsSlowly).map((run) => run.rate * run.timeLimit))
+  );
+  assert(slow > 3 * fast, `${slow} requests against ${fast}`);
+});
