@@ -34,8 +34,10 @@ const CLIENTS_PER_NODE = weighted({ 1: 1, 2: 2, 4: 1, 8: 2 });
 /** The cluster that finds the most bugs per message. */
 const TYPICAL_NODES = 3;
 const TYPICAL_CLIENTS = 4;
-/** The number of an executable's runs among which one has a random cluster. */
-const TRACED_CLUSTER_PERIOD = 4;
+/** The number of an executable's runs among which one has another cluster. */
+const TRACED_CLUSTER_PERIOD = 6;
+/** The sizes of those clusters. They take turns, so a short search has several. */
+const OTHER_NODE_COUNTS = [1, 5, 2, 5, 4, 7];
 
 /**
  * The probabilities with which a run uses each optional technique. One bug needs
@@ -137,6 +139,24 @@ function typicalNodeCount({ nodeCounts = NODE_COUNTS }: SearchSpace): number {
     Math.max(...nodeCounts);
 }
 
+/** Returns the numbers of nodes and of clients per node that a run may have. */
+function clustersOf(
+  { isExecutable }: SimulatedRun,
+  number: number,
+): Record<"nodeCounts" | "clientCounts", readonly number[]> {
+  if (!isExecutable) {
+    return { nodeCounts: NODE_COUNTS, clientCounts: CLIENTS_PER_NODE };
+  }
+  if (number % TRACED_CLUSTER_PERIOD !== 0) {
+    return { nodeCounts: [TYPICAL_NODES], clientCounts: [TYPICAL_CLIENTS] };
+  }
+  const turn = (number / TRACED_CLUSTER_PERIOD - 1) % OTHER_NODE_COUNTS.length;
+  return {
+    nodeCounts: [OTHER_NODE_COUNTS[turn]],
+    clientCounts: CLIENTS_PER_NODE,
+  };
+}
+
 /** Draws the parts of one run from a search space. */
 class RunDraw {
   readonly #base: SimulatedRun;
@@ -182,15 +202,11 @@ class RunDraw {
     const requests = SMALLEST_RUN * 2 ** doublings;
     const denseRequests = Math.min(maxRequests, DENSE_REQUESTS * requests);
     const rate = rounded((isDense ? denseRequests : requests) / timeLimit);
-    const isTypical = this.#base.isExecutable &&
-      number % TRACED_CLUSTER_PERIOD !== TRACED_CLUSTER_PERIOD - 1;
-    const nodeCounts = space.nodeCounts ??
-      (isTypical ? [TYPICAL_NODES] : NODE_COUNTS);
-    const clientCounts = isTypical ? [TYPICAL_CLIENTS] : CLIENTS_PER_NODE;
+    const { nodeCounts, clientCounts } = clustersOf(this.#base, number);
     const nodeIds = unlessFixed(
       this.space,
       "nodeIds",
-      numberedNodeIds(random.pick(nodeCounts)),
+      numberedNodeIds(random.pick(space.nodeCounts ?? nodeCounts)),
     );
     const clientsPerNode = space.clientsPerNode ??
       (isDense ? DENSE_CLIENTS : random.pick(clientCounts));

@@ -259,7 +259,7 @@ function tracedRuns(startsSlowly: boolean) {
   const space = spaceOf("-w lin-kv --nemesis kill");
   const base = { ...space.base, isExecutable: true } as const;
   return Array.from(
-    { length: 400 },
+    { length: 20 },
     (_, i) =>
       drawJob({ ...space, base, startsSlowly }, `${i}`, i + 1, [200]).run,
   );
@@ -267,7 +267,7 @@ function tracedRuns(startsSlowly: boolean) {
 
 Deno.test("fuzzer: an executable mostly gets three nodes, but also other sizes", () => {
   const sizes = tracedRuns(false).map(({ nodeIds }) => nodeIds.length);
-  assert(sizes.filter((size) => size === 3).length > 0.85 * sizes.length);
+  assert(sizes.filter((size) => size === 3).length > 0.8 * sizes.length);
   for (const size of [1, 2, 5]) assert(sizes.includes(size), `${size} nodes`);
 });
 
