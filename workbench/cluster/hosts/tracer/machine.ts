@@ -81,6 +81,8 @@ export class Machine implements System {
   readonly rejections: System["rejections"];
   readonly polling: Polling;
   ioEvents = 0;
+  unwatchedInputs = 0;
+  epollWatchesOutside = false;
   watchesFiles = false;
   /** The wait status of the node's first process, once it has exited. */
   exitStatus: number | undefined;
@@ -184,7 +186,7 @@ export class Machine implements System {
    * @returns the time at which the node must run again, or Infinity
    * @throws {TracerLimit}
    */
-  step(time: number, input?: Uint8Array<ArrayBuffer>): number {
+  step(time: number, input?: string): number {
     const { clock, streams, timers } = this;
     clock.advanceTo(time);
     this.#stepStart = clock.now;
@@ -198,7 +200,10 @@ export class Machine implements System {
     this.#cpuBudget.reset();
     let nearTimers = input === undefined ? 0 : NEAR_TIMERS_PER_INPUT;
     while (this.exitStatus === undefined && !this.#isHalted) {
-      if (streams.feed()) this.ioEvents++;
+      if (streams.feed()) {
+        this.ioEvents++;
+        if (!this.epollWatchesOutside) this.unwatchedInputs++;
+      }
       if (this.#runOneThread()) continue;
       if (this.#mayHaveFileEvents) {
         this.#mayHaveFileEvents = false;

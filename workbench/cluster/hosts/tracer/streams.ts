@@ -17,6 +17,8 @@ import { type FileKind, type Thread } from "./thread.ts";
 /** The device numbers of `/dev/random` and `/dev/urandom`. */
 const RANDOM_DEVICES = [0x108, 0x109];
 
+const encoder = new TextEncoder();
+
 /**
  * Input goes through a real pipe, so that the program can poll it. Writes never
  * enter the output pipes, because the tracer copies them from memory.
@@ -29,6 +31,8 @@ export class Streams implements StandardStreams {
   readonly socketPairs = new Set<string>();
   /** The input that has not fit into the pipe yet. */
   readonly #backlog: Uint8Array<ArrayBuffer>[] = [];
+  /** The storage for the backlog's first entry, which saves an allocation. */
+  readonly #buffer = new Uint8Array(4096);
   #bytesFed = 0;
 
   constructor() {
@@ -40,8 +44,14 @@ export class Streams implements StandardStreams {
     return this.#bytesFed > this.stdin.available;
   }
 
-  enqueue(bytes: Uint8Array<ArrayBuffer>): void {
-    this.#backlog.push(bytes);
+  enqueue(text: string): void {
+    if (this.#backlog.length === 0) {
+      const { read, written } = encoder.encodeInto(text, this.#buffer);
+      if (read === text.length) {
+        return void this.#backlog.push(this.#buffer.subarray(0, written));
+      }
+    }
+    this.#backlog.push(encoder.encode(text));
   }
 
   /** Moves queued input into the pipe, and returns whether any has moved. */

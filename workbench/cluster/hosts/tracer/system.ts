@@ -32,6 +32,10 @@ export interface System {
    * process. Waiting threads retry their calls when this number changes.
    */
   ioEvents: number;
+  /** The number of those events that cannot have affected an epoll instance. */
+  readonly unwatchedInputs: number;
+  /** Whether the node has used epoll on stdin, or on another outside source. */
+  epollWatchesOutside: boolean;
   /** Records that a signal was sent, so that waiting threads check for it. */
   noteSignal(): void;
   /** Returns random bytes that derive from the seed. */

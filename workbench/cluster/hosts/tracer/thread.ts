@@ -24,7 +24,7 @@ export interface Wait {
   /** Ends the wait and returns true if the call no longer has to block. */
   readonly retry?: () => boolean;
   /** Ends the wait because of a signal. Without it, signals stay pending. */
-  readonly interrupt?: () => void;
+  interrupt?: () => void;
   /** The signals that the call blocks in place of the thread's usual mask. */
   readonly signalMask?: bigint;
   readonly futex?: FutexWait;
@@ -102,8 +102,8 @@ export class Thread extends Tracee {
   seenIoEvents = 0;
   /** The machine's count of signals when none was pending for this thread. */
   seenSignals = 0;
-  /** The epoll instance that had no events at the time of `seenIoEvents`. */
-  idleEpoll: number | undefined;
+  /** An epoll instance that was not ready, and the count of I/O events then. */
+  idleEpoll: { readonly fd: number; readonly events: number } | undefined;
 
   /**
    * @param virtualTid the ID that `gettid` returns

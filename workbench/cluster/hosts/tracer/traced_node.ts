@@ -40,8 +40,6 @@ export interface TracedOptions
 const ENVIRONMENT_ADVICE = "If it works with `test`, it may need an " +
   "environment variable, which you can pass with --env NAME=VALUE";
 
-const encoder = new TextEncoder();
-
 export class TracedNode implements NodeHost, Disposable {
   /** A wait that is not fully modeled, during which the node did not answer. */
   unmodeledWait: string | undefined;
@@ -178,7 +176,7 @@ export class TracedNode implements NodeHost, Disposable {
     const text = this.#input.splice(0).join("");
     const wakeAt = machine.step(
       Math.round(now * MILLISECOND),
-      text === "" ? undefined : encoder.encode(text),
+      text === "" ? undefined : text,
     );
     if (machine.exitStatus === undefined) this.#stepAt(wakeAt / MILLISECOND);
     else this.#exited(machine.exitStatus);

@@ -29,7 +29,8 @@ export function block(
 
 /** Makes a thread wait in a call that is known to block. */
 export function park(thread: Thread, system: System, wait: Wait): void {
-  thread.wait = { interrupt: () => thread.pass(), ...wait };
+  thread.wait = wait;
+  wait.interrupt ??= () => thread.pass();
   thread.seenIoEvents = system.ioEvents;
   thread.idleEpoll = undefined;
   // A different mask may unblock a signal that has been pending for a while.

@@ -26,6 +26,8 @@ const FIONREAD = 0x541b;
 /** The size of `struct signalfd_siginfo`, and the offset of its sender. */
 const SIGNALFD_INFO = { SIZE: 128, PID: 12 } as const;
 const CLOSE_RANGE_CLOEXEC = 4;
+/** Matches the names of the files with which an event loop wakes itself. */
+const INTERNAL_FILE = /^pipe:|^anon_inode:\[eventfd\]$/;
 /**
  * The number of bytes that a pipe accepts without blocking once it is ready.
  */
@@ -321,6 +323,11 @@ const socketCall =
     passWhenReady(thread, system, events, flags);
   };
 
+/** Checks whether only the node itself can make a descriptor ready. */
+const isInternal = (thread: Thread, { streams }: System, fd: number): boolean =>
+  INTERNAL_FILE.test(linkTarget(`/proc/${thread.tid}/fd/${fd}`) ?? "") &&
+  streams.kindOf(thread, fd) !== "stdin";
+
 export const ioCalls: Handlers = {
   read,
   readv: read,
@@ -367,5 +374,15 @@ export const ioCalls: Handlers = {
     else thread.pass();
   },
   shutdown: passAndNotify,
-  epoll_ctl: passAndNotify,
+  epoll_ctl(thread, system) {
+    const fd = thread.intArgument(2);
+    if (system.epollWatchesOutside || isInternal(thread, system, fd)) {
+      return passAndNotify(thread, system);
+    }
+    // Go tries to register every file that it opens, which the kernel refuses.
+    const result = thread.perform(SYS.epoll_ctl);
+    system.epollWatchesOutside = result === 0;
+    system.ioEvents++;
+    thread.finish(result);
+  },
 };

@@ -58,18 +58,20 @@ function epoll(thread: Thread, system: System, until: number, mask = 0): void {
     descriptors: () => [fd],
     expire: () => thread.finish(0),
     retry() {
+      // Skip the attempt if nothing can have changed since the last one.
+      const events = system.ioEvents - system.unwatchedInputs;
+      const { idleEpoll } = thread;
+      if (idleEpoll?.fd === fd && idleEpoll.events === events) return false;
       const count = thread.perform(SYS.epoll_wait, SAME, SAME, SAME, 0);
-      thread.idleEpoll = count === 0 ? fd : undefined;
+      thread.idleEpoll = count === 0 ? { fd, events } : undefined;
       return finishUnless(thread, count, 0);
     },
     signalMask: signalMaskAt(thread, mask),
   };
-  // Skip the attempt if nothing has happened since the last one found no event.
-  const isIdle = thread.idleEpoll === fd &&
-    thread.seenIoEvents === system.ioEvents;
-  if (!isIdle && wait.retry()) return;
+  if (wait.retry()) return;
+  const { idleEpoll } = thread;
   park(thread, system, wait);
-  thread.idleEpoll = fd;
+  thread.idleEpoll = idleEpoll;
 }
 
 /** Answers a `poll` that waits only for input on stdin, and no other call. */

@@ -5,6 +5,7 @@
  * @module
  */
 import { readFileSync } from "node:fs";
+import { readRange } from "./files.ts";
 import { Block, OPEN, syscall } from "./libc.ts";
 import { decodePath, encodePathInto, PATH_MAX } from "./path_bytes.ts";
 import { SYS } from "./syscalls.ts";
@@ -21,6 +22,8 @@ export const FILE_TYPE = {
   SOCKET: 0o140000,
 } as const;
 const TYPE_MASK = 0o170000;
+/** The number of bytes of `fdinfo` that contain the position and the flags. */
+const FDINFO_HEAD = 64;
 
 export interface FileStatus {
   readonly type: number;
@@ -88,7 +91,9 @@ export function descriptorInfo(
   tid: number,
   fd: number,
 ): { readonly flags: number; readonly position: number } {
-  const info = readFileSync(`/proc/${tid}/fdinfo/${fd}`, "latin1");
+  const info = decodePath(
+    readRange(`/proc/${tid}/fdinfo/${fd}`, 0, FDINFO_HEAD),
+  );
   const [, flags = "0"] = /^flags:\s*(\d+)/m.exec(info) ?? [];
   const [, position = "0"] = /^pos:\s*(\d+)/m.exec(info) ?? [];
   return { flags: parseInt(flags, 8), position: Number(position) };

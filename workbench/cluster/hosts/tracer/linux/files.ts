@@ -34,7 +34,7 @@ function withFile<T>(path: string, flags: number, use: (fd: number) => T): T {
   }
 }
 
-/** Reads the bytes from `start` to `end`, which must lie within the file. */
+/** Reads the bytes from `start` to `end`, or to the end of a shorter file. */
 export function readRange(
   path: string,
   start: number,

@@ -2,6 +2,9 @@
  * Binds the functions of the C library that the tracer calls. Importing this
  * module opens the library, so import it only when a node is to be traced.
  *
+ * The most frequent calls take the address of a {@link Block}, because Deno
+ * asks V8 for the address of a `buffer` argument on every call.
+ *
  * @module
  */
 import { constants } from "node:os";
@@ -11,7 +14,7 @@ export const libc = Deno.dlopen("libc.so.6", {
   close: { parameters: ["i32"], result: "i32" },
   fcntl: { parameters: ["i32", "i32", "i32"], result: "i32" },
   getpgid: { parameters: ["i32"], result: "i32" },
-  ioctl: { parameters: ["i32", "usize", "buffer"], result: "i32" },
+  ioctl: { parameters: ["i32", "usize", "usize"], result: "i32" },
   kill: { parameters: ["i32", "i32"], result: "i32" },
   mmap: {
     parameters: ["pointer", "usize", "i32", "i32", "i32", "usize"],
@@ -38,6 +41,16 @@ export const libc = Deno.dlopen("libc.so.6", {
   },
   pread: { parameters: ["i32", "buffer", "usize", "usize"], result: "i32" },
   pwrite: { parameters: ["i32", "buffer", "usize", "usize"], result: "i32" },
+  preadBlock: {
+    name: "pread",
+    parameters: ["i32", "usize", "usize", "usize"],
+    result: "i32",
+  },
+  pwriteBlock: {
+    name: "pwrite",
+    parameters: ["i32", "usize", "usize", "usize"],
+    result: "i32",
+  },
   ptrace: { parameters: ["i32", "i32", "usize", "usize"], result: "i32" },
   read: { parameters: ["i32", "buffer", "usize"], result: "i32" },
   sched_getaffinity: { parameters: ["i32", "usize", "buffer"], result: "i32" },
@@ -51,7 +64,7 @@ export const libc = Deno.dlopen("libc.so.6", {
   },
   usleep: { parameters: ["u32"], result: "i32" },
   waitid: { parameters: ["i32", "i32", "buffer", "i32"], result: "i32" },
-  waitpid: { parameters: ["i32", "buffer", "i32"], result: "i32" },
+  waitpid: { parameters: ["i32", "usize", "i32"], result: "i32" },
   write: { parameters: ["i32", "buffer", "usize"], result: "i32" },
   /** The address of a harmless function, which serves as a signal handler. */
   emptyHandler: { name: "getpid", type: "pointer" },

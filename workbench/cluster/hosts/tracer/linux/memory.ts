@@ -16,9 +16,16 @@ export class BadAddress extends Error {
 const buffer = new Block(128);
 const stringBuffer = new Block(PATH_MAX);
 /** The buffer for output, which saves an allocation for each message. */
-const sharedBytes = new Uint8Array(1 << 16);
+const outputBuffer = new Block(1 << 16);
+const writeBuffer = new Block(128);
 /** The size of a first read, which suffices for most strings. */
 const SHORT_STRING = 256;
+
+/** Throws unless a transfer of `size` bytes has copied all of them. */
+function requireAll(count: number, size: number, address: number): void {
+  if (size === 0 || count === size) return;
+  throw new BadAddress(`cannot access ${size} bytes at ${address}`);
+}
 
 /**
  * The address space of a process. It becomes invalid when the process execs.
@@ -36,21 +43,22 @@ export class Memory {
 
   /** Reads up to 128 bytes. The result is valid until the next access. */
   peek(address: number, size: number): Block {
-    this.#transfer(libc.pread, buffer.bytes, size, address);
+    this.#load(buffer, size, address);
     return buffer;
   }
 
   read(address: number, size: number): Uint8Array<ArrayBuffer> {
     const bytes = new Uint8Array(size);
-    this.#transfer(libc.pread, bytes, size, address);
+    const count = libc.pread(this.#fd, bytes, BigInt(size), BigInt(address));
+    requireAll(count, size, address);
     return bytes;
   }
 
   /** Reads bytes that stay valid only until the next such read. */
   borrow(address: number, size: number): Uint8Array<ArrayBuffer> {
-    if (size > sharedBytes.length) return this.read(address, size);
-    this.#transfer(libc.pread, sharedBytes, size, address);
-    return sharedBytes.subarray(0, size);
+    if (size > outputBuffer.bytes.length) return this.read(address, size);
+    this.#load(outputBuffer, size, address);
+    return outputBuffer.bytes.subarray(0, size);
   }
 
   /**
@@ -58,10 +66,15 @@ export class Memory {
    * result is valid until the next such read.
    */
   readString(address: number): Uint8Array<ArrayBuffer> {
-    const { bytes } = stringBuffer;
+    const { bytes, pointer } = stringBuffer;
     for (const limit of [SHORT_STRING, PATH_MAX]) {
       // The read ends early at an unmapped page.
-      const size = libc.pread(this.#fd, bytes, BigInt(limit), BigInt(address));
+      const size = libc.preadBlock(
+        this.#fd,
+        pointer,
+        BigInt(limit),
+        BigInt(address),
+      );
       if (size <= 0) throw new BadAddress(`cannot read a string at ${address}`);
       const end = bytes.indexOf(0);
       if (end >= 0 && end < size) return bytes.subarray(0, end);
@@ -70,25 +83,39 @@ export class Memory {
   }
 
   write(address: number, bytes: Uint8Array<ArrayBuffer>): void {
-    this.#transfer(libc.pwrite, bytes, bytes.length, address);
+    const size = bytes.length;
+    if (size <= writeBuffer.bytes.length) {
+      writeBuffer.bytes.set(bytes);
+      return this.#store(writeBuffer, size, address);
+    }
+    const count = libc.pwrite(this.#fd, bytes, BigInt(size), BigInt(address));
+    requireAll(count, size, address);
   }
 
   /** Writes consecutive 64-bit words. */
   writeWords(address: number, ...words: readonly number[]): void {
     for (let i = 0; i < words.length; i++) buffer.setWord(i, words[i]);
-    this.#transfer(libc.pwrite, buffer.bytes, 8 * words.length, address);
+    this.#store(buffer, 8 * words.length, address);
   }
 
-  #transfer(
-    copy: typeof libc.pread,
-    bytes: Uint8Array<ArrayBuffer>,
-    size: number,
-    address: number,
-  ): void {
-    if (size === 0) return;
-    if (copy(this.#fd, bytes, BigInt(size), BigInt(address)) !== size) {
-      throw new BadAddress(`cannot access ${size} bytes at ${address}`);
-    }
+  #load({ pointer }: Block, size: number, address: number): void {
+    const count = libc.preadBlock(
+      this.#fd,
+      pointer,
+      BigInt(size),
+      BigInt(address),
+    );
+    requireAll(count, size, address);
+  }
+
+  #store({ pointer }: Block, size: number, address: number): void {
+    const count = libc.pwriteBlock(
+      this.#fd,
+      pointer,
+      BigInt(size),
+      BigInt(address),
+    );
+    requireAll(count, size, address);
   }
 
   close(): void {

@@ -27,7 +27,7 @@ export class Pipe {
 
   /** The number of bytes that are waiting to be read. */
   get available(): number {
-    libc.ioctl(this.readEnd, FIONREAD, count.bytes);
+    libc.ioctl(this.readEnd, FIONREAD, count.pointer);
     return count.ints[0];
   }
 

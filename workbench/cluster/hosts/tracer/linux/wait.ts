@@ -58,7 +58,7 @@ export function waitFor(tid: number): number {
   let monitor: ProgressMonitor | undefined;
   retryInterrupted(
     "waitpid",
-    () => libc.waitpid(tid, waitStatus.ints, WAIT.ALL),
+    () => libc.waitpid(tid, waitStatus.pointer, WAIT.ALL),
     () => (monitor ??= new ProgressMonitor(tid)).inspect(),
   );
   return waitStatus.ints[0];
@@ -68,7 +68,7 @@ export function waitFor(tid: number): number {
 export function waitForExiting(tid: number): number {
   retryInterrupted(
     "waitpid",
-    () => libc.waitpid(tid, waitStatus.ints, WAIT.ALL),
+    () => libc.waitpid(tid, waitStatus.pointer, WAIT.ALL),
   );
   return waitStatus.ints[0];
 }

@@ -32,3 +32,20 @@ for (const call of ["poll", "select"]) {
     },
   );
 }
+
+testWithC(
+  "tracer: input does not run a thread whose epoll ignores stdin",
+  async () => {
+    const flags =
+      "-w unique-ids --node-count 1 --time-limit 3 --rate 100 --seed a";
+    const run = parseRun([
+      "--program",
+      compiled("idle_epoll"),
+      ...flags.split(" "),
+    ]);
+    using tracer = await openTracer(run);
+    const { valid, explanation, history } = await simulate(run, tracer);
+    assert.equal(valid, true, `${explanation}`);
+    assert.ok(history.filter(({ type }) => type === "ok").length > 200);
+  },
+);
