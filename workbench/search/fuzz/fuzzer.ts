@@ -61,7 +61,11 @@ export async function* fuzz(
         : measuringJob(space, seed);
     }
   }
-  const ahead = Math.max(1, RUNS_AHEAD * runner.size);
+  // The runs that were started ahead of a failure are wasted. For an executable,
+  // they cost more than the wait of a single worker between two runs.
+  const ahead = space.base.isExecutable
+    ? 1 + RUNS_AHEAD * Math.max(0, runner.size - 1)
+    : Math.max(1, RUNS_AHEAD * runner.size);
   const run = (job: FuzzJob) => runner.run(job);
   let number = 0;
   for await (

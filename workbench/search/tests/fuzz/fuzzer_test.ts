@@ -277,3 +277,16 @@ Deno.test("fuzzer: nodes that start slowly get more requests per run", () => {
   );
   assert(slow > 3 * fast, `${slow} requests against ${fast}`);
 });
+
+Deno.test("fuzzer: one worker starts no run of an executable ahead of a result", async () => {
+  const space = spaceOf("-w echo");
+  const base = { ...space.base, isExecutable: true } as const;
+  let started = 0;
+  const runner = {
+    size: 1,
+    run: () => Promise.resolve(abortedVerdict(`run ${++started}`)),
+  };
+  const results = fuzz({ ...space, base }, runner, (number) => number <= 5);
+  for await (const { number } of results) assert.equal(started, number);
+  assert.equal(started, 5);
+});
