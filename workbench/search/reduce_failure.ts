@@ -11,6 +11,7 @@ import { explainFailure } from "./explanation/explain_failure.ts";
 import { compareWithExt4 } from "./explanation/gentler_file_system.ts";
 import { minimize, withScript } from "./fuzz/minimize.ts";
 import { hasFixedSettings, type SearchSpace } from "./fuzz/search_space.ts";
+import { type FuzzJob } from "./fuzz/swarm.ts";
 import { type Seeds } from "./seeds.ts";
 import { ShrinkBudget } from "./shrink/budget.ts";
 import { type FailingRun, showsSameFailure } from "./shrink/failing_run.ts";
@@ -31,10 +32,11 @@ const ATTEMPT_SHARE = 1 / 100;
 
 /** A failure as a search found it. */
 export interface FoundFailure extends FailingRun {
-  /** The origin of the run, if the fuzzer's adversary chose its faults. */
+  /** The origin of the run, if the fuzzer chose it. */
   readonly fuzzed?: {
     readonly space: SearchSpace;
-    readonly faultPlan: FaultPlan;
+    /** The adversary's plan, unless the run follows a script. */
+    readonly faultPlan?: FaultPlan;
   };
 }
 
@@ -66,6 +68,8 @@ export interface ReducedFailure extends FailingRun {
   readonly stoppedBy?: "runs" | "time" | "signal";
   /** The explanation, unless the failure does not repeat or is too long. */
   readonly explanation?: Explanation;
+  /** The smallest failing run whose faults the adversary still chose. */
+  readonly planned?: FuzzJob;
 }
 
 /** The parts of a run that shrinking removes. */
@@ -89,7 +93,10 @@ export function sizeOfFailure(failure: FailingRun): FailureSize {
 
 /** Returns a failure in a form that replays without the fuzzer. */
 export function replayable({ run, verdict, fuzzed }: FoundFailure): FailingRun {
-  return { run: fuzzed ? withScript({ run, verdict }) : run, verdict };
+  return {
+    run: fuzzed?.faultPlan ? withScript({ run, verdict }) : run,
+    verdict,
+  };
 }
 
 /** Checks whether {@linkcode reduceFailure} would try any run. */
@@ -127,7 +134,7 @@ export async function reduceFailure(
   const total = share(seeds, 1);
   const shrinking = share(total, SHRINKING_SHARE);
 
-  const small = await shrinkSettings(
+  const { planned, ...small } = await shrinkSettings(
     found,
     share(shrinking, SETTINGS_SHARE),
     runs,
@@ -164,7 +171,7 @@ export async function reduceFailure(
     ...explained.explanation,
     onExt4: comparer && await compareWithExt4(explained, comparer),
   };
-  return { ...explained, explanation, runs: total.runs, stoppedBy };
+  return { ...explained, explanation, planned, runs: total.runs, stoppedBy };
 }
 
 /** Looks for the same failure with fewer nodes, less time and fewer faults. */
@@ -173,9 +180,10 @@ async function shrinkSettings(
   seeds: Seeds,
   runs: number,
   onSmaller: ReduceOptions["onSmaller"],
-): Promise<FailingRun> {
+): Promise<FailingRun & Pick<ReducedFailure, "planned">> {
   if (fuzzed !== undefined) {
     const { space, faultPlan } = fuzzed;
+    if (faultPlan === undefined) return { run, verdict };
     return await minimize(
       space,
       { run, faultPlan },

@@ -179,13 +179,13 @@ export async function minimize(
   seeds: Seeds,
   runs: number,
   onSmaller: (smaller: FailingRun) => void = () => {},
-): Promise<FailingRun> {
+): Promise<FailingRun & { readonly planned: FuzzJob }> {
   const attempts = Math.ceil(runs * ATTEMPT_SHARE);
   const shrinker = new PlanShrinker(space, seeds, attempts, {
     ...job,
     verdict,
   }, onSmaller);
   await shrinker.shrink();
-  const { smallest } = shrinker;
-  return { run: withScript(smallest), verdict: smallest.verdict };
+  const { smallest: planned } = shrinker;
+  return { run: withScript(planned), verdict: planned.verdict, planned };
 }

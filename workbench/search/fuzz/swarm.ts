@@ -83,7 +83,7 @@ const MAX_TIME_SCALE = 10_000;
 const OTHER_SCALE_SHARE = 0.15;
 
 /** The highest mean latency of the network or a disk, in ms. */
-const MAX_LATENCY = 400;
+export const MAX_LATENCY = 400;
 /** The share of the unusual latencies that are 0, as in Maelstrom by default. */
 const NO_LATENCY_SHARE = 0.2;
 

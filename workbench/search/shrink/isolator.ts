@@ -73,7 +73,7 @@ export function withSteps(
  * Returns a run whose script has only the steps that had an effect, each with
  * the ID and the anchor of the message that it found.
  */
-function anchored({ run, verdict }: FailingRun): SimulatedRun {
+export function anchored({ run, verdict }: FailingRun): SimulatedRun {
   const { skippedSteps = [], messages = [] } = verdict.script ?? {};
   const skipped = new Set(skippedSteps);
   const positions = new Map(
