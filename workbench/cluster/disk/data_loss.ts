@@ -16,6 +16,8 @@ export interface LostContent {
   readonly sizeAfter: number;
   /** The smallest size to which a surviving, unsynced truncation cut the file. */
   readonly truncatedTo?: number;
+  /** Whether the file has random bytes in place of some appended ones. */
+  readonly hasGarbage?: true;
 }
 
 /**
@@ -75,8 +77,9 @@ export function describeLoss(loss: DataLoss): string {
   if (loss.lost === "removal") return `the removal of the name ${path}`;
   if (loss.lost === "content") {
     const { ranges, sizeBefore, sizeAfter, truncatedTo } = loss;
+    const garbage = loss.hasGarbage ? " (leaving garbage)" : "";
     const lost = ranges.length > 0
-      ? `${describeRanges(ranges)} of ${path}`
+      ? `${describeRanges(ranges)} of ${path}${garbage}`
       : `the resizing of ${path} from ${sizeAfter} to ${sizeBefore} bytes`;
     if (truncatedTo === undefined) return lost;
     const size = counted(truncatedTo, "byte");

@@ -22,13 +22,19 @@ const RULES = {
    * sectors are independent, and the sync of a range covers only that range.
    */
   ordersWrites: ["ordered"],
-  /** A file grows only after the new bytes have reached the disk. */
+  /**
+   * A file grows only after the new bytes have reached the disk. Otherwise, it
+   * may have zeros or garbage in their place.
+   */
   ordersAppends: ["ext4", "ordered"],
   /** A change to a folder never survives without all earlier ones. */
   ordersNames: ["ext4", "ordered"],
   /** The sync of a file commits the journal that holds its name and size. */
   fileSyncCommitsJournal: ["ext4"],
-  /** A rename over a file survives only with the content (`auto_da_alloc`). */
+  /**
+   * A rename over a file survives only with the content. So does any change to
+   * a folder after a file was emptied, rewritten and closed (`auto_da_alloc`).
+   */
   flushesBeforeReplacing: ["ext4"],
   /** A call that changes the disk takes time, so a kill can follow it. */
   callsTakeTime: ["posix", "ext4"],

@@ -56,10 +56,19 @@ export class NameLog {
         ? [entry.beginSync()]
         : []
     );
-    if (this.#changes.push({ before, flushes }) > MAX_UNSYNCED) {
+    this.#add({ before, flushes });
+    names.forEach(assign);
+  }
+
+  /** Makes all later changes depend on the current content of a file. */
+  orderAfter(file: SimulatedFile): void {
+    this.#add({ before: [], flushes: [file.beginSync()] });
+  }
+
+  #add(change: Change): void {
+    if (this.#changes.push(change) > MAX_UNSYNCED) {
       this.#commit(this.#changes.slice(0, MAX_UNSYNCED / 2));
     }
-    names.forEach(assign);
   }
 
   /**

@@ -30,6 +30,8 @@ export interface Tear {
   readonly lost: readonly ByteRange[];
   /** The size after each truncation that survived. */
   readonly truncations: readonly number[];
+  /** The ranges by which the file grew without receiving the appended bytes. */
+  readonly unwritten?: readonly ByteRange[];
 }
 
 /** The content of a file on the disk itself. */
@@ -47,6 +49,11 @@ function* piecesOf(start: number, end: number): Generator<ByteRange> {
     start = next;
   }
 }
+
+/** Returns the parts of ranges that lie within a file of a given size. */
+const clipped = (ranges: readonly ByteRange[], size: number): ByteRange[] =>
+  ranges.map(([start, end]): ByteRange => [start, Math.min(end, size)])
+    .filter(([start, end]) => start < end);
 
 /** Returns a function that decides whether a piece of a change is lost. */
 function drawLosses(
@@ -75,6 +82,7 @@ export function applySurvivors(
   const isLost = drawLosses(changes, random);
   const lost: ByteRange[] = [];
   const truncations: number[] = [];
+  let unwritten: ByteRange[] = [];
   const staleSectors = new Set<number>();
   /** The offset beyond which writes depend on a lost change of the size. */
   let limit = Infinity;
@@ -86,8 +94,10 @@ export function applySurvivors(
       if (survives && sizeAfter < Math.min(sizeBefore, file.size())) {
         truncations.push(sizeAfter);
       }
-      if (survives) file.resize(sizeAfter);
-      else if (ordersAppends) limit = Math.min(limit, at);
+      if (survives) {
+        file.resize(sizeAfter);
+        unwritten = clipped(unwritten, sizeAfter);
+      } else if (ordersAppends) limit = Math.min(limit, at);
       continue;
     }
     for (const [start, end] of piecesOf(at, at + bytes.length)) {
@@ -104,8 +114,11 @@ export function applySurvivors(
       lost.push([start, end]);
       if (end <= sizeBefore) continue;
       if (ordersAppends) limit = Math.min(limit, file.size());
-      else if (random.chance(1 / 2)) file.resize(Math.max(end, file.size()));
+      else {
+        unwritten.push([Math.max(start, sizeBefore, file.size()), end]);
+        if (random.chance(1 / 2)) file.resize(Math.max(end, file.size()));
+      }
     }
   }
-  return { lost, truncations };
+  return { lost, truncations, unwritten: clipped(unwritten, file.size()) };
 }

@@ -19,6 +19,9 @@ import {
  */
 const IN_ORDER_SHARE = { ONE: 1 / 2, SEVERAL: 1 / 4 } as const;
 
+/** The share of power failures in which unwritten bytes are not zeros. */
+const GARBAGE_SHARE = 1 / 2;
+
 /**
  * The maximum number of unsynced changes. When it is exceeded, the older half
  * of the changes becomes durable.
@@ -54,6 +57,8 @@ export class SimulatedFile {
   #rangeSyncs: { readonly range: ByteRange; readonly steps: number }[] = [];
   /** The number of steps at the start of the last sync of a range. */
   #rangeSyncStart = 0;
+  /** Whether the file was emptied and has not been closed with content since. */
+  #isBeingRewritten = false;
 
   get bytes(): Uint8Array<ArrayBuffer> {
     return this.#buffer.subarray(0, this.#length);
@@ -88,6 +93,7 @@ export class SimulatedFile {
   /** Truncates the file or extends it with zeros. */
   resize(length: number): void {
     if (length === this.#length) return;
+    this.#isBeingRewritten ||= length === 0;
     const before = this.bytes.slice(length);
     const at = Math.min(length, this.#length);
     this.#remember({
@@ -98,6 +104,13 @@ export class SimulatedFile {
       isResize: true,
     });
     this.#resize(length);
+  }
+
+  /** Records that the file is closed, and returns whether that ends a rewrite. */
+  close(): boolean {
+    if (!this.#isBeingRewritten || this.#length === 0) return false;
+    this.#isBeingRewritten = false;
+    return true;
   }
 
   /**
@@ -156,10 +169,14 @@ export class SimulatedFile {
     const share = IN_ORDER_SHARE[this.#changes.length > 1 ? "SEVERAL" : "ONE"];
     const isInOrder = rules.ordersWrites ||
       this.#rangeSyncs.length === 0 && random.chance(share);
-    const { lost, truncations } = isInOrder
+    const { lost, truncations, unwritten = [] } = isInOrder
       ? this.#keepPrefix(random, rules.ordersWrites ? this.sector : SECTOR)
       : this.#keepSectors(random, rules);
     this.#changes = [];
+    this.#isBeingRewritten = false;
+    // A separate stream keeps the amount of garbage from affecting later losses.
+    const hasGarbage = unwritten.length > 0 &&
+      this.#leaveGarbage(unwritten, random.fork(`garbage/${this.#steps}`));
     const sizeAfter = this.#length;
     if (lost.length === 0 && sizeAfter === sizeBefore) return undefined;
     return {
@@ -167,7 +184,19 @@ export class SimulatedFile {
       sizeBefore,
       sizeAfter,
       ...truncations.length > 0 && { truncatedTo: Math.min(...truncations) },
+      ...hasGarbage && { hasGarbage },
     };
+  }
+
+  /** Sometimes fills ranges with random bytes, and returns whether it did. */
+  #leaveGarbage(ranges: readonly ByteRange[], random: Random): boolean {
+    if (!random.chance(GARBAGE_SHARE)) return false;
+    for (const [start, end] of ranges) {
+      for (let at = start; at < end; at++) {
+        this.#buffer[at] = random.integer(256);
+      }
+    }
+    return true;
   }
 
   /** Reverts all changes and repeats some. */

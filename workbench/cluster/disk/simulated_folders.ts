@@ -52,6 +52,12 @@ export class SimulatedFolders {
     this.#names.apply(names);
   }
 
+  /** Records that the node has closed a file or a folder. */
+  close(entry: Entry): void {
+    if (!this.rules.flushesBeforeReplacing || entry instanceof Folder) return;
+    if (entry.close() && entry.unsynced > 0) this.#names.orderAfter(entry);
+  }
+
   /**
    * Returns an entry's inode number, which does not change when it is renamed.
    */

@@ -222,6 +222,12 @@ export class MirroredDisk {
     return file;
   }
 
+  /** Records that the node is about to close the descriptor at a real path. */
+  close(path: string): void {
+    const entry = this.rules.flushesBeforeReplacing && this.#entryAt(path);
+    if (entry) this.#disk.close(entry);
+  }
+
   /** Makes all changes to folders durable at once. */
   commitNames(): void {
     this.#disk.beginNameSync()();

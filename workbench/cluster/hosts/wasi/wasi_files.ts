@@ -120,7 +120,7 @@ export class WasiFiles {
       ) =>
         returnU32(at, this.#open(this.#resolve(fd, path, length), how, flags)),
       fd_close: (fd: number) => {
-        this.#descriptor(fd);
+        this.disk.close(this.#descriptor(fd).entry);
         this.#opened.delete(fd);
         return errno.ok;
       },

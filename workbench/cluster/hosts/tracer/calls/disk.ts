@@ -221,6 +221,13 @@ const opening = (
   delayAfterChange(thread, system);
 };
 
+/** Returns a handler for a call that closes the descriptor in an argument. */
+const closing =
+  (name: SyscallName, argument: number): Handler => (thread, system) => {
+    system.disk?.close(descriptorPath(thread, thread.intArgument(argument)));
+    ioCalls[name]!(thread, system);
+  };
+
 /**
  * Returns a handler for a call that changes folders.
  *
@@ -280,6 +287,9 @@ export const diskCalls: Handlers = {
     [1, 0],
     (thread) => thread.memory.peek(thread.argument(2), 4).ints[0],
   ),
+  close: closing("close", 0),
+  dup2: closing("dup2", 1),
+  dup3: closing("dup3", 1),
   mkdir: naming([[0]]),
   mkdirat: naming([[1, 0]]),
   mknod: naming([[0]]),

@@ -7,13 +7,15 @@
 
 /** The properties that one node has added to `globalThis`. */
 export class GlobalVariables {
-  readonly #builtIn: ReadonlySet<string> = new Set(Object.keys(globalThis));
+  readonly #builtIn: ReadonlySet<PropertyKey> = new Set(
+    Reflect.ownKeys(globalThis),
+  );
   #hidden: PropertyDescriptorMap = {};
 
   /** Removes the properties, before other code runs. */
   hide(): void {
     this.#hidden = {};
-    for (const name of Object.keys(globalThis)) {
+    for (const name of Reflect.ownKeys(globalThis)) {
       if (this.#builtIn.has(name)) continue;
       this.#hidden[name] = Object.getOwnPropertyDescriptor(globalThis, name)!;
       Reflect.deleteProperty(globalThis, name);

@@ -106,8 +106,12 @@ async function assertOutcomes(
   flags?: string,
 ): Promise<void> {
   const outcomes = await run(incarnations, flags);
+  // Garbage appears only where zeros may appear, and its bytes are random.
+  const predictable = outcomes.filter(({ losses }) =>
+    !losses.some((loss) => "hasGarbage" in loss)
+  );
   assert.deepEqual(
-    new Set(outcomes.map(({ files }) => files)),
+    new Set(predictable.map(({ files }) => files)),
     new Set(expected),
   );
 }
@@ -202,6 +206,17 @@ for (
     );
   });
 }
+
+testWithC(
+  "power failure: ext4 writes a rewritten file before later names",
+  async () => {
+    await assertOutcomes(
+      [[`${A} write x fsync open-trunc a write yz close open b fsync-path .`]],
+      ["a=yz b="],
+      "--file-system ext4",
+    );
+  },
+);
 
 testWithC("sendfile to stderr reaches the node's log", async () => {
   await assert.rejects(

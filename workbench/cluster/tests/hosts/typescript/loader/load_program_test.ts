@@ -248,21 +248,24 @@ Deno.test("loader: any graph of modules is evaluated in the engine's order", asy
   );
 });
 
-Deno.test("loader: variables on globalThis belong to one incarnation", () =>
-  withFiles({
-    "main.ts": `const shared = globalThis;
-      shared.testCalls ??= 0;
-      export default () => ++globalThis.testCalls;`,
-  }, async (main) => {
-    const program = await loadProgramFile(main);
-    const [first, second] = [newScope(), newScope()].map((scope) => {
-      scope.enter();
-      return program.instantiate(scope) as unknown as () => number;
-    });
-    assert.deepEqual([first(), first(), second(), first()], [1, 2, 1, 3]);
-    NodeScope.leave();
-    assert.equal("testCalls" in globalThis, false);
-  }));
+for (const key of ['"testCalls"', 'Symbol.for("testCalls")']) {
+  Deno.test(`loader: globalThis[${key}] belongs to one incarnation`, () =>
+    withFiles({
+      "main.ts": `const shared = globalThis;
+      shared[${key}] ??= 0;
+      export default () => ++globalThis[${key}];`,
+    }, async (main) => {
+      const program = await loadProgramFile(main);
+      const [first, second] = [newScope(), newScope()].map((scope) => {
+        scope.enter();
+        return program.instantiate(scope) as unknown as () => number;
+      });
+      assert.deepEqual([first(), first(), second(), first()], [1, 2, 1, 3]);
+      NodeScope.leave();
+      assert.equal("testCalls" in globalThis, false);
+      assert.equal(Symbol.for("testCalls") in globalThis, false);
+    }));
+}
 
 const uncompiled: Readonly<Record<string, string>> = {
   "common.cts": "module.exports = 1;",
