@@ -28,5 +28,6 @@ export {
   type LoggedProblem,
   type Occurrence,
 } from "../run/logged.ts";
-export { checkRecovery } from "../run/recovery.ts";
+export { checkRecovery, isServed } from "../run/recovery.ts";
 export { checkStats } from "../run/stats.ts";
+export { answersRead, refusalLimit } from "../run/unreadable.ts";

@@ -267,6 +267,11 @@ export const anomalyNames = {
     "A node took too long to serve its clients again after the last fault.",
     "A node recovered too late",
   ),
+  "unreadable": entry(
+    "unreadable data",
+    "A read kept failing after the last fault, although no client was writing.",
+    "Some data could not be read after recovery",
+  ),
   // Transactions.
   "duplicate-elements": entry(
     "duplicate element",

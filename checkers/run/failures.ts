@@ -4,7 +4,7 @@ import { forEachPair, type History, NEMESIS, type Op } from "../history.ts";
 import { stringifyJson, truncate } from "@glomers/common";
 
 /** Returns an operation's Maelstrom error code, if it has one. */
-export function codeOf({ error }: Op): number | undefined {
+export function codeOf({ error }: Pick<Op, "error">): number | undefined {
   const [code] = Array.isArray(error) ? error : [];
   return typeof code === "number" ? code : undefined;
 }

@@ -22,6 +22,7 @@ import { and, list, plain, say, type Sentence } from "../findings/sentence.ts";
 import { meaningOf } from "../findings/build.ts";
 import { eventStep } from "../findings/steps.ts";
 import { failureStep, requestStep } from "./unanswered.ts";
+import { checkReadable } from "./unreadable.ts";
 import { capital } from "@glomers/common";
 import { seconds } from "../findings/words.ts";
 
@@ -39,7 +40,7 @@ const applicationErrors: ReadonlySet<number | undefined> = new Set([
 ]);
 
 /** Checks whether a completion shows that the node processed the request. */
-export const isServed = (op: Op): boolean =>
+export const isServed = (op: Pick<Op, "type" | "error">): boolean =>
   op.type === "ok" || applicationErrors.has(codeOf(op));
 
 /**
@@ -177,7 +178,7 @@ const DEFAULT_LIMIT = 10;
 /**
  * Checks that each node serves each type of request soon after the last fault.
  * A node is checked only on the types of request that it receives after that
- * fault.
+ * fault. If the nodes recover, their data must also be readable.
  *
  * @param within the time limit in seconds. If it is omitted, a node that does
  * not recover causes only a note, not a failure.
@@ -226,6 +227,7 @@ export function checkRecovery(
       description: describeLate(since, late),
     },
   ].filter(({ affected }) => affected.length > 0);
+  if (violations.length === 0) return checkReadable(history, since, within);
   return violations.reduce((result, violation) => {
     const { type, affected, predicate, description } = violation;
     const details = [

@@ -40,7 +40,13 @@ export const runFlagGroups: Command["flagGroups"] = {
     "p-duplicate",
     "ordered-links",
   ],
-  "Faults": ["nemesis", "nemesis-interval", "clock-skew", "fault-script"],
+  "Faults": [
+    "nemesis",
+    "nemesis-interval",
+    "max-failed",
+    "clock-skew",
+    "fault-script",
+  ],
   "Disks": [
     "disk",
     "wipe",

@@ -6,6 +6,7 @@
  */
 import { type Body, RpcError } from "@glomers/maelstrom";
 import { errorTitle } from "@glomers/checkers/run";
+import { type FailureLimit } from "./nemeses/failure_limit.ts";
 import { type NodeStep } from "./nemeses/fault_script.ts";
 import { type KillKind } from "./nemeses/kill_kind.ts";
 import {
@@ -56,6 +57,7 @@ export class Cluster implements Victim {
     private readonly fail: (error: unknown) => void,
     private readonly unexpected?: UnexpectedReplies,
     readonly nextKillKind: () => KillKind = () => "power-failure",
+    private readonly limit?: FailureLimit,
   ) {
     for (const [id, host] of hosts) {
       network.connect(id, (packet) => {
@@ -186,14 +188,19 @@ export class Cluster implements Victim {
     this.scheduler.after(ms, callback);
   }
 
+  killable(ids: readonly string[]): readonly string[] {
+    return this.limit?.killable(ids) ?? ids;
+  }
+
   kill(ids: readonly string[], kind: KillKind = this.nextKillKind()): void {
-    for (const id of ids) {
+    for (const id of this.killable(ids)) {
       if (!this.#down.has(id)) this.#heldByScript.delete(id);
       this.#kill(id, kind);
     }
   }
 
   #kill(id: string, kind: KillKind): void {
+    this.limit?.onFailure(id);
     this.#down.add(id);
     this.#paused.delete(id);
     this.hosts.get(id)?.kill(kind);
@@ -206,6 +213,7 @@ export class Cluster implements Victim {
    * restarted.
    */
   stopped(id: string): void {
+    this.limit?.onFailure(id);
     this.#down.add(id);
     this.#paused.delete(id);
     this.network.takeDown(id);
@@ -276,6 +284,9 @@ export class Cluster implements Victim {
       resume: isPaused,
     }[action];
     if (!isPossible) return `${id} ${state}`;
+    if (action === "kill" && this.killable([id]).length === 0) {
+      return "it would have exceeded --max-failed";
+    }
     if (action === "kill" || action === "pause") this.#heldByScript.add(id);
     else this.#heldByScript.delete(id);
     if (action === "kill") this.#kill(id, killKind);

@@ -62,6 +62,11 @@ export interface RunOptions {
   readonly nemesis: readonly string[];
   /** Mean seconds between faults. */
   readonly nemesisInterval: number;
+  /**
+   * The largest number of nodes that are down, or have not served a client
+   * since their restart. @default unlimited
+   */
+  readonly maxFailed?: number | "minority";
   readonly availability: number | "total" | undefined;
   /**
    * The number of seconds within which every node must serve clients again
@@ -140,6 +145,13 @@ export interface SimulatedRun extends RunOptions {
 /** Converts a bound to a number, with Infinity for "unbounded". */
 export const boundOf = (bound: number | "unbounded"): number =>
   bound === "unbounded" ? Infinity : bound;
+
+/**
+ * Returns the smallest cluster that a search or shrinking may choose on its
+ * own, which is the smallest in which `--max-failed` nodes are a minority.
+ */
+export const minNodeCount = ({ maxFailed }: RunOptions): number =>
+  typeof maxFailed === "number" ? 2 * maxFailed + 1 : 1;
 
 /** The folder for a node's files, relative to its working directory. */
 export const DATA_FOLDER = "data";

@@ -110,6 +110,8 @@ export interface Verdict {
    * unknown if some type of operation never succeeded.
    */
   readonly isHistoryValid?: boolean;
+  /** Whether requests remained unchecked because of unusable replies. */
+  readonly hasUnusableReplies?: true;
   /** The number of messages sent, including those of clients. */
   readonly messages: number;
   /** The number of operations that clients invoked before the final phase. */
@@ -131,7 +133,7 @@ export interface Verdict {
   readonly figures?: RunFigures;
   /**
    * The faults and events of a run with a fault plan. The steps are included
-   * only if the run is invalid.
+   * only if the run may need a replay, as a failed or an unchecked run does.
    */
   readonly adversary?: AdversaryReport;
   /** The schedule and the untried branches of a run of an exhaustive search. */
@@ -192,12 +194,13 @@ export function verdictOf(run: Simulation): Verdict {
     faults: run.faults,
     ...run.skippedFaultNotes.length > 0 &&
       { skippedFaultNotes: run.skippedFaultNotes },
+    ...run.hasUnusableReplies && { hasUnusableReplies: true },
     ...run.replyNotes && { replyNotes: run.replyNotes },
     ...run.citedOperations && { citedOperations: run.citedOperations },
     ...run.script && { script: run.script },
     ...run.exploration && { exploration: run.exploration },
     ...run.adversary && {
-      adversary: valid === false
+      adversary: valid !== true || run.hasUnusableReplies
         ? run.adversary
         : { ...run.adversary, steps: [], phaseStarts: [] },
     },

@@ -45,6 +45,10 @@ export class FaultInjector {
     return this.runner.isOver || this.steps.length >= MAX_STEPS;
   }
 
+  mayKill(node: string): boolean {
+    return this.runner.mayKill(node);
+  }
+
   /**
    * Returns an instant shortly after a time. A script runs its steps before any
    * other events of the same instant, so a step that reacts to an event needs

@@ -85,14 +85,21 @@ export class NodeFaults {
   }
 
   #kill(node: string, isCrash: boolean): void {
-    const { plan } = this;
+    const { plan, injector } = this;
     if (!permits(plan, "kill") || this.#down.has(node)) return;
     if (this.#kills >= (plan.maxKills ?? Infinity)) return;
     this.#kills++;
     const mark = killMark(isCrash ? "crash" : "power-failure");
-    this.injector.enqueue({ do: "kill", node, ...mark });
     this.#down.add(node);
-    this.#paused.delete(node);
+    const wasPaused = this.#paused.delete(node);
+    injector.scheduler.after(0, () => {
+      if (injector.mayKill(node)) {
+        injector.inject({ do: "kill", node, ...mark });
+      } else {
+        this.#kills--;
+        if (wasPaused) injector.inject({ do: "resume", node });
+      }
+    });
   }
 
   /** Asks a node to remove a member, or to add a removed member back. */

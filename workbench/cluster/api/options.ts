@@ -36,6 +36,7 @@ export {
 } from "../flags/workload_flags.ts";
 export {
   DATA_FOLDER,
+  minNodeCount,
   type RunOptions,
   type SimulatedRun,
   withStoredNames,

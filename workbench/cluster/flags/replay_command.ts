@@ -101,7 +101,7 @@ function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
       ...maelstromRunFlags,
       ...workbenchRunFlags,
       ...virtualTimeFlags,
-    }, { ...run, orderedLinks: run.orderedLinks }),
+    }, { ...run, orderedLinks: run.orderedLinks, maxFailed: run.maxFailed }),
     ...argumentsFor(knownWorkload(run.workload)?.flags ?? {}, run.own),
     ...(args.length > 0 ? ["--", ...args] : []),
   ];

@@ -216,6 +216,14 @@ export const workbenchRunFlags = {
     help: "probability that a message between servers is delivered twice",
     default: 0,
   }),
+  "max-failed": optional(numberOr<"minority">("minority", "count", {
+    value: "F",
+    help: "kill at most F nodes at a time, or a `minority`; a restarted node " +
+      "counts until it serves clients again",
+    see: "[recovery](#recovery)",
+    default: "minority",
+    defaultText: "unlimited",
+  }, 'a number of nodes, or "minority"')),
   "recovers-within": optional(number("positive", {
     value: "S",
     help: "require every node to serve its clients within S seconds of the " +

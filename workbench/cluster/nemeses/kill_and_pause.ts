@@ -31,7 +31,8 @@ function subset(ids: readonly string[], random: Random): string[] {
 /** Kills some nodes and restarts them when the fault ends. */
 export const kill: Nemesis = (victim, random) => ({
   begin() {
-    const value = subset(victim.nodeIds, random);
+    const drawn = subset(victim.nodeIds, random);
+    const value = victim.killable?.(drawn) ?? drawn;
     // Choose between a crash and a power failure here instead of in `apply`.
     // Shrinking a failed run skips some `apply` calls, which would otherwise
     // change the random choices for later kills.

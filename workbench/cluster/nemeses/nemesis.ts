@@ -38,6 +38,11 @@ export interface Victim {
    * `--p-crash`.
    */
   nextKillKind?(): KillKind;
+  /**
+   * Returns as many of some nodes as `--max-failed` permits to kill now.
+   * {@linkcode kill} spares the others.
+   */
+  killable?(ids: readonly string[]): readonly string[];
   /** Restarts the nodes that are down. */
   start(): void;
   pause(ids: readonly string[]): void;

@@ -157,6 +157,11 @@ export class FaultScriptRunner {
     return this.#isOver;
   }
 
+  /** Checks whether `--max-failed` permits killing a node now. */
+  mayKill(node: string): boolean {
+    return this.cluster.killable([node]).length > 0;
+  }
+
   /**
    * Executes a step that is not part of the script. A step that acts on a
    * message must name a message that has already been sent.

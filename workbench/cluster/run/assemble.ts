@@ -4,6 +4,7 @@
  * @module
  */
 import { Cluster } from "../cluster.ts";
+import { FailureLimit } from "../nemeses/failure_limit.ts";
 import { FaultScriptRunner } from "../nemeses/run_fault_script.ts";
 import { Journal, type JournalSink } from "../network/journal.ts";
 import { randomKillKinds } from "../nemeses/kill_kind.ts";
@@ -24,6 +25,7 @@ import { type NodeMonitor } from "./node_monitor.ts";
 /** The parts of a run, other than its clients. */
 export interface RunParts {
   readonly cluster: Cluster;
+  readonly limit: FailureLimit | undefined;
   readonly hosts: ReadonlyMap<string, NodeHost>;
   readonly services: ReadonlyMap<string, Service>;
   readonly network: Network;
@@ -64,6 +66,9 @@ export function assemble(
   const available = createServices(environment.fork("services"), staleReads);
   const services = options.noServices ? refusing(available) : available;
   const unexpected = new UnexpectedReplies();
+  const limit = options.maxFailed === undefined
+    ? undefined
+    : new FailureLimit(options, scheduler);
   const cluster = new Cluster(
     scheduler,
     network,
@@ -72,6 +77,7 @@ export function assemble(
     monitor.fail,
     unexpected,
     randomKillKinds(options.pCrash ?? 0, random.fork("kill kinds")),
+    limit,
   );
   const scriptRunner = new FaultScriptRunner(
     options.faultScript?.steps ?? [],
@@ -82,6 +88,7 @@ export function assemble(
   );
   return {
     cluster,
+    limit,
     hosts,
     services,
     network,

@@ -13,6 +13,7 @@ import { type Broken } from "../invariants/invariants.ts";
 import { type Journal } from "../network/journal.ts";
 import { type Knowledge } from "../knowledge.ts";
 import { faultCycles } from "../nemeses/by_name.ts";
+import { type FailureLimit } from "../nemeses/failure_limit.ts";
 import { type FaultCycle } from "../nemeses/nemesis.ts";
 import { RunError } from "@glomers/common";
 import { UnusableError } from "../errors.ts";
@@ -120,6 +121,7 @@ export async function executeRun(
       );
     }
     interpreter = createInterpreter(options, scheduler, spec, parts);
+    if (parts.limit) parts.limit.history = interpreter.history;
     world.watch?.(interpreter.history);
     cycles = faultCycles(options.nemesis, cluster, faultRandom, fail);
     world.adversary?.begin(network, scriptRunner, launcher.idle);
@@ -188,7 +190,7 @@ function createInterpreter(
   options: RunOptions,
   scheduler: Scheduler,
   spec: WorkloadSpec,
-  { network, unexpected }: RunParts,
+  { network, unexpected, limit }: RunParts,
 ): Interpreter {
   return new Interpreter(
     scheduler,
@@ -197,7 +199,7 @@ function createInterpreter(
     (thread) => {
       const rpc = new RpcClient(scheduler, network, unexpected);
       const node = options.nodeIds[thread % options.nodeIds.length];
-      const client = spec.openClient(contextOf(node, rpc));
+      const client = spec.openClient(contextOf(node, rpc, limit));
       return {
         node,
         invoke: (op, done) => client.invoke(op, done),
@@ -210,8 +212,12 @@ function createInterpreter(
 }
 
 /** Builds the context through which a workload's client calls its node. */
-const contextOf = (node: string, rpc: RpcClient): ClientContext => ({
+const contextOf = (
+  node: string,
+  rpc: RpcClient,
+  limit?: FailureLimit,
+): ClientContext => ({
   node,
   call: (message, fields, done, timeout) =>
-    rpc.call(node, message, fields, done, timeout),
+    rpc.call(node, message, fields, limit?.watch(node, done) ?? done, timeout),
 });

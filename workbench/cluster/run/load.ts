@@ -10,8 +10,9 @@ import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
 import { type RunOptions } from "../run_options.ts";
 import { Random } from "@glomers/common/random";
 import { CLIENT_TIMEOUT } from "../network/rpc_client.ts";
-import { type WorkloadSpec } from "../workloads/workload.ts";
+import { type Invocation, type WorkloadSpec } from "../workloads/workload.ts";
 import { isProbing, RepeatedReads } from "../workloads/parts/probing.ts";
+import { recheckData } from "./recheck.ts";
 import { type RunEnvironment } from "./environment.ts";
 
 /** Seconds between the end of the faults and the final operations. */
@@ -133,6 +134,7 @@ export async function load(
     await sleep(timeLimit);
   }
   endFaults();
+  let unanswered: readonly Invocation[] | undefined;
   if (spec.finalGenerator) {
     await sleep(RECOVERY * 1000);
     for (const cycle of cycles) cycle.close?.(true);
@@ -153,6 +155,10 @@ export async function load(
       gap: reads.gap,
       timeLimit: RECOVERY * 1000,
     });
+    unanswered = reads.unanswered;
+  }
+  if (recoversWithin !== undefined) {
+    await recheckData(interpreter, spec, recoversWithin, unanswered);
   }
   interpreter.close();
 }

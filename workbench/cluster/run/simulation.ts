@@ -20,6 +20,7 @@ import {
 import { ScheduleDriver } from "./schedule/schedule_driver.ts";
 import { citedOperations } from "./cited_operations.ts";
 import { evaluateRun } from "./verdict.ts";
+import { hasUnusableReplies } from "./verdict/replies.ts";
 import { isReportedBy } from "./verdict/assertion.ts";
 import { WorkbenchScope } from "./workbench_scope.ts";
 import { type RunOptions } from "../run_options.ts";
@@ -46,6 +47,8 @@ export interface Simulation
   readonly history: History;
   /** The types of operation that are not expected to succeed. */
   readonly neverOk: readonly string[];
+  /** Whether requests remained unchecked because of unusable replies. */
+  readonly hasUnusableReplies?: true;
   /** The numbers of the main operations in the first finding. */
   readonly citedOperations?: readonly number[];
   /** The notes about revealed state that nothing checks, if there are any. */
@@ -146,6 +149,8 @@ export async function simulateLoaded(
     journal,
     history,
     neverOk: outcome.spec.neverOk ?? [],
+    ...hasUnusableReplies(history, outcome.unexpected) &&
+      { hasUnusableReplies: true },
     mainOperations,
     faults,
     skippedFaultNotes,

@@ -163,7 +163,8 @@ export interface WorkloadSpec {
   /**
    * Returns reads of everything that was written, for the probing request mix.
    * They begin as soon as the faults have ended, and each is repeated until a
-   * node answers it. @default none
+   * node answers it. `--recovers-within` requires an answer, in any request mix.
+   * @default none
    */
   readBack?(history: History): readonly Invocation[];
   openClient(context: ClientContext): WorkloadClient;

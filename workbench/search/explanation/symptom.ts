@@ -18,6 +18,7 @@ import { MIN_REPETITIONS } from "./stall.ts";
 const STALLS = [
   "stuck",
   "late-recovery",
+  "unreadable",
   "unavailable",
   "never-ok",
   "nothing-succeeded",

@@ -8,6 +8,7 @@ import { camel, type Flag, type Flags, UsageError } from "@glomers/flags";
 import { faults } from "@glomers/cluster/faults";
 import {
   maelstromRunFlags,
+  minNodeCount,
   nodeFlags,
   program,
   type SimulatedRun,
@@ -43,6 +44,11 @@ const claimFlags = {
     maelstromRunFlags.nemesis,
     "faults that the node tolerates, separated by commas: any of " +
       `\`${faults.join()}\`, or files with custom faults`,
+  ),
+  "max-failed": described(
+    workbenchRunFlags["max-failed"],
+    "largest number of killed nodes that the cluster tolerates at a time, or " +
+      "`minority`; a restarted node counts until it serves clients again",
   ),
   "p-loss": described(
     workbenchRunFlags["p-loss"],
@@ -165,10 +171,13 @@ export function searchSpaceOf(
     knownWorkload(base.workload)?.flags ?? {},
   )
     .filter((name) => given.has(name)).map(camel);
+  const fewest = minNodeCount(base);
   return {
     ...defaultSearchSpace(base, givenWorkloadFlags),
     fixed,
     ...nodeCount.length > 1 && { nodeCounts: nodeCount },
+    ...nodeCount.length === 0 && fewest > 1 &&
+      { nodeCounts: [fewest, fewest + 2] },
     clientsPerNode: isPerNode ? concurrency.clients : undefined,
     variations: vary,
   };

@@ -6,7 +6,11 @@
  * @module
  */
 import { type FaultPlan } from "@glomers/cluster/faults";
-import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  minNodeCount,
+  numberedNodeIds,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 import { type Seeds } from "../seeds.ts";
 import {
   type FailingRun,
@@ -59,7 +63,9 @@ class PlanShrinker {
     const { nodeIds, concurrency } = this.smallest.run;
     const clientsPerNode = concurrency / nodeIds.length;
     await this.#reseed(
-      [1, 2, 3].filter((n) => n < nodeIds.length).map((n) =>
+      [1, 2, 3].filter((n) =>
+        minNodeCount(this.smallest.run) <= n && n < nodeIds.length
+      ).map((n) =>
         this.#changed({
           nodeIds: numberedNodeIds(n),
           concurrency: Number.isInteger(clientsPerNode)

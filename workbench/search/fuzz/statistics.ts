@@ -5,8 +5,18 @@
  */
 import { type FaultStep } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
-import { type Verdict } from "../verdict.ts";
+import { counted } from "@glomers/common";
+import { type FailingRun } from "../shrink/failing_run.ts";
 import { type FuzzResult, isFailure } from "./fuzzer.ts";
+import { withScript } from "./minimize.ts";
+import { UncheckedRuns } from "./unchecked_runs.ts";
+
+/**
+ * The share of unchecked runs from which a search has no verdict, and a margin in
+ * runs for short searches. Harsh faults leave some runs of a correct program
+ * unchecked too.
+ */
+const UNCHECKED_LIMIT = { SHARE: 0.4, MARGIN: 2 } as const;
 
 /**
  * The number of behaviors to count. It bounds the memory for a program whose
@@ -76,30 +86,37 @@ export class Statistics {
    */
   #membershipNotes: readonly string[] | undefined;
 
-  /** The first run that neither failed nor was valid. */
-  #inconclusive: Verdict | undefined;
+  readonly #unchecked = new UncheckedRuns();
   /** The first run with each type of request. */
-  readonly #firstWith = new Map<string, Verdict>();
+  readonly #firstWith = new Map<string, FuzzResult>();
 
   /**
    * The reason why the search has checked too little, if it has. One short run
    * may lack a successful request of some type, but a whole search may not.
    */
   get gap():
-    | { readonly reason: string; readonly example?: Verdict }
+    | { readonly reason: string; readonly example?: FailingRun }
     | undefined {
-    const { requests, validRuns } = this.totals;
+    const { requests, runs, validRuns, failedRuns } = this.totals;
     const types = Object.keys(requests);
     const failing = types.filter((type) => requests[type].okCount === 0);
     if (failing.length > 0) {
       const list = new Intl.ListFormat("en", { type: "disjunction" });
       return {
         reason: `no ${list.format(failing)} request succeeded in any run`,
-        example: this.#firstWith.get(failing[0]),
+        example: exampleOf(this.#firstWith.get(failing[0])),
       };
     }
-    if (validRuns === 0) {
-      return { reason: "no run could be checked", example: this.#inconclusive };
+    const example = exampleOf(this.#unchecked.mostCommon?.example);
+    if (validRuns === 0) return { reason: "no run could be checked", example };
+    const unchecked = runs - validRuns - failedRuns;
+    if (
+      unchecked >= UNCHECKED_LIMIT.SHARE * runs + UNCHECKED_LIMIT.MARGIN
+    ) {
+      return {
+        reason: `${unchecked} of ${runs} runs could not be checked`,
+        example,
+      };
     }
     return types.length === 0 ? { reason: "no request was sent" } : undefined;
   }
@@ -110,23 +127,29 @@ export class Statistics {
     return lastNewBehavior > runs * 9 / 10;
   }
 
-  /** Sentences about claimed faults that had no effect in any run. */
+  /** Sentences about unchecked runs, and claimed faults that had no effect. */
   get notes(): readonly string[] {
-    return this.#membershipNotes ?? [];
+    const notes = this.#membershipNotes ?? [];
+    const group = this.#unchecked.mostCommon;
+    return group === undefined ? notes : [
+      ...notes,
+      `The most common reason for an unchecked run (${
+        counted(group.count, "run")
+      }): ${group.reason}.`,
+    ];
   }
 
-  add({ number, job: { run }, verdict }: FuzzResult): void {
+  add(result: FuzzResult): void {
+    const { number, job: { run }, verdict } = result;
     const { totals } = this;
     totals.runs++;
     if (isFailure(verdict)) totals.failedRuns++;
-    else if (verdict.valid !== false && verdict.isHistoryValid) {
-      totals.validRuns++;
-    } else this.#inconclusive ??= verdict;
+    else if (!this.#unchecked.add(result)) totals.validRuns++;
     for (const [type, counts] of Object.entries(verdict.requests ?? {})) {
       const sums = totals.requests[type] ??= { count: 0, okCount: 0 };
       sums.count += counts.count;
       sums.okCount += counts.okCount;
-      if (!this.#firstWith.has(type)) this.#firstWith.set(type, verdict);
+      if (!this.#firstWith.has(type)) this.#firstWith.set(type, result);
     }
     if (run.recoversWithin !== undefined || run.availability !== undefined) {
       totals.livenessRuns++;
@@ -157,6 +180,13 @@ export class Statistics {
     }
     totals.behaviors = this.#behaviors.size;
   }
+}
+
+/** Returns a run with the script that repeats its faults. */
+function exampleOf(result: FuzzResult | undefined): FailingRun | undefined {
+  if (result === undefined) return undefined;
+  const { job: { run }, verdict } = result;
+  return { run: withScript({ run, verdict }), verdict };
 }
 
 const keysOf = <T extends object>(record: T) =>

@@ -8,7 +8,11 @@
  *
  * @module
  */
-import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  minNodeCount,
+  numberedNodeIds,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 import { nodesOf } from "@glomers/cluster/faults";
 import { type Seeds } from "../seeds.ts";
 import { type Verdict } from "../verdict.ts";
@@ -162,7 +166,9 @@ export class Shrinker {
   #smallerClusters(): Change[] {
     const { nodeIds, concurrency, faultScript: script } = this.smallest.run;
     const clientsPerNode = concurrency / nodeIds.length;
-    return [1, 2, 3, 4, 5, 7, 10, 15, 20].filter((n) => n < nodeIds.length)
+    return [1, 2, 3, 4, 5, 7, 10, 15, 20].filter((n) =>
+      minNodeCount(this.smallest.run) <= n && n < nodeIds.length
+    )
       .map(numberedNodeIds).map((kept) => ({
         nodeIds: kept,
         concurrency: Number.isInteger(clientsPerNode)

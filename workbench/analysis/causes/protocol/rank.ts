@@ -35,6 +35,7 @@ const LIVENESS_TYPES: ReadonlySet<string> = new Set([
   "unavailable",
   "stuck",
   "late-recovery",
+  "unreadable",
 ]);
 
 /** The types of finding that already explain why replies are missing. */
@@ -125,7 +126,7 @@ export function withProtocolBugs(
  */
 function mayLead(run: RunDocument, bug: Bug, finding: Finding): boolean {
   if (bug.isNoteworthy) return true;
-  if (finding.type === "stuck" || finding.type === "late-recovery") {
+  if (["stuck", "late-recovery", "unreadable"].includes(finding.type)) {
     return false;
   }
   return LIVENESS_TYPES.has(finding.type) ||

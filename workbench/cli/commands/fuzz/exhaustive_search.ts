@@ -98,7 +98,7 @@ export async function searchExhaustively(
     const advice = isFinished
       ? "Raise --max-steps"
       : "Allow more time or runs, or lower the bounds";
-    return reportPass(
+    return await reportPass(
       context,
       {
         text: `\n${lines.join("\n")}`,
@@ -108,7 +108,10 @@ export async function searchExhaustively(
         ? `No failure found in all ${count} ${scope} ${time}.`
         : `No failure found in ${count} ${time}, but the search is incomplete. ${advice}.`,
       total("valid") === 0 && search.firstUnknown !== undefined
-        ? { reason: "no schedule was valid", example: search.firstUnknown }
+        ? {
+          reason: "no schedule was valid",
+          example: { verdict: search.firstUnknown },
+        }
         : undefined,
     );
   }

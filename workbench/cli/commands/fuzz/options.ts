@@ -148,6 +148,7 @@ const RANDOM_ONLY_FLAGS = [
   "p-duplicate",
   "ordered-links",
   "clock-skew",
+  "max-failed",
   "recovers-within",
   "time-limit",
   "rate",

@@ -86,7 +86,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     );
     return 1;
   }
-  return reportPass(
+  return await reportPass(
     context,
     summary,
     `No failure found in ${countOf(totals.runs, "run")} (${
@@ -106,6 +106,12 @@ function summarize(
   if (base.disk && !base.nemesis.includes("kill")) {
     notes.push(
       "No node was killed, so durability was not tested. Add --nemesis kill.",
+    );
+  }
+  if (base.maxFailed !== undefined && base.recoversWithin === undefined) {
+    notes.push(
+      "A node that never recovers prevents further kills under --max-failed. " +
+        "Add --recovers-within to detect such a node.",
     );
   }
   if (isTooShort) {

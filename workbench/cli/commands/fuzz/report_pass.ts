@@ -4,16 +4,30 @@
  * @module
  */
 import { formatFindings } from "@glomers/checkers/findings";
+import { commandFor, type SimulatedRun } from "@glomers/cluster/options";
+import { replayIntoStore } from "../../store_failure.ts";
 import { exitCode } from "../../exit_code.ts";
 import { type Verdict } from "@glomers/search";
 import { printResult } from "../../terminal/output.ts";
-import { type Discovery } from "./report_failure.ts";
+import { abortedFailure, type Discovery } from "./report_failure.ts";
 import { type SearchContext } from "./search_context.ts";
 
 /** The reason why a search has checked too little, with an example run. */
 interface Gap {
   readonly reason: string;
-  readonly example?: Verdict;
+  readonly example?: { readonly verdict: Verdict; readonly run?: SimulatedRun };
+}
+
+/** Stores the example of a gap, and returns the command that repeats it. */
+async function storeExample(
+  context: SearchContext,
+  gap: Gap | undefined,
+): Promise<{ replay?: string; advice?: string }> {
+  if (gap?.example?.run === undefined || context.signal.aborted) return {};
+  const { run, verdict } = gap.example;
+  if (verdict.adversary === undefined) return abortedFailure(context, verdict);
+  const stored = await replayIntoStore({ run, verdict }, context.openPool);
+  return { replay: commandFor(stored.run), advice: stored.advice };
 }
 
 /**
@@ -21,20 +35,25 @@ interface Gap {
  *
  * @param headline the last line, unless the search has a gap
  */
-export function reportPass(
-  { options, signal }: SearchContext,
+export async function reportPass(
+  context: SearchContext,
   { text, fields }: Discovery,
   headline: string,
   gap: Gap | undefined,
-): number {
+): Promise<number> {
+  const { options, signal } = context;
   const { seed } = options.space.base;
   const valid = gap === undefined && !signal.aborted ? true : "unknown";
-  const example = gap?.example;
+  const example = gap?.example?.verdict;
+  const { replay, advice } = await storeExample(context, gap);
   const paragraphs = gap === undefined ? [headline] : [
     ...example?.findings.length
       ? formatFindings(example.findings, options)
       : example?.explanation ?? [],
-    `Unknown: ${gap.reason}, so the search has checked too little.`,
+    ...example?.replyNotes ?? [],
+    advice,
+    `Unknown: ${gap.reason}, so the search has checked too little.` +
+    (replay === undefined ? "" : `\nreplay one:  ${replay}`),
   ];
   printResult(options, {
     title: "fuzz",
@@ -42,6 +61,8 @@ export function reportPass(
       valid,
       findings: example?.explanation ?? [],
       seed,
+      reason: gap?.reason,
+      replay,
       interrupted: signal.aborted || undefined,
       ...fields,
     },

@@ -22,6 +22,7 @@ const FINDINGS_OF_SILENCE: ReadonlySet<string> = new Set([
   "nothing-read",
   "nothing-succeeded",
   "stuck",
+  "unreadable",
   "too-few-final-reads",
   "unavailable",
   "unseen",

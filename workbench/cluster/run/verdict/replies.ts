@@ -6,9 +6,10 @@
 import { capital, truncate } from "@glomers/common";
 import { type Draft, eventStep, say } from "@glomers/checkers/findings";
 import { type History, type Op, who } from "@glomers/checkers/history";
-import { isMalformedReply } from "@glomers/checkers/run";
+import { isMalformedReply, isTimeout } from "@glomers/checkers/run";
 import {
   type MalformedReplies,
+  type UnexpectedReplies,
   type UnmatchedReason,
   type UnmatchedReplies,
 } from "../../network/unexpected_replies.ts";
@@ -46,6 +47,24 @@ const descriptions: Readonly<
     advice: "Clients ignore late replies.",
   },
 };
+
+/**
+ * Checks whether a reply was malformed, or requests timed out while replies had
+ * a wrong `in_reply_to`. No fault causes either, and no checker sees the results
+ * in such replies.
+ */
+export function hasUnusableReplies(
+  history: History,
+  unexpected: UnexpectedReplies,
+): boolean {
+  const isMisaddressed =
+    unexpected.unmatched("misshapen", "unasked").length > 0 ||
+    unexpected.unmatched("unaddressed").some(({ example }) =>
+      example.body.type.endsWith("_ok")
+    );
+  return unexpected.malformed.length > 0 ||
+    isMisaddressed && history.some(isTimeout);
+}
 
 /** Builds the finding for replies that matched no pending request. */
 export function unmatchedDraft(

@@ -6,7 +6,7 @@
  * @module
  */
 import { type Op } from "@glomers/checkers/history";
-import { ErrorCode } from "@glomers/maelstrom";
+import { answersRead } from "@glomers/checkers/run";
 import { type Random } from "@glomers/common/random";
 import {
   type Context,
@@ -79,6 +79,11 @@ export class RepeatedReads implements Generator {
     this.#waiting = [...reads];
   }
 
+  /** The reads that are neither answered nor in flight. */
+  get unanswered(): readonly Invocation[] {
+    return this.#waiting;
+  }
+
   /** Returns the mean interval until the next read, in ms. */
   readonly gap = (): number => this.#gap;
 
@@ -88,10 +93,9 @@ export class RepeatedReads implements Generator {
     return read;
   }
 
-  update({ type, error }: Op, thread: number): void {
+  update(op: Op, thread: number): void {
     const read = this.#byThread.get(thread);
-    const isAnswered = type === "ok" ||
-      Array.isArray(error) && error[0] === ErrorCode.keyDoesNotExist;
+    const isAnswered = answersRead(op);
     if (!isAnswered && read !== undefined) this.#waiting.push(read);
     this.#gap = isAnswered
       ? Math.max(this.#gap / 2, MIN_GAP)
