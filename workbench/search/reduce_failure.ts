@@ -14,9 +14,11 @@ import { hasFixedSettings, type SearchSpace } from "./fuzz/search_space.ts";
 import { type FuzzJob } from "./fuzz/swarm.ts";
 import { type Seeds } from "./seeds.ts";
 import { ShrinkBudget } from "./shrink/budget.ts";
+import { hasRandomNetwork } from "./shrink/explicit_steps.ts";
 import { type FailingRun, showsSameFailure } from "./shrink/failing_run.ts";
 import { Isolator, operationsOf, runOne } from "./shrink/isolator.ts";
 import { Shrinker } from "./shrink/shrinker.ts";
+import { type StopReason } from "./shrink/stop_reason.ts";
 
 /** The default budget, in runs. */
 export const SHRINK_RUNS = 4000;
@@ -29,6 +31,9 @@ const SHRINKING_SHARE = 0.9;
 
 /** The share of the budget that one setting may spend on different seeds. */
 const ATTEMPT_SHARE = 1 / 100;
+
+/** The number of delays above which most only preserve the timing of a run. */
+const MAX_DELAYS = 12;
 
 /** A failure as a search found it. */
 export interface FoundFailure extends FailingRun {
@@ -64,8 +69,8 @@ export interface ReduceOptions {
 export interface ReducedFailure extends FailingRun {
   /** The number of runs that were tried. */
   readonly runs: number;
-  /** The limit that ended shrinking, unless it finished. */
-  readonly stoppedBy?: "runs" | "time" | "signal";
+  /** The reason why shrinking ended, unless it finished. */
+  readonly stoppedBy?: StopReason;
   /** The explanation, unless the failure does not repeat or is too long. */
   readonly explanation?: Explanation;
   /** The smallest failing run whose faults the adversary still chose. */
@@ -143,7 +148,7 @@ export async function reduceFailure(
   // Isolation needs the report on the script, which only a replay has.
   const verdict = await runOne(shrinking, { run: small.run }) ?? small.verdict;
   if (!showsSameFailure(found.verdict, verdict)) {
-    return { ...small, runs: total.runs };
+    return { ...small, runs: total.runs, stoppedBy: "replay" };
   }
   const isAllowed = (run: SimulatedRun) =>
     found.fuzzed === undefined || hasFixedSettings(found.fuzzed.space, run);
@@ -154,8 +159,11 @@ export async function reduceFailure(
     onSmaller,
   ).isolate();
 
-  const { stoppedBy } = shrinking;
-  const isMinimal = stoppedBy === undefined;
+  const delays = smallest.run.faultScript?.steps
+    .filter((step) => step.do === "delay") ?? [];
+  const stoppedBy = shrinking.stoppedBy ??
+    (delays.length > MAX_DELAYS ? "timing" : undefined);
+  const isMinimal = stoppedBy === undefined && !hasRandomNetwork(smallest.run);
   // The recording is exempt from the number of runs, but not from the signal.
   const recorder = new ShrinkBudget(seeds, Infinity, Infinity, signal);
   const explained = await explainFailure(smallest, total, {

@@ -23,16 +23,22 @@ export interface SeedRunner extends Seeds {
   runAlone(job: SeedJob): Promise<Verdict>;
 }
 
+/** The number of further jobs that may run ahead after each verdict. */
+const WINDOW_GROWTH = 1 / 8;
+
 /**
  * Runs jobs concurrently and yields their verdicts in the order of the jobs.
  *
  * @param run queues a job and returns its verdict
  * @param ahead the maximum number of jobs that are started but not yet yielded
+ * @param initial that number at first. It grows gradually, so that a caller who
+ * stops at an early verdict wastes few runs.
  */
 export async function* inOrder<J extends SeedJob>(
   jobs: Iterable<J>,
   run: (job: J) => Promise<Verdict>,
   ahead: number,
+  initial: number = ahead,
 ): AsyncGenerator<[job: J, verdict: Verdict]> {
   const begun: [J, Promise<Verdict>][] = [];
   const yieldFirst = async (): Promise<[J, Verdict]> => {
@@ -41,11 +47,14 @@ export async function* inOrder<J extends SeedJob>(
     begun.shift();
     return result;
   };
+  let window = initial;
   for (const job of jobs) {
     const verdict = run(job);
     verdict.catch(() => {}); // yieldFirst rethrows the error later
     begun.push([job, verdict]);
-    if (begun.length >= ahead) yield await yieldFirst();
+    if (begun.length < Math.floor(window)) continue;
+    yield await yieldFirst();
+    window = Math.min(ahead, window + WINDOW_GROWTH);
   }
   while (begun.length > 0) yield await yieldFirst();
 }

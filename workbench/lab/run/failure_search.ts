@@ -16,7 +16,7 @@ import {
   type Verdict,
 } from "@glomers/search";
 import { type Explanation } from "@glomers/analysis/explanation";
-import { reduceFailure } from "@glomers/search/explain";
+import { describeStop, reduceFailure } from "@glomers/search/explain";
 import { fuzz } from "./fuzzing.ts";
 import { type ProgramSource } from "./protocol.ts";
 import { Search, type SearchOptions } from "./search.ts";
@@ -35,6 +35,8 @@ export interface Shrinking {
   readonly hash?: string;
   /** The explanation of the smallest run, set when shrinking finishes. */
   readonly explanation?: Explanation;
+  /** A sentence that explains why shrinking ended, unless it finished. */
+  readonly stopNote?: string;
   /** The reason that the run could not be shrunk. */
   readonly error?: string;
 }
@@ -176,6 +178,7 @@ export class FailureSearch {
         isOver: true,
         hash: shortHash(last),
         explanation: smallest.explanation,
+        stopNote: smallest.stoppedBy && describeStop(smallest.stoppedBy),
       });
       return this.#shrinkPool === runs ? smallest : undefined;
     } catch (error) {
@@ -193,7 +196,11 @@ export class FailureSearch {
     runs?.close();
     const { shrinking } = this;
     if (shrinking === undefined || shrinking.isOver) return;
-    this.shrinking = { ...shrinking, isOver: true };
+    this.shrinking = {
+      ...shrinking,
+      isOver: true,
+      stopNote: describeStop("signal"),
+    };
     this.#notify();
   }
 

@@ -15,3 +15,4 @@ export {
   sizeOfFailure,
   TRACED_SHRINK_RUNS,
 } from "../reduce_failure.ts";
+export { describeStop, type StopReason } from "../shrink/stop_reason.ts";

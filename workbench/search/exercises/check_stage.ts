@@ -245,11 +245,12 @@ class StageCheck {
       signal,
       onSmaller: (smallest) => this.#update({ smallest }),
     };
-    const { run, verdict, explanation } =
+    const { run, verdict, explanation, stoppedBy } =
       await (reduce?.(first, options) ?? reduceFailure(first, runner, options));
     this.#update({
       smallest: run === first.run ? first : { run, verdict },
       explanation,
+      stoppedBy,
     });
   }
 

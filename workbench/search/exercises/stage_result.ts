@@ -7,6 +7,7 @@
 import { type Explanation } from "@glomers/analysis/explanation";
 import { type Figures } from "@glomers/exercises";
 import { type FailingRun } from "../shrink/failing_run.ts";
+import { type StopReason } from "../shrink/stop_reason.ts";
 
 /** A level of passing: the stage's own check, or fly.io's easier test. */
 export type Level = "strict" | "fly.io";
@@ -26,6 +27,8 @@ export interface StageResult {
   readonly first?: FailingRun;
   /** The smallest failing run that shrinking has found so far. */
   readonly smallest?: FailingRun;
+  /** The reason why shrinking ended, unless it finished. */
+  readonly stoppedBy?: StopReason;
   /** The explanation of the smallest run, once shrinking has ended. */
   readonly explanation?: Explanation;
   /**

@@ -100,7 +100,7 @@ export class SeedPool implements SeedRunner {
   all<J extends SeedJob>(
     jobs: Iterable<J>,
   ): AsyncGenerator<[job: J, verdict: Verdict]> {
-    return inOrder(jobs, (job) => this.run(job), 4 * this.size);
+    return inOrder(jobs, (job) => this.run(job), 4 * this.size, this.size);
   }
 
   #next(setup: WorkerSetup): void {

@@ -37,11 +37,21 @@ interface Journey {
   loss?: Loss;
 }
 
+const hasJitter = (run: SimulatedRun): boolean =>
+  run.latencyDist !== "constant" && run.latency > 0;
+
+/**
+ * Checks whether the network draws random numbers. Any fault then changes the
+ * numbers that the later messages get.
+ */
+export function hasRandomNetwork(run: SimulatedRun): boolean {
+  return hasJitter(run) || run.pLoss > 0 || run.pDuplicate > 0;
+}
+
 /** Lists the random choices that a run still makes outside its script. */
 export function randomChoicesOf(run: SimulatedRun): string[] {
-  const hasJitter = run.latencyDist !== "constant" && run.latency > 0;
   return [
-    ...hasJitter ? ["random latency"] : [],
+    ...hasJitter(run) ? ["random latency"] : [],
     ...run.pLoss > 0 ? ["random message loss"] : [],
     ...run.pDuplicate > 0 ? ["random duplication"] : [],
     ...run.nemesis.length > 0 ? ["faults of `--nemesis`"] : [],

@@ -49,6 +49,19 @@ function shorterRuns(run: SimulatedRun): SimulatedRun[] {
     .map((timeLimit) => ({ ...run, timeLimit }));
 }
 
+/** The factor by which a run outlasts the estimated time of its finding. */
+const MARGIN = 1.25;
+
+/** Returns the shortest cut of a run that should still reach its finding. */
+export function endingAfterFinding(
+  { run, verdict: { citedOperations = [], mainOperations } }: FailingRun,
+): SimulatedRun | undefined {
+  if (citedOperations.length === 0) return undefined;
+  const share = (Math.max(...citedOperations) + 1) / mainOperations;
+  return shorterRuns(run)
+    .find(({ timeLimit }) => timeLimit >= MARGIN * share * run.timeLimit);
+}
+
 /**
  * Cuts off the part of a run that follows its failure, by bisection.
  *

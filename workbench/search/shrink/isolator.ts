@@ -9,8 +9,19 @@ import { type FaultStep, justBefore } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type Seeds } from "../seeds.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
-import { explicitRuns, randomChoicesOf } from "./explicit_steps.ts";
+import {
+  explicitRuns,
+  hasRandomNetwork,
+  randomChoicesOf,
+} from "./explicit_steps.ts";
 import { type FailingRun, showsSameFailure, truncate } from "./failing_run.ts";
+import { isEnding, retimed } from "./retiming.ts";
+import {
+  GROUPINGS,
+  groupNames,
+  withoutShortDelays,
+  withPartitions,
+} from "./step_groups.ts";
 import { sweep } from "./sweep.ts";
 
 /** The ways in which a candidate's steps find their messages. */
@@ -29,6 +40,9 @@ const MANY_OPERATIONS = 128;
 /** The number of steps that are easier to understand than random choices. */
 const MAX_EXPLICIT_STEPS = 40;
 
+/** The number of steps that are more informative than a partition. */
+const FEW_STEPS = 6;
+
 /** A setting that makes the environment more orderly. */
 const SIMPLIFICATIONS: readonly Partial<SimulatedRun>[] = [
   { pLoss: 0 },
@@ -41,6 +55,10 @@ const SIMPLIFICATIONS: readonly Partial<SimulatedRun>[] = [
 
 const stepsOf = (run: SimulatedRun): readonly FaultStep[] =>
   run.faultScript?.steps ?? [];
+
+const losesMessages = (run: SimulatedRun): boolean =>
+  run.pLoss > 0 || run.nemesis.includes("partition") ||
+  stepsOf(run).some((step) => step.do === "cut" || step.do === "drop");
 
 /** Returns the indices of the operations that a run performs. */
 export const operationsOf = ({ run, verdict }: FailingRun): readonly number[] =>
@@ -114,23 +132,25 @@ export class Isolator {
       await this.#keepCitedOperations();
     }
     await this.#truncate();
-    await this.#removeSteps(ROUGH);
+    if (this.#steps.length > ROUGH) await this.#simplify();
+    // On a random network, a removal affects every later message, so few succeed.
+    if (hasRandomNetwork(this.#smallest.run) && this.#steps.length > ROUGH) {
+      await this.#removeSteps(ROUGH / 4);
+    } else {
+      await this.#removeGroups();
+      await this.#removeSteps(ROUGH);
+    }
     await this.#keepCitedOperations();
     await this.#removeOperations(ROUGH);
     await this.#simplify();
     const implicit = this.#smallest;
     await this.#makeExplicit();
-    for (let size = Infinity; this.#size < size;) {
-      size = this.#size;
-      await this.#truncate();
-      await this.#removeSteps(Infinity);
-      await this.#removeOperations(Infinity);
-      await this.#preferCrashes();
-      await this.#simplify();
-    }
+    do await this.#removeUnnecessary(); while (
+      await this.#removeTimingFaults()
+    );
     // The budget may end before the many new steps have been removed again.
     const limit = Math.max(MAX_EXPLICIT_STEPS, stepsOf(implicit.run).length);
-    if (stepsOf(this.#smallest.run).length > limit) this.#smallest = implicit;
+    if (this.#steps.length > limit) this.#smallest = implicit;
     const { run, verdict } = this.#smallest;
     const keepOps = operationsOf(this.#smallest);
     const isComplete = keepOps.length === verdict.mainOperations;
@@ -138,6 +158,25 @@ export class Isolator {
       run: { ...run, keepOps: isComplete ? undefined : keepOps },
       verdict,
     };
+  }
+
+  /** Repeats all kinds of removal until none of them succeeds. */
+  async #removeUnnecessary(): Promise<void> {
+    for (let size = Infinity; this.#size < size;) {
+      size = this.#size;
+      await this.#truncate();
+      await this.#removeGroups();
+      if (this.#steps.length > ROUGH) await this.#removeSteps(ROUGH / 2);
+      await this.#mergeBursts();
+      await this.#removeSteps(Infinity);
+      await this.#removeOperations(Infinity);
+      await this.#preferCrashes();
+      await this.#simplify();
+    }
+  }
+
+  get #steps(): readonly FaultStep[] {
+    return stepsOf(this.#smallest.run);
   }
 
   get #size(): number {
@@ -173,9 +212,7 @@ export class Isolator {
     runs: Iterable<SimulatedRun>,
     wanted: readonly Matching[] = ["time", "ordinal"],
   ): Promise<number | undefined> {
-    const hasAnchors = stepsOf(this.#smallest.run).some((step) =>
-      "anchor" in step
-    );
+    const hasAnchors = this.#steps.some((step) => "anchor" in step);
     const matchings = hasAnchors ? wanted : wanted.slice(0, 1);
     const index = await this.#adoptFirst(
       Iterator.from(runs).flatMap((run) =>
@@ -194,9 +231,71 @@ export class Isolator {
     );
   }
 
+  /** Tries other scripts for the smallest run, and returns whether one fails. */
+  async #adoptScript(
+    scripts: Iterable<readonly FaultStep[]>,
+    matchings?: readonly Matching[],
+  ): Promise<boolean> {
+    const { run } = this.#smallest;
+    const runs = Iterator.from(scripts)
+      .map((steps) => withSteps(run, steps, "ordinal"));
+    return await this.#adoptMatched(runs, matchings) !== undefined;
+  }
+
+  /** Removes groups of related steps from a long script. */
+  async #removeGroups(): Promise<void> {
+    for (const grouping of GROUPINGS) {
+      if (this.#steps.length <= ROUGH) return;
+      for (const name of groupNames(this.#steps, grouping)) {
+        const others = this.#steps.filter((step) => grouping(step) !== name);
+        if (others.length < this.#steps.length) {
+          await this.#adoptScript([others]);
+        }
+      }
+      await this.#adoptScript(withoutShortDelays(this.#steps));
+    }
+  }
+
+  /** Replaces bursts of losses and delays with partitions. */
+  async #mergeBursts(): Promise<void> {
+    // A program need not tolerate loss unless the original run had some.
+    if (!losesMessages(this.#original.run)) return;
+    while (
+      this.#steps.length > FEW_STEPS &&
+      await this.#adoptScript(withPartitions(this.#steps, this.#smallest.run), [
+        "time",
+      ])
+    );
+  }
+
+  /**
+   * Removes the faults that only move other events in time. Either other steps
+   * make up for that time, or operations at other times expose the failure.
+   *
+   * @returns whether a fault was removed
+   */
+  async #removeTimingFaults(): Promise<boolean> {
+    const { length } = this.#steps;
+    if (length > MAX_EXPLICIT_STEPS) return false;
+    for (let index = length - 1; index >= 0; index--) {
+      const { run, verdict } = this.#smallest;
+      const fault = this.#steps.at(index);
+      if (fault === undefined || isEnding(fault)) continue;
+      const others = this.#steps.toSpliced(index, 1);
+      if (others.every(isEnding)) break;
+      const isRemoved = await this.#adoptScript(retimed(this.#steps, fault), [
+        "ordinal",
+      ]);
+      if (isRemoved || verdict.mainOperations > MANY_OPERATIONS) continue;
+      const { keepOps } = this.#original.run;
+      await this.#adoptFirst([withSteps({ ...run, keepOps }, others, "time")]);
+    }
+    return this.#steps.length < length;
+  }
+
   #removeSteps(maxChunks: number): Promise<void> {
     return sweep({
-      items: () => stepsOf(this.#smallest.run),
+      items: () => this.#steps,
       adoptFirst: (lists) => {
         const { run } = this.#smallest;
         const runs = Iterator.from(lists)
@@ -259,7 +358,7 @@ export class Isolator {
   /** Replaces each power failure with a process crash, unless it must lose data. */
   async #preferCrashes(): Promise<void> {
     if (!this.#smallest.run.disk) return;
-    for (let index = 0; index < stepsOf(this.#smallest.run).length; index++) {
+    for (let index = 0; index < this.#steps.length; index++) {
       const { run } = this.#smallest;
       const step = stepsOf(run)[index];
       if (step.do !== "kill" || step.kind === "crash") continue;

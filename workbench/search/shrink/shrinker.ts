@@ -16,10 +16,17 @@ import {
 import { nodesOf } from "@glomers/cluster/faults";
 import { type Seeds } from "../seeds.ts";
 import { type Verdict } from "../verdict.ts";
-import { type FailingRun, showsSameFailure } from "./failing_run.ts";
+import {
+  endingAfterFinding,
+  type FailingRun,
+  showsSameFailure,
+} from "./failing_run.ts";
 import { sweep } from "./sweep.ts";
 
 const DEFAULT_ATTEMPTS = 24;
+
+/** The number of operations above which a few replays may spend the budget. */
+const LONG_RUN = 1000;
 
 type Change = Partial<SimulatedRun>;
 
@@ -64,6 +71,10 @@ export class Shrinker {
 
   /** Reduces only the parts of an invalid run that an `Isolator` cannot. */
   async shrinkSettings(): Promise<void> {
+    if (this.smallest.verdict.mainOperations > LONG_RUN) {
+      const shorter = endingAfterFinding(this.smallest);
+      if (shorter) await this.#take([shorter]);
+    }
     const { run, verdict: { mainOperations } } = this.smallest;
     if (run.faultScript) {
       await this.#take(

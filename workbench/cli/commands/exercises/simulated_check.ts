@@ -20,8 +20,8 @@ import {
   REPLAY_DIFFERS,
   SeedPool,
 } from "@glomers/search/pool";
-import { type FailingRun, type SeedRunner } from "@glomers/search";
-import { sizeOfFailure } from "@glomers/search/explain";
+import { type SeedRunner } from "@glomers/search";
+import { describeStop, sizeOfFailure } from "@glomers/search/explain";
 import {
   explanationText,
   type Investigated,
@@ -136,14 +136,16 @@ async function runSeeds(
   return result;
 }
 
-function describeSize(failure: FailingRun): string {
+function describeSize(failure: Investigated): string {
   const { operations } = sizeOfFailure(failure);
   const size = new Intl.ListFormat("en").format([
     counted(failure.run.nodeIds.length, "node"),
     // The count excludes the final operations, so 0 would be misleading.
     ...operations > 0 ? [counted(operations, "operation")] : [],
   ]);
-  return `The smallest failing run has ${size}.`;
+  return failure.stoppedBy === undefined
+    ? `The smallest failing run has ${size}.`
+    : `This failing run has ${size}.\n${describeStop(failure.stoppedBy)}`;
 }
 
 async function printFailure(

@@ -4,7 +4,11 @@
  * @module
  */
 import { type FailingRun, type SeedRunner } from "@glomers/search";
-import { replayable, sizeOfFailure } from "@glomers/search/explain";
+import {
+  describeStop,
+  replayable,
+  sizeOfFailure,
+} from "@glomers/search/explain";
 import { type FuzzResult } from "@glomers/search/fuzz";
 import { inform } from "@glomers/terminal";
 import {
@@ -86,14 +90,12 @@ function describeShrinking(
       countOf(run.nodeIds.length, "node")
     }, not counting the final reads.`,
   ];
-  if (stoppedBy === "signal") {
-    lines.push("Shrinking was interrupted, so a smaller run may fail too.");
-  } else if (stoppedBy !== undefined) {
+  if (stoppedBy === "runs" || stoppedBy === "time") {
     lines.push(
       `Shrinking stopped early, after ${countOf(runs, "run")}; ` +
         `raise --shrink-${stoppedBy} for a smaller run.`,
     );
-  }
+  } else if (stoppedBy !== undefined) lines.push(describeStop(stoppedBy));
   const [before, after] = [original, smallest].map(sizeOfFailure)
     .map(({ operations, steps }) => ({ operations, steps }));
   const shrinking = { runs, stoppedEarly: stoppedBy !== undefined };

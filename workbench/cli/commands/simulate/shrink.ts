@@ -19,7 +19,7 @@ import {
   type SeedRunner,
   UNKNOWN_IS_NOT_SHRUNK,
 } from "@glomers/search";
-import { sizeOfFailure } from "@glomers/search/explain";
+import { describeStop, sizeOfFailure } from "@glomers/search/explain";
 import {
   explanationText,
   type Investigated,
@@ -109,6 +109,7 @@ export async function shrink(
       ...advice ? [advice] : [],
       ...trace ? [`\n${trace}`] : [],
       `\n${outcome}`,
+      ...isolated.stoppedBy ? [describeStop(isolated.stoppedBy)] : [],
     ].join("\n"),
     findings,
   });

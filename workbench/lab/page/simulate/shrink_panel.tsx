@@ -17,7 +17,8 @@ export function ShrinkPanel({ stop, plan, open, shrinking }: {
   readonly open: (run: SimulatedRun, explanation?: Explanation) => void;
   readonly shrinking: Shrinking;
 }) {
-  const { found, isOver, hash, explanation, error } = shrinking;
+  const { found, isOver, hash, explanation, error, stopNote } = shrinking;
+  const outcome = stopNote ? "Shrinking stopped" : "Shrinking finished";
   const smallest = found.at(-1);
   return (
     <section
@@ -25,14 +26,16 @@ export function ShrinkPanel({ stop, plan, open, shrinking }: {
       aria-label="Shrinking"
       data-over={isOver}
     >
-      <h2>{isOver ? "Shrinking finished" : "Shrinking …"}</h2>
+      <h2>{isOver ? outcome : "Shrinking …"}</h2>
       {error && <p role="status">{error}</p>}
       {smallest && (
         <p role="status">
-          As found: {describeSize(found[0])}. Smallest:{" "}
+          As found: {describeSize(found[0])}. {stopNote ? "Now" : "Smallest"}:
+          {" "}
           {describeSize(smallest)}.
         </p>
       )}
+      {stopNote && <p>{stopNote}</p>}
       <p class="acts">
         {smallest && isOver && (
           <button
@@ -40,7 +43,7 @@ export function ShrinkPanel({ stop, plan, open, shrinking }: {
             class="do"
             onClick={() => open(smallest.run, explanation)}
           >
-            Open the smallest run
+            {stopNote ? "Open this run" : "Open the smallest run"}
           </button>
         )}
         {!isOver && (

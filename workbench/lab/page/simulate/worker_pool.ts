@@ -67,7 +67,7 @@ export class WorkerPool implements SeedRunnerPool {
   all<J extends SeedJob>(
     jobs: Iterable<J>,
   ): AsyncGenerator<[job: J, verdict: Verdict]> {
-    return inOrder(jobs, (job) => this.run(job), 4 * this.size);
+    return inOrder(jobs, (job) => this.run(job), 4 * this.size, this.size);
   }
 
   /** Cancels all running and queued jobs. */

@@ -39,7 +39,13 @@ export interface Workers {
 /** The run that the result and the console display. */
 export interface ShownRun {
   /** The reason why this run is displayed. */
-  readonly role: "first" | "smallest" | "chosen" | "sample" | "fixed";
+  readonly role:
+    | "first"
+    | "smallest"
+    | "smaller"
+    | "chosen"
+    | "sample"
+    | "fixed";
   /** The stage's seed from which the run derives. */
   readonly seed: string;
   readonly run: SimulatedRun;
@@ -134,7 +140,8 @@ export class StageCheck {
   async show(seed: string): Promise<void> {
     const { result, status, shown } = this.state;
     const showsSmallest = status !== "checking" &&
-      seed === result?.first?.run.seed && shown?.role !== "smallest";
+      seed === result?.first?.run.seed && shown?.role !== "smallest" &&
+      shown?.role !== "smaller";
     this.#hasChosen = true;
     if (showsSmallest) await this.#replayFailure(result);
     else await this.#replay("chosen", seed);
@@ -187,11 +194,11 @@ export class StageCheck {
   }
 
   async #replayFailure(
-    { first, smallest, explanation }: StageResult,
+    { first, smallest, explanation, stoppedBy }: StageResult,
   ): Promise<void> {
     if (first === undefined) return;
     const isShrunk = smallest !== undefined && smallest !== first;
-    const role = isShrunk ? "smallest" : "first";
+    const role = !isShrunk ? "first" : stoppedBy ? "smaller" : "smallest";
     await this.#replay(
       role,
       first.run.seed,

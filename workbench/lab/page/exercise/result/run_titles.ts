@@ -11,6 +11,8 @@ export function titleOf({ role, seed }: ShownRun): string {
       return "First failing run";
     case "smallest":
       return "Smallest failing run";
+    case "smaller":
+      return "Failing run (shrinking gave up)";
     case "fixed":
       return `Seed ${seed}, which failed in an earlier check`;
     case "chosen":

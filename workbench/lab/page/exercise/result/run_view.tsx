@@ -153,7 +153,9 @@ export function LineLink({ marker: { line }, showLine }: {
 }
 
 function originOf({ role, seed, run, outcome: { verdict } }: ShownRun): string {
-  const origin = role === "smallest" ? "From seed" : "Seed";
+  const origin = role === "smallest" || role === "smaller"
+    ? "From seed"
+    : "Seed";
   return `${origin} ${seed}: ${describeSize({ run, verdict })}`;
 }
 
