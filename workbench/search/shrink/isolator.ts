@@ -145,12 +145,15 @@ export class Isolator {
     await this.#simplify();
     const implicit = this.#smallest;
     await this.#makeExplicit();
-    do await this.#removeUnnecessary(); while (
-      await this.#removeTimingFaults()
-    );
+    do {
+      await this.#removeUnnecessary();
+    } while (await this.#removeTimingFaults());
     // The budget may end before the many new steps have been removed again.
     const limit = Math.max(MAX_EXPLICIT_STEPS, stepsOf(implicit.run).length);
-    if (this.#steps.length > limit) this.#smallest = implicit;
+    if (this.#steps.length > limit) {
+      this.#smallest = implicit;
+      await this.#removeUnnecessary();
+    }
     const { run, verdict } = this.#smallest;
     const keepOps = operationsOf(this.#smallest);
     const isComplete = keepOps.length === verdict.mainOperations;
