@@ -4,6 +4,7 @@
  *
  * @module
  */
+import process from "node:process";
 import { counted } from "@glomers/common";
 import { plain } from "@glomers/checkers/findings";
 import { commandFor } from "@glomers/cluster/options";
@@ -87,8 +88,9 @@ export function explanationText(
   verbose: boolean,
 ): string[] {
   const [finding] = (stored.result ?? verdict).findings;
+  const width = process.stderr.isTTY && process.stderr.columns || undefined;
   return explanation
-    ? formatExplanation(explanation, { finding, verbose })
+    ? formatExplanation(explanation, { finding, verbose, width })
     : [];
 }
 

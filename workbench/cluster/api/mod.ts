@@ -17,6 +17,7 @@ export {
 export { formatChanges } from "../hosts/typescript/variables/format_changes.ts";
 export {
   changesBetween,
+  partAt,
   stateAt,
 } from "../hosts/typescript/variables/state_changes.ts";
 export { tellingLines } from "../output/message_logs.ts";

@@ -15,7 +15,8 @@ import {
   type VariableChange,
 } from "@glomers/cluster";
 import { type Deviation } from "./deviations.ts";
-import { type MessageIndex, ROUNDING, shortNumber } from "./message_index.ts";
+import { shortNumber } from "./message_fields.ts";
+import { type MessageIndex, ROUNDING } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { isDestructive, stateStepsOf } from "./state_changes.ts";
 import { contains } from "./symptom.ts";
@@ -63,33 +64,53 @@ export function describeChanges(
     .flatMap((group) => group.map((change, turn) => ({ change, turn })))
     .toSorted((a, b) => Math.floor(a.turn / 2) - Math.floor(b.turn / 2));
   const parts: string[] = [];
-  for (const { change: { path, before, after } } of inTurns) {
+  for (const { change } of inTurns) {
     if (parts.join("; ").length > characters) {
       return `${parts.join("; ")}; and ${changes.length - parts.length} more`;
     }
     const short = {
-      path,
-      before: withShortNumbers(before),
-      after: withShortNumbers(after),
+      ...change,
+      before: withShortNumbers(change.before),
+      after: withShortNumbers(change.after),
     };
     parts.push(formatChanges([short], MAX_LENGTH));
   }
   return parts.join("; ");
 }
 
-/** Returns the lines that follow the entry of a moment. */
+/**
+ * Returns the lines that follow the entry of a moment and its copies.
+ *
+ * @param final the changes to point out as the last ones of their variables
+ */
 export function detailsOf(
-  moment: Moment,
+  copies: readonly Moment[],
   index: MessageIndex,
   values: readonly RegExp[],
   room: Room,
+  final?: ReadonlyMap<Moment, readonly VariableChange[]>,
 ): string[] {
+  const [moment] = copies;
   const { message, location } = moment;
   // The finding already names the program's line in a stack trace.
   const logs = moment.logs.filter((line) =>
     room === VERBOSE || !STACK_FRAME.test(line)
   );
-  const changes = index.changesIn(moment);
+  const parts = copies.flatMap((copy) => {
+    const last = final?.get(copy) ?? [];
+    const others = index.changesIn(copy).filter((change) =>
+      !last.includes(change)
+    );
+    return [others, last].filter(({ length }) => length > 0).map((changes) => ({
+      node: copy.node,
+      text: `${changes === last ? ", never changed again" : ""}: ${
+        describeChanges(changes, values, room)
+      }`,
+    }));
+  });
+  const lines = [...Map.groupBy(parts, ({ text }) => text)].map((
+    [text, group],
+  ) => group.map(({ node }) => node).join(", ") + text);
   // The recorder knows where the code began to run, but not which line wrote.
   const isReply = message && index.bodyOf(message).in_reply_to !== undefined;
   const place = message && location
@@ -105,9 +126,7 @@ export function detailsOf(
     `(${counted(omitted, "more line")})`,
   );
   return [
-    ...changes.length > 0
-      ? [describeChanges(changes, values, room) + place]
-      : [],
+    ...lines.map((line, i) => i === 0 ? line + place : line),
     ...shown.map((line) => `log: ${truncate(line, MAX_LENGTH)}`),
   ];
 }
@@ -146,7 +165,7 @@ export function describeRestart(
     ),
   });
   return changes.length === 0 ? [] : [
-    `from before the fault to init_ok at ${formatTime(ready.time)}: ${
+    `${node}, from before the fault to init_ok at ${formatTime(ready.time)}: ${
       describeChanges(changes, values, room)
     }`,
   ];

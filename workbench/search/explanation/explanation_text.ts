@@ -16,16 +16,27 @@ import {
   type TimelineEntry,
 } from "@glomers/analysis/explanation";
 
+/** The narrowest column to which text is wrapped. */
+const MIN_ROOM = 20;
+/** The text before a line break, from the best place for the break to the worst. */
+const BREAKS: readonly RegExp[] = [
+  /^.*(?:;(?= )|[^,:=→](?<!was|Set)(?= [{[⇒]| \(handler))/,
+  /^.*,(?= )/,
+  /^.*(?= )/,
+];
+
 /** The circumstances that decide what the text may claim and omit. */
 export interface ExplanationContext {
   readonly finding: Finding | undefined;
   readonly verbose: boolean;
+  /** The number of columns of the terminal. @default 100 */
+  readonly width?: number;
 }
 
 /** Returns the paragraphs that follow the findings. */
 export function formatExplanation(
   explanation: Explanation,
-  { finding, verbose }: ExplanationContext,
+  { finding, verbose, width = 100 }: ExplanationContext,
 ): string[] {
   const { faults, randomChoices, twin } = explanation;
   // A lost message that the finding has already traced needs no second account.
@@ -43,8 +54,8 @@ export function formatExplanation(
   if (isTraced && !verbose) return diskNotes;
   const timeline = shownEntries(explanation, verbose);
   const note = randomChoicesNote(explanation);
-  const list = faults.map(({ at, fault, text }) =>
-    `  ${fault}. At ${formatTime(at)}: ${text}`
+  const list = faults.flatMap(({ at, fault, text }) =>
+    wrap(`  ${fault}. `, `At ${formatTime(at)}: ${text}`, width)
   );
   const lines = [
     ...verbose || faults.length === 0
@@ -54,7 +65,10 @@ export function formatExplanation(
     ...timeline.length > 0
       ? [
         pathHeading(explanation, verbose),
-        ...formatTimeline(verbose ? timeline : withRepliesInline(timeline)),
+        ...formatTimeline(
+          verbose ? timeline : withRepliesInline(timeline),
+          width,
+        ),
       ]
       : [],
   ];
@@ -97,12 +111,41 @@ function withRepliesInline(
   return entries;
 }
 
-function formatTimeline(timeline: readonly TimelineEntry[]): string[] {
-  const width = Math.max(...timeline.map(({ at }) => formatTime(at).length));
+function formatTimeline(
+  timeline: readonly TimelineEntry[],
+  width: number,
+): string[] {
+  const timeWidth = Math.max(
+    ...timeline.map(({ at }) => formatTime(at).length),
+  );
   return timeline.flatMap(({ at, text, fault, details = [] }) => [
-    `  ${formatTime(at).padStart(width)}  ${
-      fault ? `** Fault ${fault}: ${text}` : text
-    }`,
-    ...details.map((detail) => `${" ".repeat(width + 8)}${detail}`),
+    ...wrap(
+      `  ${formatTime(at).padStart(timeWidth)}  `,
+      fault ? `** Fault ${fault}: ${text}` : text,
+      width,
+    ),
+    ...details.flatMap((detail) =>
+      wrap(" ".repeat(timeWidth + 8), detail, width)
+    ),
   ]);
+}
+
+/** Wraps text with a hanging indent, preferably between changes or fields. */
+function wrap(prefix: string, text: string, width: number): string[] {
+  const lines: string[] = [];
+  let [margin, rest] = [prefix, text];
+  while (true) {
+    const room = Math.max(MIN_ROOM, width - margin.length);
+    if (rest.length <= room) return [...lines, margin + rest];
+    const head = rest.slice(0, room + 1);
+    const end = BREAKS
+      .map((pattern) => pattern.exec(head)?.[0].length ?? 0)
+      .find((length) => length > room / 2) ??
+      head.slice(0, room).replace(/\p{Cs}$/u, "").length;
+    lines.push(margin + rest.slice(0, end).trimEnd());
+    [margin, rest] = [
+      " ".repeat(prefix.length + 2),
+      rest.slice(end).trimStart(),
+    ];
+  }
 }

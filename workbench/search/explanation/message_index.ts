@@ -8,6 +8,7 @@ import { parseJson, stringifyJson, truncate } from "@glomers/common";
 import { isObject } from "@glomers/maelstrom/basics";
 import { type VariableChange } from "@glomers/cluster";
 import { type RecordedMessage, type RunEvents } from "../run_events.ts";
+import { boilerplateOf, formatFields } from "./message_fields.ts";
 import { type Moment, momentsOf } from "./moments.ts";
 import { type ChangeFilter, changeFilterOf } from "./state_changes.ts";
 
@@ -52,6 +53,7 @@ export class MessageIndex {
   readonly #novel: ReadonlySet<Moment>;
   readonly #bodies = new Map<number, Readonly<Record<string, unknown>>>();
   readonly #payloads = new Map<number, string>();
+  readonly #boilerplate = new Map<string, string[]>();
   readonly #changes = new Map<Moment, VariableChange[]>();
 
   constructor(readonly record: RunEvents, private readonly delays: Delays) {
@@ -262,41 +264,27 @@ export class MessageIndex {
   fieldsOf(message: RecordedMessage, maxLength: number): string {
     const body = this.bodyOf(message);
     if (!("type" in body)) return truncate(message.text, maxLength);
-    const fields = Object.entries(body).filter(([name]) =>
-      !ENVELOPE.includes(name)
-    )
-      .map(([name, value]) => `${name}: ${formatValue(value)}`);
-    // Shorten the longest field first, so that one list cannot hide the others.
-    const total = fields.join(", ").length;
-    const longest = Math.max(0, ...fields.map(({ length }) => length));
-    const room = Math.max(maxLength / 3, longest - (total - maxLength));
-    const text = fields.map((field) => truncate(field, Math.floor(room))).join(
-      ", ",
+    return formatFields(
+      withoutEnvelope(body),
+      maxLength,
+      () => this.#boilerplateOf(message.src),
     );
-    return fields.length === 0 ? "" : `{${truncate(text, maxLength)}}`;
+  }
+
+  /** Each sender has its own boilerplate, because a header may name the sender. */
+  #boilerplateOf(sender: string): string[] {
+    return this.#boilerplate.getOrInsertComputed(sender, () =>
+      boilerplateOf(
+        this.record.messages.filter(({ src }) => src === sender)
+          .map((message) => withoutEnvelope(this.bodyOf(message))),
+      ));
   }
 }
 
-/** Formats JSON without quotes around field names, and with short fractions. */
-function formatValue(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(formatValue).join(", ")}]`;
-  if (isObject(value)) {
-    const fields = Object.entries(value).map(([name, item]) =>
-      // Only a name can lose its quotes without looking like a number.
-      `${/^[a-z_]\w*$/i.test(name) ? name : stringifyJson(name)}: ${
-        formatValue(item)
-      }`
-    );
-    return `{${fields.join(", ")}}`;
-  }
-  return stringifyJson(typeof value === "number" ? shortNumber(value) : value);
-}
-
-/** Rounds a long decimal, which is usually a time or a random number. */
-export function shortNumber(value: number): number {
-  if (Number.isInteger(value)) return value;
-  return Number(Math.abs(value) > 10 ? value.toFixed(1) : value.toPrecision(4));
-}
+const withoutEnvelope = (body: object): Record<string, unknown> =>
+  Object.fromEntries(
+    Object.entries(body).filter(([name]) => !ENVELOPE.includes(name)),
+  );
 
 /** Names a message by its type and its ID in the journal: `append #112`. */
 export const nameOf = ({ type, id }: RecordedMessage): string =>

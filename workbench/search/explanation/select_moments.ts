@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { deliveriesOf, type DoubleStore, doubleStoreOf } from "./deliveries.ts";
 import { type MessageIndex } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { type FailureFacts, kindOf, scoresOf } from "./scores.ts";
@@ -38,6 +39,7 @@ export interface Selection {
   /** The major and the minor moments. */
   readonly all: ReadonlySet<Moment>;
   readonly stall?: Stall;
+  readonly doubleStore?: DoubleStore;
 }
 
 /** @param decisive moments that a replay has shown to matter */
@@ -51,6 +53,7 @@ export function selectMoments(
     0,
   );
   const stall = symptom.isStall ? stallOf(index, recoveredAt) : undefined;
+  const doubleStore = doubleStoreOf(facts);
   const essential = [
     ...symptom.exchanges,
     ...symptom.triggers,
@@ -58,7 +61,9 @@ export function selectMoments(
       0,
       MAX_LOSSES,
     ),
-    ...stall ? [...stall.lastChanges, ...stall.repeating, ...stall.ceased] : [],
+    ...stall?.moments ?? [],
+    ...doubleStore ? [doubleStore.first, doubleStore.second] : [],
+    ...deliveriesOf(facts),
     ...dropsOf(facts),
     ...callsBehindAnswer(facts),
     ...decisive,
@@ -113,7 +118,7 @@ export function selectMoments(
   const lines = BASE_LINES +
     LINES_PER_FAULT * Math.min(deviations.length, FEW_FAULTS);
   const major = fill(lines, MIN_SCORE);
-  return { major, all: fill(VERBOSE_LINES, 0), stall };
+  return { major, all: fill(VERBOSE_LINES, 0), stall, doubleStore };
 }
 
 /** Returns the factor for a moment of the same kind as one that is shown. */
@@ -133,14 +138,19 @@ function lineCount(moments: ReadonlySet<Moment>, index: MessageIndex): number {
   );
 }
 
-/** Returns the first and the last lost message that carried an affected value. */
+/**
+ * Returns the first and the last lost message with an affected value that no
+ * other message brought to the same node.
+ */
 function dropsOf({ index, symptom: { values, end } }: FailureFacts): Moment[] {
-  return firstAndLast(
-    index.moments.filter((moment) =>
-      moment.loss !== undefined && moment.time <= end &&
-      values.some((value) => value.test(index.payloadOf(moment)))
-    ),
-  );
+  const drops = values.flatMap((value) => {
+    const carriers = index.moments.filter((moment) =>
+      moment.time <= end && value.test(index.payloadOf(moment))
+    );
+    return [...Map.groupBy(carriers, ({ node }) => node).values()]
+      .filter((group) => group.every(({ loss }) => loss !== undefined)).flat();
+  });
+  return firstAndLast(drops.toSorted((a, b) => a.index - b.index));
 }
 
 /** Returns the consecutive calls of a node between a request and its wrong answer. */

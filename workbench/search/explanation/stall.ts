@@ -4,18 +4,33 @@
  * @module
  */
 import { isClient } from "@glomers/checkers/history";
+import { type VariableChange } from "@glomers/cluster";
 import { type MessageIndex } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
-import { shapeOf } from "./state_changes.ts";
+import { abandonedRequests, unansweredRequests } from "./open_requests.ts";
+import {
+  finalChangesOf,
+  overlaps,
+  shapeOf,
+  startsNode,
+} from "./state_changes.ts";
 
 /** The number of occurrences from which something counts as repeating. */
 export const MIN_REPETITIONS = 3;
 /** The largest number of repeating exchanges and of lasting changes to show. */
 const MAX_SHOWN = 3;
+/** The largest number of open requests of each kind to show. */
+const MAX_OPEN = 2;
 
 export interface Stall {
-  /** The last changes on each node, apart from those that keep recurring. */
-  readonly lastChanges: readonly Moment[];
+  /** All moments that the path needs to show the stall. */
+  readonly moments: readonly Moment[];
+  /** The changes in those moments whose results remain to the end of the run. */
+  readonly finalChanges: ReadonlyMap<Moment, readonly VariableChange[]>;
+  /** The requests to which no reply was sent. */
+  readonly unanswered: ReadonlySet<Moment>;
+  /** The messages without a response that were the last of their type on a link. */
+  readonly abandoned: readonly Moment[];
   /** An early instance of each exchange that continues to the end. */
   readonly repeating: readonly Moment[];
   /** The last instance of each frequent request that a node stopped sending. */
@@ -47,7 +62,7 @@ export function stallOf(index: MessageIndex, since: number): Stall {
     !index.moments.slice(position + 1)
       .some((later) =>
         later.node === node &&
-        later.steps.some(({ event }) => event === "start")
+        startsNode(later)
       );
 
   const requests = index.moments.filter(({ message }) =>
@@ -61,6 +76,7 @@ export function stallOf(index: MessageIndex, since: number): Stall {
   );
   // The exchanges that began last are the least likely to be normal operation.
   const repeating = [...byKind.values()].filter(keepsRecurring).toReversed()
+    .slice(0, MAX_SHOWN)
     .map((moments) => {
       const contentOf = (request: Moment) =>
         index.exchangeOf(request).map((part) => index.contentOf(part)).join();
@@ -86,10 +102,76 @@ export function stallOf(index: MessageIndex, since: number): Stall {
         src === last.src && type === last.type
       )
     )
-    .toSorted((a, b) => b.index - a.index);
+    .toSorted((a, b) => b.index - a.index).slice(0, MAX_SHOWN);
+
+  const final = finalChangesOf(index.moments);
+  const unanswered = unansweredRequests(index);
+  const leavesMark = (moment: Moment) =>
+    moment.time < halfway && final.has(moment);
+  const abandoned = abandonedRequests(index, unanswered)
+    .filter(({ origin }) => origin.time < halfway && survives(origin))
+    .toSorted((a, b) =>
+      Number(final.has(b.origin)) - Number(final.has(a.origin))
+    )
+    .slice(0, MAX_OPEN);
+  // A node accepted these requests, but they keep repeating or got no reply.
+  const accepted = [
+    ...repeating.flatMap((repetition) =>
+      requests.find((request) =>
+        leavesMark(request) &&
+        request.message?.type === repetition.message?.type &&
+        index.payloadOf(request) === index.payloadOf(repetition)
+      ) ?? []
+    ).slice(0, MAX_OPEN),
+    ...unanswered.values().filter((request) =>
+      isClient(request.message?.src ?? "") && leavesMark(request)
+    ).take(1),
+  ];
+  const changing = [
+    // A message that waited for the disk was prepared in an earlier moment.
+    ...abandoned.flatMap(({ origin }) =>
+      origin.trigger !== "disk" ? [origin] : [
+        ...index.moments.slice(0, origin.index).filter((moment) =>
+          moment.node === origin.node && final.has(moment)
+        ).slice(-1),
+        origin,
+      ]
+    ),
+    ...accepted,
+    ...lastChanges.filter(survives).slice(0, MAX_SHOWN),
+  ];
   return {
-    ceased: ceased.slice(0, MAX_SHOWN),
-    lastChanges: lastChanges.filter(survives).slice(0, MAX_SHOWN),
-    repeating: repeating.slice(0, MAX_SHOWN),
+    moments: [
+      ...changing,
+      ...abandoned.flatMap((
+        { request, lostResponses },
+      ) => [request, ...lostResponses]),
+      ...accepted.flatMap((request) => undoingOf(request, index) ?? []),
+      ...repeating,
+      ...ceased,
+    ],
+    finalChanges: new Map(
+      changing.flatMap((moment) => index.copiesOf(moment)).map((
+        moment,
+      ) => [moment, final.get(moment) ?? []]),
+    ),
+    unanswered,
+    abandoned: abandoned.map(({ request }) => request),
+    repeating,
+    ceased,
   };
+}
+
+/** Returns the first moment that replaced or removed data that a request added. */
+function undoingOf(request: Moment, index: MessageIndex): Moment | undefined {
+  const added = index.changesIn(request).filter(({ before }) =>
+    before === undefined
+  );
+  return index.moments.slice(request.index + 1).find((later) =>
+    later.node === request.node &&
+    index.changesIn(later).some(({ path, before }) =>
+      before !== undefined &&
+      added.some((change) => overlaps(change.path, path))
+    )
+  );
 }

@@ -5,6 +5,9 @@
  */
 import { type StateStep, type VariableChange } from "@glomers/cluster";
 import { type RunEvents } from "../run_events.ts";
+import { type Moment } from "./moments.ts";
+
+type Path = VariableChange["path"];
 
 /** The number of ticks from which a variable counts as a clock or a counter. */
 const MIN_TICKS = 12;
@@ -35,6 +38,54 @@ export const isDestructive = ({ before, after }: VariableChange): boolean =>
 /** Names the changed variable and its fields, without indices and node IDs. */
 export const shapeOf = ({ path }: VariableChange): string =>
   path.join(".").replaceAll(/\d+/g, "*");
+
+/** Returns whether one of two parts of the variables contains the other. */
+export const overlaps = (a: Path, b: Path): boolean =>
+  a.every((key, i) => i >= b.length || key === b[i]);
+
+export const startsNode = ({ steps }: Moment): boolean =>
+  steps.some(({ event }) => event === "start");
+
+/**
+ * Returns the changes whose results remain to the end of the run, by moment. They
+ * include timestamps, because a timestamp can mark a pending request. Printed
+ * state has none, because a variable may change without being printed.
+ */
+export function finalChangesOf(
+  moments: readonly Moment[],
+): Map<Moment, VariableChange[]> {
+  const final = new Map<Moment, VariableChange[]>();
+  const restarted = new Set<string>();
+  /** The parts that change later, and all parts that contain those. */
+  const [changed, enclosing] = [new Set<string>(), new Set<string>()];
+  for (const moment of moments.toReversed()) {
+    const { node, steps } = moment;
+    if (startsNode(moment)) restarted.add(node);
+    if (restarted.has(node)) continue;
+    // A list counts as one part, because the indices of its elements can shift.
+    const partsOf = ({ path }: VariableChange): string[] => {
+      const list = path.findIndex((key) => typeof key === "number");
+      return path.slice(0, list < 0 ? undefined : list)
+        .map((_, i) => `${node} ${path.slice(0, i + 1)}`).toReversed();
+    };
+    for (const { event, changes } of steps.toReversed()) {
+      if (event === "print") continue;
+      for (const change of changes) {
+        const parts = partsOf(change);
+        if (
+          !enclosing.has(parts[0]) && !parts.some((part) => changed.has(part))
+        ) {
+          final.getOrInsert(moment, []).push(change);
+        }
+      }
+      for (const parts of changes.map(partsOf)) {
+        changed.add(parts[0]);
+        for (const part of parts) enclosing.add(part);
+      }
+    }
+  }
+  return final;
+}
 
 const isCount = ({ before, after }: VariableChange): boolean =>
   typeof before === "number" && typeof after === "number" &&

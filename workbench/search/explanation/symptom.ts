@@ -40,6 +40,8 @@ export interface Symptom {
   readonly triggers: readonly Moment[];
   /** A pattern for each affected value that is easy to recognize. */
   readonly values: readonly RegExp[];
+  /** The same patterns for all unique values that the finding names. */
+  readonly namedValues: readonly RegExp[];
   /** Whether the failure is that requests do not succeed. */
   readonly isStall: boolean;
   /** The time after which nothing contributed to the failure, in ms. */
@@ -64,7 +66,7 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
     (STALLS.includes(finding.type) ||
       cited.every(({ complete }) => complete?.type !== "ok"));
   // A finding that cites only a write is about what did not happen afterward.
-  const values = isStall ? [] : valuesOf(finding, text, cited);
+  const values = isStall ? [] : valuesOf(finding, text, cited, operations);
   const isOpenEnded = isStall ||
     cited.length === 1 && finding.subject !== undefined &&
       values.some((value) => contains(cited[0].invoke.value, value));
@@ -86,6 +88,7 @@ export function symptomOf(finding: Finding, index: MessageIndex): Symptom {
       .flatMap((operation) => exchangesOf(operation, text, index)),
     triggers: [...triggers, ...firstException(index, end)],
     values,
+    namedValues: isStall ? [] : patternsOf(numbersIn(text)),
     isStall: isStall || isOpenEnded && unserved !== undefined,
     end,
   };
@@ -208,29 +211,41 @@ function timeOf({ called, steps, details }: Finding): number {
     0.5;
 }
 
+const numbersIn = (value: unknown): string[] =>
+  stringifyJson(value ?? null).match(/(?<![\d.])\d+/g)?.filter((text) =>
+    Number(text) >= FIRST_PROBE_VALUE
+  ) ?? [];
+
+const patternsOf = (texts: readonly string[]): RegExp[] =>
+  [...new Set(texts)].slice(0, MAX_OPERATIONS)
+    .map((text) => new RegExp(`(?<![\\w.])${RegExp.escape(text)}(?![\\w.])`));
+
 /** Of the values that a finding names, follows those that the fewest reads saw. */
 function valuesOf(
   { subject }: Finding,
   findingText: string,
+  cited: readonly Operation[],
   operations: readonly Operation[],
 ): RegExp[] {
-  const numbersIn = (value: unknown): string[] =>
-    stringifyJson(value ?? null).match(/(?<![\d.])\d+/g)?.filter((text) =>
-      Number(text) >= FIRST_PROBE_VALUE
-    ) ?? [];
   const readsOf = (number: string) =>
-    operations.filter(({ invoke, complete }) =>
+    cited.filter(({ invoke, complete }) =>
       numbersIn(complete?.value).includes(number) &&
       !numbersIn(invoke.value).includes(number)
     ).length;
-  const named = numbersIn(findingText);
+  // A cited request may only refer to an older value, as a precondition does.
+  const isReference = (number: string) => {
+    const [first, ...later] = operations.filter(({ invoke }) =>
+      numbersIn(invoke.value).includes(number)
+    );
+    return readsOf(number) === 0 && !cited.includes(first) &&
+      later.some((operation) => cited.includes(operation));
+  };
+  const named = numbersIn(findingText).filter((number) => !isReference(number));
   const fewest = Math.min(...named.map(readsOf));
-  const texts = [
+  return patternsOf([
     ...subject ? [stringifyJson(subject.value)] : [],
     ...named.filter((number) => readsOf(number) === fewest),
-  ];
-  return [...new Set(texts)].slice(0, MAX_OPERATIONS)
-    .map((text) => new RegExp(`(?<![\\w.])${RegExp.escape(text)}(?![\\w.])`));
+  ]);
 }
 
 /** Returns whether data contains a value of {@linkcode Symptom.values}. */

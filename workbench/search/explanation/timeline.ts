@@ -105,18 +105,19 @@ const detailFields = (
 function momentEntry(
   copies: readonly Moment[],
   { index, symptom }: FailureFacts,
-  { stall }: Selection,
+  { stall, doubleStore }: Selection,
 ): TimelineEntry {
   const [moment] = copies;
   const { time: at, node, message, loss, location } = moment;
+  const isStoredTwice = copies.some((copy) =>
+    copy === doubleStore?.first || copy === doubleStore?.second
+  );
+  const values = isStoredTwice ? symptom.namedValues : symptom.values;
   const [brief, verbose] = [BRIEF, VERBOSE].map((room) =>
-    detailsOf(moment, index, symptom.values, room)
+    detailsOf(copies, index, values, room, stall?.finalChanges)
   );
-  const isLastChange = copies.every((copy) =>
-    stall?.lastChanges.includes(copy)
-  );
-  const remark = isLastChange
-    ? ` [last change on ${node}, apart from recurring ones]`
+  const remark = doubleStore && copies.includes(doubleStore.second)
+    ? ` [${doubleStore.variable} on ${doubleStore.second.node} now has the same element twice]`
     : "";
   const common = {
     at,
@@ -132,6 +133,7 @@ function momentEntry(
   const isCopy = loss === undefined &&
     index.arrivalsOf(message.id)[0] !== moment;
   const repeating = copies.find((copy) => stall?.repeating.includes(copy));
+  const abandoned = copies.filter((copy) => stall?.abandoned.includes(copy));
   const marks = [
     ...loss ? [LOSSES[loss]] : [],
     ...message.forwarder ? ["forwarded"] : [],
@@ -142,6 +144,13 @@ function momentEntry(
     ...message.staleness ? ["answered from an outdated state"] : [],
     ...copies.some((copy) => stall?.ceased.includes(copy))
       ? [`the last ${message.type} that ${message.src} sent`]
+      : abandoned.length > 0
+      ? [
+        `never sent to ${abandoned.map(({ node }) => node).join(" or ")} again`,
+      ]
+      : [],
+    ...copies.every((copy) => stall?.unanswered.has(copy))
+      ? ["never answered"]
       : [],
     ...repeating ? describeRepetition(repeating, index) : [],
   ];

@@ -90,7 +90,7 @@ Deno.test("explanation: the path has the damaging step", async (t) => {
     ]);
     assert.match(
       `${timeline.find(({ fault }) => fault === 1)?.details}`,
-      /values\[\d+\]/,
+      /^n0, .*removed \d+ from values/,
     );
   });
 

@@ -6,6 +6,8 @@
 import { isFields } from "./snapshots.ts";
 import { type VariableChange } from "./state_steps.ts";
 
+type Path = VariableChange["path"];
+
 /** The lengths to which values are shortened until all changes fit. */
 const VALUE_LENGTHS: readonly number[] = [200, 60, 40, 20];
 
@@ -47,14 +49,21 @@ function shortened(text: string, length: number): string {
 }
 
 function formatChange(
-  { path: [variable, ...keys], before, after }: VariableChange,
+  { path, before, after, sets = [] }: VariableChange,
   length: number,
 ): string {
-  const name = variable + keys.map(formatKey).join("");
+  const name = formatPath(path);
+  const inner = path.reduce(pathsBelow, sets);
   const [old, current] = fromFirstDifference(before, after, length)
-    .map((value) => formatValue(value, length));
+    .map((value) => formatValue(value, length, inner));
+  const set = sets.find((other) => other.length < path.length);
+  if (set !== undefined) {
+    return before === undefined
+      ? `added ${current} to ${formatPath(set)}`
+      : `removed ${old} from ${formatPath(set)}`;
+  }
   if (before === undefined) {
-    return `${name} ${keys.length > 0 ? "added:" : "="} ${current}`;
+    return `${name} ${path.length > 1 ? "added:" : "="} ${current}`;
   }
   return after === undefined
     ? `${name} removed (was ${old})`
@@ -76,13 +85,29 @@ function fromFirstDifference(
     : [first, second].map((text) => `…${text.slice(start - 4).join("")}`);
 }
 
+/** Returns the remainders of the paths that begin with a key. */
+const pathsBelow = (
+  paths: readonly Path[],
+  key: string | number,
+): readonly Path[] =>
+  paths.filter((path) => path.at(0)?.toString() === `${key}`).map((path) =>
+    path.slice(1)
+  );
+
+const formatPath = ([variable, ...keys]: Path): string =>
+  variable + keys.map(formatKey).join("");
+
 function formatKey(key: string | number): string {
   if (/^\d+$/.test(`${key}`)) return `[${key}]`;
   return NAME.test(`${key}`) ? `.${key}` : `[${formatValue(key, 40)}]`;
 }
 
-/** Formats a value in about `length` characters. */
-function formatValue(value: unknown, length: number): string {
+/** Formats a value in about `length` characters, given the paths of its sets. */
+function formatValue(
+  value: unknown,
+  length: number,
+  sets: readonly Path[] = [],
+): string {
   if (typeof value === "string") {
     const text = shortened(value, Math.max(length, 12));
     return MARKER.test(value) ? text : JSON.stringify(text);
@@ -102,9 +127,13 @@ function formatValue(value: unknown, length: number): string {
       ? key
       : formatValue(key, room);
     const label = isList ? "" : `${name}: `;
-    const part = label + formatValue(element, room - label.length);
+    const part = label +
+      formatValue(element, room - label.length, pathsBelow(sets, key));
     parts.push(part);
     room -= part.length + 2;
+  }
+  if (isList && sets.some((path) => path.length === 0)) {
+    return `Set {${parts.join(", ")}}`;
   }
   return isList ? `[${parts.join(", ")}]` : `{${parts.join(", ")}}`;
 }

@@ -21,6 +21,8 @@ const sets = new WeakSet<object>();
 
 export const isSetSnapshot = (list: object): boolean => sets.has(list);
 
+export const markAsSet = (list: object): void => void sets.add(list);
+
 export const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
@@ -110,9 +112,7 @@ export class Snapshots {
     }
     if (value instanceof Map) return this.#map(value, previous);
     if (value instanceof Set) {
-      const list = this.#list(Set.prototype.values.call(value), previous);
-      sets.add(list);
-      return list;
+      return this.#list(Set.prototype.values.call(value), previous, true);
     }
     if (value instanceof TypedArray) {
       return this.#list(TypedArray.prototype.values.call(value), previous);
@@ -141,7 +141,11 @@ export class Snapshots {
     return entries;
   }
 
-  #list(elements: Iterable<unknown>, previous: unknown): readonly unknown[] {
+  #list(
+    elements: Iterable<unknown>,
+    previous: unknown,
+    isSet = false,
+  ): readonly unknown[] {
     const old = Array.isArray(previous) ? previous : undefined;
     const list: unknown[] = [];
     let isSame = true;
@@ -153,7 +157,11 @@ export class Snapshots {
       list.push(copy);
       if (isFull) break;
     }
-    return isSame && old?.length === list.length ? old : list;
+    if (isSame && old?.length === list.length && sets.has(old) === isSet) {
+      return old;
+    }
+    if (isSet) markAsSet(list);
+    return list;
   }
 
   #map(map: Map<unknown, unknown>, previous: unknown): Fields {

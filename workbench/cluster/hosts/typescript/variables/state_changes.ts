@@ -6,7 +6,13 @@
  *
  * @module
  */
-import { fieldOf, type Fields, isFields, isSetSnapshot } from "./snapshots.ts";
+import {
+  fieldOf,
+  type Fields,
+  isFields,
+  isSetSnapshot,
+  markAsSet,
+} from "./snapshots.ts";
 import { type StateStep, type VariableChange } from "./state_steps.ts";
 
 type Path = VariableChange["path"];
@@ -19,12 +25,14 @@ export function changesBetween(
   path: Path = [],
 ): VariableChange[] {
   if (before === after) return [];
-  if (before === undefined) return [{ path, after }];
-  if (after === undefined) return [{ path, before }];
+  if (before === undefined) return [withSets({ path, after })];
+  if (after === undefined) return [withSets({ path, before })];
   if (Array.isArray(before) && Array.isArray(after)) {
     return listChanges(before, after, path);
   }
-  if (!isFields(before) || !isFields(after)) return [{ path, before, after }];
+  if (!isFields(before) || !isFields(after)) {
+    return [withSets({ path, before, after })];
+  }
   const changes: VariableChange[] = [];
   for (const key of Object.keys(after)) {
     const old = fieldOf(before, key);
@@ -35,9 +43,26 @@ export function changesBetween(
   }
   for (const key of Object.keys(before)) {
     if (Object.hasOwn(after, key)) continue;
-    changes.push({ path: [...path, key], before: before[key] });
+    changes.push(withSets({ path: [...path, key], before: before[key] }));
   }
   return changes;
+}
+
+/** Records which lists of a change are sets, because JSON does not. */
+function withSets(change: VariableChange, parent?: List): VariableChange {
+  const sets: Path[] = parent && isSetSnapshot(parent)
+    ? [change.path.slice(0, -1)]
+    : [];
+  const visit = (value: unknown, path: Path): void => {
+    if (typeof value !== "object" || value === null) return;
+    if (isSetSnapshot(value)) sets.push(path);
+    for (const [key, part] of Object.entries(value)) {
+      if (typeof part === "object") visit(part, [...path, key]);
+    }
+  };
+  visit(change.before, change.path);
+  visit(change.after, change.path);
+  return sets.length > 0 ? { ...change, sets } : change;
 }
 
 const isEqual = (a: unknown, b: unknown): boolean =>
@@ -59,10 +84,14 @@ function listChanges(before: List, after: List, path: Path): VariableChange[] {
   let next = start;
   for (let index = start; index < oldEnd; index++) {
     if (next < newEnd && isEqual(before[index], after[next])) next++;
-    else changes.push([{ path: [...path, index], before: before[index] }]);
+    else {changes.push([
+        withSets({ path: [...path, index], before: before[index] }, before),
+      ]);}
   }
   for (; next < newEnd; next++) {
-    changes.push([{ path: [...path, next], after: after[next] }]);
+    changes.push([
+      withSets({ path: [...path, next], after: after[next] }, after),
+    ]);
   }
   return changes.flat();
 }
@@ -86,16 +115,24 @@ export function stateAt(
     for (const change of [...removals.reverse(), ...others]) {
       apply(state, change);
     }
+    for (const path of others.flatMap(({ sets = [] }) => sets)) {
+      const list = partAt(state, path);
+      if (Array.isArray(list)) markAsSet(list);
+    }
   }
   return state;
 }
 
-function apply(state: Fields, { path, before, after }: VariableChange): void {
-  const parent = path.slice(0, -1).reduce<unknown>(
+/** Returns the part of a node's variables at a path, if it exists. */
+export const partAt = (state: Fields, path: Path): unknown =>
+  path.reduce<unknown>(
     (part, key) =>
       Array.isArray(part) ? part[Number(key)] : fieldOf(part, `${key}`),
     state,
   );
+
+function apply(state: Fields, { path, before, after }: VariableChange): void {
+  const parent = partAt(state, path.slice(0, -1));
   const key = path[path.length - 1];
   const value = typeof after === "object" ? structuredClone(after) : after;
   if (Array.isArray(parent)) {

@@ -13,6 +13,8 @@ export interface VariableChange {
   readonly before?: unknown;
   /** The new value. It is absent if the part was removed. */
   readonly after?: unknown;
+  /** The full paths of the lists in or directly around the part that are sets. */
+  readonly sets?: readonly (readonly (string | number)[])[];
 }
 
 /** The changes that one event made to a node's variables. */

@@ -204,8 +204,8 @@ Deno.test("a set's changes are its added and removed elements", () => {
     new Snapshots().ofVariables(new Map([["seen", new Set(list)]]), {})
   );
   assert.deepEqual(changesBetween(before, after), [
-    { path: ["seen", 1], before: 2 },
-    { path: ["seen", 2], after: 4 },
+    { path: ["seen", 1], before: 2, sets: [["seen"]] },
+    { path: ["seen", 2], after: 4, sets: [["seen"]] },
   ]);
 });
 

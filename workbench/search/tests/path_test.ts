@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { parseRun } from "@glomers/cluster/options";
+import { folderWith } from "@glomers/test-support/system";
+import { explainFailure } from "../explanation/explain_failure.ts";
+import { formatExplanation } from "../explanation/explanation_text.ts";
+import { boilerplateOf, formatFields } from "../explanation/message_fields.ts";
+import { SeedPool } from "../pool/seed_pool.ts";
+import { ShrinkBudget } from "../shrink/budget.ts";
+
+/** Runs a failing program, and returns a function that formats its path. */
+async function pathOf(
+  source: string,
+  flags: string,
+): Promise<(width: number) => string> {
+  using folder = folderWith({ "node.js": source });
+  const file = `${folder.path}/node.js`;
+  await using pool = new SeedPool({ programs: [file], size: 1, timeout: 60 });
+  const run = parseRun([
+    "--program",
+    file,
+    ...`${flags} --latency 5 --seed 1`.split(" "),
+  ]);
+  const { explanation } = await explainFailure(
+    { run, verdict: await pool.run({ run }) },
+    new ShrinkBudget(pool, Infinity),
+  );
+  assert.ok(explanation);
+  return (width) =>
+    formatExplanation(explanation, {
+      finding: undefined,
+      verbose: false,
+      width,
+    }).join("\n");
+}
+
+Deno.test("path: a stuck node shows its open request and its unchanged variables", async (t) => {
+  const format = await pathOf(
+    `import { message } from "glomers";
+    export default (node) => {
+      let askedAt, waiting = 0, asked;
+      const fetch = message("fetch", {});
+      node.on(fetch, () => {});
+      function echo() {
+        waiting++;
+        if (askedAt === undefined) {
+          askedAt = node.now();
+          asked = { peers: new Set(node.peers), order: [1] };
+          node.send(node.peers[0], fetch({}));
+        }
+        return new Promise(() => {});
+      }
+      node.serve("echo", { echo });
+    };`,
+    "-w echo --node-count 2 --concurrency 4n --rate 10 --time-limit 3",
+  );
+  const text = format(Infinity);
+  assert.match(
+    text,
+    /n0 → n1 fetch #\d+ \(never sent to n1 again\)/,
+  );
+  assert.match(text, /echo #\d+ \(never answered\)/);
+  assert.match(text, /n0, never changed again: .*askedAt = /);
+  assert.match(text, /n0: waiting 0 → 1/);
+
+  await t.step("a set inside a value prints as a set", () => {
+    assert.match(text, /\{peers: Set \{"n1"\}, order: \[1\]\}/);
+  });
+  await t.step("lines fit the terminal and lose nothing", () => {
+    const narrow = format(60);
+    assert.deepEqual(
+      narrow.split("\n").filter(({ length }) => length > 60),
+      [],
+    );
+    assert.deepEqual(narrow.split(/\s+/), text.split(/\s+/));
+  });
+});
+
+Deno.test("path: both events that stored one write are shown", async () => {
+  const format = await pathOf(
+    `import { RpcError } from "glomers";
+    export default (node) => {
+      const log = [], results = [];
+      node.after(1500, () => void log.push(log[0]));
+      const refuse = () => { throw new RpcError(11, "refused"); };
+      node.serve("lin-kv", {
+        write({ key, value }) {
+          if (node.now() > 1400) refuse();
+          log.push({ key, value });
+          return { type: "write_ok" };
+        },
+        cas: refuse,
+        read({ key }) {
+          const { value } = log.findLast((entry) => entry.key === key) ?? refuse();
+          results.push({ value });
+          return { type: "read_ok", value };
+        },
+      });
+    };`,
+    "-w lin-kv --node-count 1 --concurrency 2 --rate 20 --time-limit 2 --request-mix probing",
+  );
+  assert.match(
+    format(Infinity),
+    /n0: log\[0\] added: (\{.*?\})[^]*\[log on n0 now has the same element twice\]\s+n0: log\[\d+\] added: \1/,
+  );
+});
+
+Deno.test("path: a long message first loses the fields that never vary", () => {
+  const messages = [1, 2, 3].map((term) => ({
+    rpc: {
+      header: { address: "node-0.cluster:8300", protocolVersion: 3 },
+      term,
+    },
+    ok: true,
+  }));
+  const format = (length: number) =>
+    formatFields(messages[0], length, () => boilerplateOf(messages));
+  assert.equal(format(30), "{rpc: {term: 1}, ok: true, …}");
+  assert.match(format(100), /address.*protocolVersion/);
+});
