@@ -19,13 +19,16 @@ export {
 export { plainCopy } from "./plain_copy.ts";
 export {
   array,
+  boolean,
   either,
   isObject,
   json,
   literal,
   natural,
   object,
+  type Of,
   optional,
+  record,
   type Shape,
   string,
   tuple,

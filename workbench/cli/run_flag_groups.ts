@@ -69,6 +69,7 @@ export const runFlagGroups: Command["flagGroups"] = {
     "schedule",
     "journal-hash",
   ],
+  "Saved failures": ["save-failure", "failures-dir", "skip-saved"],
   "Exhaustive search": [
     "exhaustive",
     "requests",

@@ -14,6 +14,9 @@ export type FaultKind =
   | "drop"
   | "duplicate";
 
+/** The values of {@linkcode FaultPlan.focus}. */
+export const FOCUSES = ["unsynced", "timers", "quorums"] as const;
+
 /**
  * The input of an adversary. A plan is plain data, and a run with the same
  * options and the same plan has the same faults.
@@ -44,7 +47,7 @@ export interface FaultPlan {
    * - `timers`: a pause ends just before or after another node's timer fires.
    * - `quorums`: the reachable majority changes within single requests.
    */
-  readonly focus?: "unsynced" | "timers" | "quorums";
+  readonly focus?: typeof FOCUSES[number];
   /** The probability that a kill is a process crash. */
   readonly pCrash: number;
   /**

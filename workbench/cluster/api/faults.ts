@@ -4,11 +4,16 @@
  * @module
  */
 export { type AdversaryReport } from "../adversary/adversary.ts";
-export { type FaultKind, type FaultPlan } from "../adversary/fault_plan.ts";
+export {
+  type FaultKind,
+  type FaultPlan,
+  FOCUSES,
+} from "../adversary/fault_plan.ts";
 export { faults } from "../nemeses/by_name.ts";
 export {
   describeStep,
   type FaultScript,
+  FaultScriptError,
   type FaultStep,
   formatFaultScript,
   justBefore,
@@ -16,6 +21,7 @@ export {
   parseFaultScript,
 } from "../nemeses/fault_script.ts";
 export { type ScriptReport } from "../nemeses/run_fault_script.ts";
+export { MAX_HOLD } from "../network/network.ts";
 export {
   type Bounds,
   type Branch,

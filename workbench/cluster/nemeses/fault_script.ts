@@ -48,6 +48,8 @@ export interface Anchor {
    * anchor selects the first such message from the time of its step.
    */
   readonly ordinal?: number;
+  /** The time after which an anchor without an ordinal selects nothing, in ms. */
+  readonly until?: number;
 }
 
 /**

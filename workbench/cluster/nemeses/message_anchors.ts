@@ -9,7 +9,7 @@ import { type Packet } from "../network/journal.ts";
 import { type Anchor, type MessageStep } from "./fault_script.ts";
 
 /** The position of a message in a run. */
-export interface Position extends Required<Anchor> {
+export interface Position extends Required<Omit<Anchor, "until">> {
   readonly id: number;
   /** The time at which the message was sent, in ms. */
   readonly sentAt: number;
@@ -45,7 +45,9 @@ export class AnchorMatcher {
     this.#counts.set(key, ordinal + 1);
     const groups = this.#waiting.get(key) ?? [];
     const index = groups.findIndex(([{ at, anchor }]) =>
-      anchor?.ordinal === undefined ? at <= sentAt : anchor.ordinal === ordinal
+      anchor?.ordinal === undefined
+        ? at <= sentAt && sentAt <= (anchor?.until ?? Infinity)
+        : anchor.ordinal === ordinal
     );
     const [steps = []] = index < 0 ? [] : groups.splice(index, 1);
     return { position: { ...link, ordinal, id, sentAt }, steps };

@@ -10,6 +10,14 @@ export {
   searchSpaceOf,
 } from "../fuzz/fuzz_flags.ts";
 export { fuzz, type FuzzResult, isFailure } from "../fuzz/fuzzer.ts";
+export { captureFailure } from "../fuzz/saved/capture.ts";
+export {
+  formatSavedFailure,
+  parseSavedFailure,
+  type SavedFailure,
+} from "../fuzz/saved/format.ts";
+export { restoreFailure } from "../fuzz/saved/restore.ts";
+export { Retry, takeTurns } from "../fuzz/saved/retry.ts";
 export { withScript } from "../fuzz/minimize.ts";
 export { defaultSearchSpace, type SearchSpace } from "../fuzz/search_space.ts";
 export { type Range, Statistics, type Totals } from "../fuzz/statistics.ts";

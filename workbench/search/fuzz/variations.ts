@@ -111,3 +111,19 @@ function drawFromRange(min: number, max: number, random: Random): number {
   const rounded = isInteger ? Math.round(value) : Number(value.toPrecision(3));
   return Math.min(max, Math.max(min, rounded));
 }
+
+/** Checks whether each of a node's arguments is permitted by some variation. */
+export function canDraw(
+  variations: readonly Variation[],
+  args: readonly string[],
+): boolean {
+  if (args.length === 0) return true;
+  const [option, value] = args;
+  const variation = variations.find(({ name }) => `--${name}` === option);
+  if (variation === undefined) return false;
+  if (variation.kind === "switch") return canDraw(variations, args.slice(1));
+  const isPermitted = variation.kind === "list"
+    ? variation.values.includes(value)
+    : variation.min <= Number(value) && Number(value) <= variation.max;
+  return isPermitted && canDraw(variations, args.slice(2));
+}

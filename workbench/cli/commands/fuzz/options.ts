@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { number, optional, toggle, UsageError } from "@glomers/flags";
+import { number, optional, text, toggle, UsageError } from "@glomers/flags";
 import { jobsFlags } from "@glomers/search/pool";
 import {
   type SearchSpace,
@@ -38,6 +38,10 @@ export interface FuzzOptions extends ReportOptions {
   readonly shrinkRuns: number | undefined;
   /** The time limit of shrinking, in seconds. */
   readonly shrinkTime: number;
+  readonly saveFailure: boolean;
+  /** The folder of the saved failures, if the user has chosen it. */
+  readonly failuresDir: string | undefined;
+  readonly skipSaved: boolean;
   readonly shard: Shard | undefined;
   /** The CPU time that one run may take, in seconds. */
   readonly seedTimeout: number;
@@ -98,6 +102,22 @@ const limitFlags = {
   }),
 };
 
+/** The default folder that has a folder of saved failures for each workload. */
+export const FAILURES_ROOT = "testdata/glomers";
+
+const savedFlags = {
+  "save-failure": toggle(
+    "keep a failure as a test, in a file that later searches try first",
+    "[saved failures](testing.md#keep-a-failure-as-a-test)",
+  ),
+  "failures-dir": text({
+    value: "DIR",
+    help: "folder of the saved failures",
+    defaultText: `\`${FAILURES_ROOT}/WORKLOAD\``,
+  }),
+  "skip-saved": toggle("do not try the saved failures"),
+};
+
 const boundFlags = {
   "requests": number("count", {
     value: "N",
@@ -139,6 +159,7 @@ const boundFlags = {
  * The flags of the random search that have no meaning in an exhaustive search.
  */
 const RANDOM_ONLY_FLAGS = [
+  ...Object.keys(savedFlags),
   "vary",
   "shard",
   "keep-going",
@@ -172,6 +193,7 @@ const modeFlag = {
  */
 export const fuzzFlags = {
   ...limitFlags,
+  ...savedFlags,
   ...searchSpaceFlags,
   ...modeFlag,
   ...boundFlags,
@@ -236,6 +258,7 @@ export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
   checkShardFlags(given);
   return {
     ...given.values(reportFlags),
+    ...given.values(savedFlags),
     space,
     duration: runs === undefined || given.has("duration") ? duration : Infinity,
     maxRuns: runs ?? Infinity,

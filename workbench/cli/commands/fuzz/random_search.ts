@@ -5,7 +5,6 @@
  */
 import {
   fuzz,
-  type FuzzResult,
   isFailure,
   type SearchSpace,
   Startups,
@@ -15,17 +14,28 @@ import { unknownAtLimit } from "@glomers/search/pool";
 import { type SeedJob } from "@glomers/search";
 import { untilInterrupted } from "../../terminal/interruption.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
+import { row } from "../../terminal/summary.ts";
 import { type FuzzOptions } from "./options.ts";
 import { type Discovery } from "./report_failure.ts";
 import { reportPass } from "./report_pass.ts";
+import {
+  formatOutcomes,
+  retrySaved,
+  type SavedOutcome,
+} from "./retry_saved.ts";
+import { readSavedFiles } from "./saved_files.ts";
 import { type SearchContext } from "./search_context.ts";
 import { SearchProgress } from "./search_progress.ts";
-import { announceFailure, type Shrink } from "./shrink_failure.ts";
+import {
+  announceFailure,
+  type FailedRun,
+  type Shrink,
+} from "./shrink_failure.ts";
 import { countOf, formatTotals } from "./summary_text.ts";
 
 /** The failed runs that have the same main anomaly. */
 interface FailureGroup {
-  readonly first: FuzzResult;
+  readonly first: FailedRun;
   /** The time at which the first run failed, in seconds. */
   readonly seconds: number;
   readonly shrink: Shrink;
@@ -35,6 +45,7 @@ interface FailureGroup {
 /** Runs the search, prints its result, and returns the exit code. */
 export async function searchRandomly(context: SearchContext): Promise<number> {
   const { options } = context;
+  const files = readSavedFiles(options);
   await using pool = context.openPool();
   using progress = new SearchProgress(options);
   progress.inform(describeSearch(options, pool.size));
@@ -49,21 +60,39 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     run: (job: SeedJob) =>
       totals.validRuns > 0 ? unknownAtLimit(pool.run(job)) : pool.run(job),
   };
-  const results = fuzz(spaceOfShard(options), runner, progress.allows);
+  const addFailure = async (
+    failed: FailedRun,
+    note?: string,
+  ): Promise<void> => {
+    const [kind] = failed.verdict.kinds;
+    const group = groups.get(kind);
+    if (group !== undefined) group.count++;
+    else {
+      const { seconds } = progress;
+      progress.erase();
+      const shrink = await announceFailure(context, failed, seconds, pool);
+      if (note !== undefined) progress.inform(`Note: ${note}`);
+      groups.set(kind, { first: failed, seconds, shrink, count: 1 });
+    }
+  };
+  const { outcomes, failures } = await retrySaved(
+    context,
+    files,
+    pool,
+    progress,
+  );
+  for (const failed of failures) await addFailure(failed);
+  const isDecided = failures.length > 0 && !options.keepGoing;
+  const results = fuzz(
+    spaceOfShard(options),
+    runner,
+    (number) => !isDecided && progress.allows(number),
+  );
   for await (const result of untilInterrupted(results, context.signal)) {
     statistics.add(result);
     const startupNote = startups.add(result);
     if (isFailure(result.verdict)) {
-      const [kind] = result.verdict.kinds;
-      const group = groups.get(kind);
-      if (group !== undefined) group.count++;
-      else {
-        const { seconds } = progress;
-        progress.erase();
-        const shrink = await announceFailure(context, result, seconds, pool);
-        if (startupNote !== undefined) progress.inform(`Note: ${startupNote}`);
-        groups.set(kind, { first: result, seconds, shrink, count: 1 });
-      }
+      await addFailure(result, startupNote);
       if (!options.keepGoing) break;
     }
     progress.show(
@@ -76,7 +105,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
   }
   progress.erase();
   const { seconds } = progress;
-  const summary = summarize(statistics, options.space, seconds);
+  const summary = summarize(statistics, options.space, seconds, outcomes);
   if (groups.size > 0) {
     await reportFailures(
       context,
@@ -101,8 +130,9 @@ function summarize(
   { totals, notes: skipped, isTooShort }: Statistics,
   { base }: SearchSpace,
   seconds: number,
+  outcomes: readonly SavedOutcome[],
 ): Discovery {
-  const notes = [...skipped];
+  const notes = [...outcomes.flatMap(({ notes }) => notes), ...skipped];
   if (base.disk && !base.nemesis.includes("kill")) {
     notes.push(
       "No node was killed, so durability was not tested. Add --nemesis kill.",
@@ -124,11 +154,17 @@ function summarize(
     base.availability !== undefined;
   const lines = [
     ...formatTotals(totals, checksLiveness),
+    ...row("saved tests", formatOutcomes(outcomes)),
     ...formatNotes(notes),
   ];
   return {
     text: `\n${lines.join("\n")}`,
-    fields: { seconds, ...totals, notes },
+    fields: {
+      seconds,
+      ...totals,
+      notes,
+      ...outcomes.length > 0 && { savedFailures: outcomes },
+    },
   };
 }
 
@@ -146,9 +182,9 @@ async function reportFailures(
     const [kind] = first.verdict.kinds;
     if (keepGoing) {
       progress.inform(
-        `\n== ${kind}: ${
-          countOf(count, "run")
-        }, the first being run ${first.number}`,
+        `\n== ${kind}: ${countOf(count, "run")}, the first being ${
+          first.savedAs ?? `run ${first.number}`
+        }`,
       );
     }
     const { stored, text, fields } = await shrink();
@@ -156,6 +192,7 @@ async function reportFailures(
       text,
       fields: {
         searchSeed: space.base.seed,
+        savedFailures: summary.fields.savedFailures,
         runs: first.number,
         seconds,
         ...fields,

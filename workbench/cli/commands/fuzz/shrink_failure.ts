@@ -3,13 +3,19 @@
  *
  * @module
  */
-import { type FailingRun, type SeedRunner } from "@glomers/search";
+import {
+  type FailingRun,
+  type SeedJob,
+  type SeedRunner,
+  type Verdict,
+} from "@glomers/search";
 import {
   describeStop,
   replayable,
   sizeOfFailure,
 } from "@glomers/search/explain";
-import { type FuzzResult } from "@glomers/search/fuzz";
+import { captureFailure } from "@glomers/search/fuzz";
+import { quoted } from "@glomers/flags";
 import { inform } from "@glomers/terminal";
 import {
   explanationText,
@@ -23,8 +29,19 @@ import {
   type StoredFailure,
   storedFailure,
 } from "./report_failure.ts";
+import { writeSavedFile } from "./saved_files.ts";
 import { type SearchContext } from "./search_context.ts";
 import { countOf } from "./summary_text.ts";
+
+/** A run of the search that has failed. */
+export interface FailedRun {
+  /** The run's position in the search or among the runs of its file, from 1. */
+  readonly number: number;
+  readonly job: SeedJob;
+  readonly verdict: Verdict;
+  /** The file of the saved failure from which the run derives, if any. */
+  readonly savedAs?: string;
+}
 
 /** Shrinks a failure, and returns it with an account of its shrinking. */
 export type Shrink = () => Promise<
@@ -38,18 +55,21 @@ export type Shrink = () => Promise<
  */
 export async function announceFailure(
   context: SearchContext,
-  { number, job: { run, faultPlan }, verdict }: FuzzResult,
+  failed: FailedRun,
   seconds: number,
   pool: SeedRunner,
 ): Promise<Shrink> {
-  const occasion = `Run ${number.toLocaleString("en")} failed after ${
-    seconds.toFixed(1)
-  } s`;
-  if (verdict.adversary === undefined) {
+  const { number, job, verdict, savedAs } = failed;
+  const { run, faultPlan } = job;
+  const occasion = `${
+    savedAs ?? `Run ${number.toLocaleString("en")}`
+  } failed after ${seconds.toFixed(1)} s`;
+  if (faultPlan ? verdict.adversary === undefined : verdict.isAborted) {
     inform(`${occasion}: ${verdict.kinds.join(", ")}`);
     const stored = abortedFailure(context, verdict);
-    const text = "\nThe run was aborted, so it cannot be shrunk.";
-    return () => Promise.resolve({ stored, text, fields: {} });
+    const kept = keep(context, failed, { run, verdict }, job);
+    const text = `\nThe run was aborted, so it cannot be shrunk.\n${kept.text}`;
+    return () => Promise.resolve({ stored, text, fields: kept.fields });
   }
   const {
     openPool,
@@ -67,11 +87,50 @@ export async function announceFailure(
   const investigate = await secureFailure(found, occasion, means);
   return async () => {
     const smallest = await investigate();
-    const explanation = explanationText(smallest, verbose);
+    const kept = keep(
+      context,
+      failed,
+      smallest.stored,
+      smallest.planned ?? job,
+    );
+    const explanation = [...explanationText(smallest, verbose), kept.text];
+    const { text, fields } = describeShrinking(replayable(found), smallest);
     return {
       stored: storedFailure(context, smallest, smallest.stored, explanation),
-      ...describeShrinking(replayable(found), smallest),
+      text,
+      fields: { ...fields, ...kept.fields },
     };
+  };
+}
+
+/**
+ * Saves a failure if that was requested, and otherwise describes how to save it.
+ *
+ * @param origin the job from which the smallest run was shrunk
+ */
+function keep(
+  { options }: SearchContext,
+  { savedAs, verdict }: FailedRun,
+  smallest: FailingRun,
+  origin: SeedJob,
+): Discovery {
+  const { space, saveFailure } = options;
+  if (savedAs !== undefined) {
+    return { text: `This test is saved in ${savedAs}.`, fields: { savedAs } };
+  }
+  const file = saveFailure
+    ? writeSavedFile(
+      options,
+      verdict.kinds[0] ?? "failure",
+      captureFailure(space, smallest, origin),
+    )
+    : undefined;
+  const flags = quoted(["--seed", space.base.seed, "--save-failure"]);
+  return {
+    text: file === undefined
+      ? `To keep this failure as a test, search with ${flags}.`
+      : `Saved as ${file}. Commit the file; later searches try it first.`,
+    fields: { savedAs: file },
   };
 }
 

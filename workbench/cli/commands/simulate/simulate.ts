@@ -23,6 +23,8 @@ import {
 } from "@glomers/search/pool";
 import { exitCode } from "../../exit_code.ts";
 import { type SeedRunner, shortHash, type Verdict } from "@glomers/search";
+import { formatExplanation } from "@glomers/search/explain";
+import { stringifyExplanation } from "@glomers/store/explanation";
 import { Store } from "@glomers/store";
 import { loadWorkload } from "@glomers/cluster/user-modules";
 import { type CommandModule } from "@glomers/flags/command";
@@ -39,6 +41,7 @@ import {
 import { suggestAlternatives } from "./alternatives.ts";
 import { checkFlags, chooseHost } from "./choose_host.ts";
 import { INSPECT_PORT, prepareDebugging } from "./debug.ts";
+import { explainReplay } from "./explain_replay.ts";
 import {
   DEFAULT_SEEDS,
   parseSimulateOptions,
@@ -66,6 +69,10 @@ export const command: CommandModule = {
 
 /** The number of operations above which memory matters more than speed. */
 const LONG_RUN_OPERATIONS = 500_000;
+
+const REPLAY_PROVES_NO_FIX =
+  "A replay depends on exact times and message IDs, so an edit can hide a bug " +
+  "without fixing it. To check a fix, run fuzz again. Its flag --save-failure keeps a failure as a test.";
 
 type ReplayPrinter = (
   result: TestResult,
@@ -148,6 +155,8 @@ async function runSeeds(
     signal,
   };
   await using pool = openPool(settings);
+  const openAnother = (overrides?: Partial<SeedPoolOptions>) =>
+    openPool({ ...settings, ...overrides });
   // A shrunk run may have no successful write, whatever the node implements.
   const isReduced =
     (options.keepOps ?? options.faultScript ?? options.schedule) !==
@@ -161,7 +170,7 @@ async function runSeeds(
       return await shrink(
         { ...options, journalHash: undefined },
         pool,
-        (overrides) => openPool({ ...settings, ...overrides }),
+        openAnother,
         signal,
       );
     }
@@ -175,6 +184,12 @@ async function runSeeds(
       breakpoint: debugging?.breakpoint,
       want: journalHash === undefined ? undefined : "hash",
     });
+    const explanation = await explainReplay(
+      { run: options, verdict },
+      openAnother,
+      signal,
+    );
+    if (explanation) store?.writeExplanation(stringifyExplanation(explanation));
     store?.markFinished();
     const matchesHash = journalHash === undefined ||
       shortHash(verdict) === journalHash;
@@ -187,11 +202,21 @@ async function runSeeds(
       const advice = advise(verdict);
       // A hash mismatch has its own explanation, which is printed below.
       const warning = reproduced === false && matchesHash && REPLAY_DIFFERS;
+      const caution = verdict.valid !== false && options.timedRandomness &&
+        isReduced && REPLAY_PROVES_NO_FIX;
+      const { verbose } = options;
       printReplay(result, options, {
         replay: commandFor(options),
-        hint: [warning, advice?.hint].filter(Boolean).join("\n\n") || undefined,
+        hint: [warning, caution, advice?.hint].filter(Boolean).join("\n\n") ||
+          undefined,
         next: advice ? advice.next : nextCommand(options, verdict),
         reproduced,
+        explanation: explanation &&
+          formatExplanation(explanation, {
+            finding: result.findings[0],
+            verbose,
+          }),
+        more: { path: explanation },
       });
     } else {
       const { valid, explanation, findings } = verdict;

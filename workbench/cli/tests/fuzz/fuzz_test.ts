@@ -317,3 +317,87 @@ Deno.test(
       }
     }),
 );
+
+/** Returns a broadcast node that gossips a value for a number of rounds. */
+const gossiper = (
+  tick: number,
+  rounds: number,
+  type: string = "gossip",
+): string => `
+import { array, json, message } from "glomers";
+const gossip = message("${type}", { values: array(json) });
+export default function (node) {
+  const seen = new Set(), left = new Map();
+  node.serve("broadcast", {
+    topology: () => ({ type: "topology_ok" }),
+    read: () => ({ type: "read_ok", messages: [...seen] }),
+    broadcast({ message }) {
+      seen.add(message);
+      left.set(message, ${rounds});
+      return { type: "broadcast_ok" };
+    },
+  });
+  node.on(gossip, ({ values }) => values.forEach((value) => seen.add(value)));
+  node.every(${tick}, () => {
+    const values = [...left.keys()].filter((value) => left.get(value) > 0);
+    for (const value of values) left.set(value, left.get(value) - 1);
+    if (values.length > 0) node.peers.forEach((peer) => node.send(peer, gossip({ values })));
+  });
+}`;
+
+Deno.test(
+  "fuzz: a saved failure fails again after a harmless edit, and passes after a fix",
+  { ignore: !TRIES_ALL },
+  () =>
+    withStore({}, async (folder) => {
+      const json = async (line: string) =>
+        JSON.parse(
+          (await glomers(folder, line.replace(" ", " --json --no-report ")))
+            .text,
+        );
+      const search = (source: string, flags: string) => {
+        Deno.writeTextFileSync(`${folder}/node.ts`, source);
+        return json(
+          `fuzz -w broadcast --program node.ts --seed test --node-count 2 ${flags}`,
+        );
+      };
+      const { savedAs, replay, path } = await search(
+        gossiper(300, 1),
+        "--p-loss 0.1 --runs 200 --save-failure",
+      );
+      assert.match(
+        savedAs,
+        /^testdata\/glomers\/broadcast\/missing-\w+\.json$/,
+      );
+      assert.doesNotMatch(
+        Deno.readTextFileSync(`${folder}/${savedAs}`),
+        /node\.ts|store/,
+      );
+      assert.deepEqual(
+        (await json(argumentsOf(replay))).path.timeline,
+        path.timeline,
+      );
+
+      const again = "--p-loss 0.1 --runs 1 --shrink-runs 0";
+      const one = await search(gossiper(130, 1), `${again} --jobs 1`);
+      const three = await search(gossiper(130, 1), `${again} --jobs 3`);
+      assert.deepEqual([one.valid, one.savedAs, one.reproduced], [
+        false,
+        savedAs,
+        true,
+      ]);
+      assert.deepEqual(one.savedFailures, three.savedFailures);
+
+      const unclaimed = await search(gossiper(130, 1), "--runs 1");
+      assert.match(
+        unclaimed.notes[0],
+        /not tried, because it needs --p-loss 0.1/,
+      );
+      const fixed = await search(gossiper(500, Infinity, "state"), again);
+      assert.deepEqual([fixed.valid, fixed.savedFailures[0].status], [
+        true,
+        "passed",
+      ]);
+      assert.match(fixed.notes[0], /no longer apply/);
+    }),
+);

@@ -1,0 +1,94 @@
+/**
+ * Tries the saved failures before a random search, and describes the outcome.
+ *
+ * @module
+ */
+import { type SeedRunner } from "@glomers/search";
+import { restoreFailure, Retry, takeTurns } from "@glomers/search/fuzz";
+import { ignoringLimits } from "@glomers/search/pool";
+import { untilInterrupted } from "../../terminal/interruption.ts";
+import { type SavedFile } from "./saved_files.ts";
+import { type SearchContext } from "./search_context.ts";
+import { type SearchProgress } from "./search_progress.ts";
+import { type FailedRun } from "./shrink_failure.ts";
+import { countOf } from "./summary_text.ts";
+
+/** The share of `--duration` after which the random search gets the rest. */
+const DURATION_SHARE = 0.8;
+
+/** The result for one saved failure, as `--json` prints it. */
+export interface SavedOutcome {
+  readonly file: string;
+  readonly status: "failed" | "passed" | "unknown" | "skipped";
+  readonly runs: number;
+  /** Sentences about the ways in which the test was incomplete. */
+  readonly notes: readonly string[];
+}
+
+/** Returns the outcome of each file, and the runs that failed again. */
+export async function retrySaved(
+  { options: { space, duration, keepGoing }, signal }: SearchContext,
+  files: readonly SavedFile[],
+  pool: SeedRunner,
+  progress: SearchProgress,
+): Promise<{ outcomes: SavedOutcome[]; failures: FailedRun[] }> {
+  const tests = files.map(({ file, saved }) => {
+    const { jobs, needs } = restoreFailure(saved, space);
+    return { file, saved, jobs, needs, retry: new Retry(jobs, space) };
+  });
+  const hasTime = (): boolean => progress.seconds < DURATION_SHARE * duration;
+  const turns = takeTurns(
+    tests.map(({ retry }) => retry),
+    ignoringLimits(pool),
+    hasTime,
+  );
+  for await (const { failure } of untilInterrupted(turns, signal)) {
+    if (failure && !keepGoing) break;
+    progress.show(() => `trying ${countOf(files.length, "saved failure")}`);
+  }
+  const outcomes = tests.map(
+    ({ file, saved, jobs, needs, retry }): SavedOutcome => {
+      const { runs, validRuns, skippedSteps, isFinished, failure } = retry;
+      const requirement = `it needs ${new Intl.ListFormat("en").format(needs)}`;
+      if (jobs.length === 0) {
+        return {
+          file,
+          status: "skipped",
+          runs,
+          notes: [`${file} was not tried, because ${requirement}.`],
+        };
+      }
+      if (failure) return { file, status: "failed", runs, notes: [] };
+      const notes = [
+        needs.length > 0 &&
+        `A part of ${file} was not tried, because ${requirement}.`,
+        skippedSteps > 0 &&
+        `The steps of ${file} no longer apply as saved: ${skippedSteps} of ${saved.scripted?.steps.length} had no effect.`,
+        2 * validRuns < runs &&
+        `Only ${validRuns} of ${
+          countOf(runs, "run")
+        } for ${file} could be checked.`,
+        !isFinished && !hasTime() &&
+        `The search near ${file} was cut short. Raise --duration.`,
+      ].filter((note) => note !== false);
+      const status = isFinished && 2 * validRuns >= runs ? "passed" : "unknown";
+      return { file, status, runs, notes };
+    },
+  );
+  const failures = tests.flatMap(({ file, retry: { failure, runs } }) =>
+    failure ? [{ ...failure, number: runs, savedAs: file }] : []
+  );
+  return { outcomes, failures };
+}
+
+/** Counts the outcomes, as in "2 passed, 1 skipped (in 700 runs)". */
+export function formatOutcomes(
+  outcomes: readonly SavedOutcome[],
+): string | undefined {
+  if (outcomes.length === 0) return undefined;
+  const counts = [...Map.groupBy(outcomes, ({ status }) => status)].map((
+    [status, { length }],
+  ) => `${length} ${status}`);
+  const runs = outcomes.reduce((sum, { runs }) => sum + runs, 0);
+  return `${counts.join(", ")} (in ${countOf(runs, "run")})`;
+}

@@ -1,0 +1,207 @@
+/**
+ * Turns a saved failure into runs of the current search. A run that would exceed
+ * the claims of that search is refused.
+ *
+ * @module
+ */
+import { basename } from "pathe";
+import {
+  type FaultKind,
+  type FaultStep,
+  FOCUSES,
+} from "@glomers/cluster/faults";
+import {
+  latencies,
+  numberedNodeIds,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
+import { canonicalJson } from "@glomers/maelstrom/basics";
+import { type SeedJob } from "../../verdict.ts";
+import { hasFixedSettings, type SearchSpace } from "../search_space.ts";
+import { MAX_LATENCY } from "../swarm.ts";
+import { canDraw } from "../variations.ts";
+import { type SavedFailure, type SavedSettings } from "./format.ts";
+
+/** The runs of a saved failure that a search may try. */
+export interface RestoredFailure {
+  /** The scripted run and the planned run, if the claims permit them. */
+  readonly jobs: readonly SeedJob[];
+  /** The flags that the first refused run requires, if a run was refused. */
+  readonly needs: readonly string[];
+}
+
+export function restoreFailure(
+  saved: SavedFailure,
+  space: SearchSpace,
+): RestoredFailure {
+  const { scripted, planned } = saved;
+  const { base, fixed } = space;
+  const jobs: SeedJob[] = [];
+  if (scripted) {
+    jobs.push({ run: runOf(saved, space, scripted.settings, scripted.steps) });
+  }
+  if (planned) {
+    const { plan, settings } = planned;
+    jobs.push({
+      run: runOf(saved, space, settings, []),
+      faultPlan: {
+        ...plan,
+        timeScale: plan.timeScale,
+        focus: FOCUSES.find((focus) => focus === plan.focus),
+        pCrash: fixed.includes("pCrash") ? base.pCrash ?? 0 : plan.pCrash,
+        maxShares: {
+          drop: saved.claimedLoss - settings.pLoss,
+          duplicate: saved.claimedDuplication - settings.pDuplicate,
+        },
+      },
+    });
+  }
+  const needs = jobs.map((job) => needsOf(job, saved, space));
+  return {
+    jobs: jobs.filter((_, i) => needs[i].length === 0),
+    needs: needs.find(({ length }) => length > 0) ?? [],
+  };
+}
+
+function runOf(
+  { workloadFlags, variedArguments, checksLiveness }: SavedFailure,
+  { base, workloadVariations }: SearchSpace,
+  { nodeCount, ...settings }: SavedSettings,
+  steps: readonly FaultStep[],
+): SimulatedRun {
+  const pathOf = (name: string): string =>
+    [...base.nemesis, base.latencyDist].find((path) =>
+      basename(path) === name
+    ) ?? name;
+  const chosen = Object.entries(workloadVariations).flatMap(([name, values]) =>
+    values.filter((value) =>
+      canonicalJson(value ?? null) ===
+        canonicalJson(workloadFlags[name] ?? null)
+    )
+      .map((value) => [name, value])
+  );
+  return {
+    ...base,
+    ...settings,
+    nodeIds: numberedNodeIds(nodeCount),
+    latencyDist: pathOf(settings.latencyDist),
+    nemesis: settings.nemesis.map(pathOf),
+    requestMix: base.requestMix ?? "probing",
+    timedRandomness: true,
+    fileSystem: base.fileSystem ?? (base.disk ? "posix" : undefined),
+    own: { ...base.own, ...Object.fromEntries(chosen) },
+    args: [...base.args, ...variedArguments],
+    recoversWithin: checksLiveness ? base.recoversWithin : undefined,
+    availability: checksLiveness ? base.availability : undefined,
+    faultScript: { file: "", steps },
+  };
+}
+
+/** Lists the changes to a search's flags without which it may not run a job. */
+function needsOf(
+  { run, faultPlan }: SeedJob,
+  saved: SavedFailure,
+  space: SearchSpace,
+): string[] {
+  const { base, fixed, variations } = space;
+  const steps = run.faultScript?.steps ?? [];
+  const kinds = new Set([
+    ...faultPlan?.kinds ?? [],
+    ...run.nemesis,
+    ...steps.flatMap((step) => kindsOf(step, saved)),
+  ]);
+  const needs: string[] = [];
+  const limit = (flag: string, highest: number, ...used: number[]): void => {
+    const value = used.reduce((a, b) => Math.max(a, b));
+    if (value > highest) needs.push(`--${flag} ${value}`);
+  };
+  const rateOf = (kind: FaultKind, claimed: number): number =>
+    kinds.delete(kind) ? claimed || LOW_RATE : 0;
+  limit("p-loss", base.pLoss, run.pLoss, rateOf("drop", saved.claimedLoss));
+  limit(
+    "p-duplicate",
+    base.pDuplicate,
+    run.pDuplicate,
+    rateOf("duplicate", saved.claimedDuplication),
+  );
+  limit("p-corrupt", base.pCorrupt, run.pCorrupt);
+  limit(
+    "clock-skew",
+    base.clockSkew,
+    run.clockSkew,
+    ...steps.flatMap((step) => step.do === "skew" ? Math.abs(step.by) : []),
+  );
+  if (!fixed.includes("latency")) limit("latency", MAX_LATENCY, run.latency);
+  if (!fixed.includes("diskLatency")) {
+    limit("disk-latency", MAX_LATENCY, run.diskLatency);
+  }
+  if (kinds.delete("delay") && fixed.includes("latency")) {
+    needs.push("a search without --latency");
+  }
+  const nemeses = kinds.difference(new Set(base.nemesis));
+  if (nemeses.size > 0) needs.push(`--nemesis ${[...nemeses].join()}`);
+  if (run.wipe && !base.wipe) needs.push("--wipe-on-kill");
+  if (
+    base.pCrash === 1 &&
+    steps.some((step) => step.do === "kill" && step.kind !== "crash")
+  ) {
+    needs.push("a --p-crash below 1");
+  }
+  if (![...latencies.names, base.latencyDist].includes(run.latencyDist)) {
+    needs.push(`--latency-dist ${run.latencyDist}`);
+  }
+  if (
+    saved.checksLiveness &&
+    (base.recoversWithin ?? base.availability) === undefined
+  ) {
+    needs.push("--recovers-within or --availability");
+  }
+  if (!canDraw(variations, saved.variedArguments)) {
+    needs.push(`a --vary that permits ${saved.variedArguments.join(" ")}`);
+  }
+  if (saved.workload !== basename(base.workload)) {
+    needs.push(`-w ${saved.workload}`);
+  }
+  if (!hasFixedSettings(space, run)) {
+    needs.push("a cluster, load or timing that your flags exclude");
+  }
+  return needs;
+}
+
+/** The rate to require for a step that the saved claims do not account for. */
+const LOW_RATE = 0.01;
+
+/** Returns the kinds of fault that a search must permit for a step. */
+function kindsOf(
+  step: FaultStep,
+  { claimedLoss, claimedNemeses }: SavedFailure,
+): string[] {
+  switch (step.do) {
+    case "kill":
+    case "pause":
+    case "delay":
+      return [step.do];
+    case "duplicate":
+      return step.by === undefined ? [step.do] : [step.do, "delay"];
+    case "drop": {
+      // Shrinking may have replaced a partition with the messages that it dropped.
+      const partitions = claimedNemeses.filter((name) =>
+        name === "partition" || name === "one-way"
+      );
+      return claimedLoss === 0 && partitions.length > 0
+        ? partitions
+        : [step.do, ...partitions];
+    }
+    case "cut":
+      return ["partition"];
+    case "remove-member":
+    case "add-member":
+      return ["membership"];
+    case "start":
+    case "resume":
+    case "heal":
+    case "skew":
+    case "stale-read":
+      return [];
+  }
+}

@@ -1,0 +1,88 @@
+import assert from "node:assert/strict";
+import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
+import {
+  formatSavedFailure,
+  parseSavedFailure,
+} from "../../fuzz/saved/format.ts";
+import { nearbyJob } from "../../fuzz/saved/nearby.ts";
+import { restoreFailure } from "../../fuzz/saved/restore.ts";
+import { hasFixedSettings, type SearchSpace } from "../../fuzz/search_space.ts";
+
+const SETTINGS = `{
+  "nodeCount": 3, "seed": "a/9", "concurrency": 3, "timeLimit": 2, "rate": 10,
+  "latency": 5, "delivery": "independent", "downQueue": "unbounded",
+  "diskLatency": 1, "pLoss": 0, "pDuplicate": 0, "pCorrupt": 0, "clockSkew": 0,
+  "wipe": false, "nemesisInterval": 10, "latencyDist": "constant", "nemesis": []
+}`;
+
+/** A file of version 1, which every release must read. */
+const FILE = `{
+  "version": 1, "finding": "lost", "workload": "lin-kv", "claimedLoss": 0.1,
+  "claimedDuplication": 0, "checksLiveness": false, "workloadFlags": {},
+  "variedArguments": ["--tick", "5"], "claimedNemeses": ["kill", "pause"],
+  "scripted": { "settings": ${SETTINGS}, "steps": [
+    {"at":9,"do":"drop","message":7,"anchor":{"src":"n0","dest":"n1","type":"a","ordinal":0}},
+    {"at":20,"do":"kill","node":"n0"}
+  ] },
+  "planned": { "settings": ${SETTINGS}, "plan": {
+    "seed": "a", "kinds": ["kill", "pause", "drop"], "variety": 0, "pCrash": 0,
+    "focus": "retired", "timeScale": 300
+  } }
+}`;
+
+const CLAIMS = "--nemesis kill,pause --p-loss 0.1 --vary tick=1..9";
+const saved = parseSavedFailure(FILE, "f.json");
+const spaceOf = (flags: string): SearchSpace =>
+  parseSearchSpace(`-w lin-kv --program node.ts ${flags}`.split(" "));
+
+Deno.test("a saved failure survives formatting, a BOM and CRLF", () => {
+  const text = `\uFEFF${formatSavedFailure(saved).replaceAll("\n", "\r\n")}`;
+  assert.deepEqual(parseSavedFailure(text, "f.json"), saved);
+});
+
+Deno.test("the error for a damaged saved failure names the file and the place", () => {
+  for (
+    const [text, error] of [
+      [FILE.slice(0, 99), /f.json is damaged: .*JSON/],
+      ["null", /"version" is missing/],
+      ['{"version":2}', /version 2.*Upgrade/],
+      [
+        FILE.replace('"rate": 10', '"rate": -1'),
+        /"scripted.settings.rate" must be/,
+      ],
+      [FILE.replace('"do":"kill"', '"do":"x"'), /step 2: "do" must be/],
+      [FILE.replace('"src":"n0",', ""), /steps\[0\].anchor/],
+    ] as const
+  ) assert.throws(() => parseSavedFailure(text, "f.json"), error);
+});
+
+Deno.test("a saved run that exceeds the claims is refused with the missing flag", () => {
+  for (
+    const [flags, count, expected] of [
+      [CLAIMS, 2, /^$/],
+      [CLAIMS.replace(",pause", ""), 1, /^--nemesis pause$/],
+      [CLAIMS.replace("kill,", ""), 0, /^--nemesis kill$/],
+      [CLAIMS.replace("0.1", "0.05"), 0, /^--p-loss 0.1$/],
+      [CLAIMS.replace("1..9", "6..9"), 0, /--tick 5/],
+      [`${CLAIMS} --disk --p-crash 1`, 1, /--p-crash/],
+      [`${CLAIMS} --node-count 5`, 0, /your flags exclude/],
+    ] as const
+  ) {
+    const { jobs, needs } = restoreFailure(saved, spaceOf(flags));
+    assert.equal(jobs.length, count, flags);
+    assert.match(needs.join(), expected);
+  }
+});
+
+Deno.test("runs near a saved failure keep fixed settings and add no unclaimed fault", () => {
+  const space = spaceOf(`${CLAIMS} --latency 5 --rate 10 --time-limit 2`);
+  const { jobs } = restoreFailure(saved, space);
+  for (let number = 0; number < 100; number++) {
+    const { run, faultPlan } = nearbyJob(jobs, number, space);
+    assert.ok(hasFixedSettings(space, run));
+    assert.deepEqual(
+      run.faultScript?.steps.map((step) => step.do),
+      faultPlan ? [] : ["drop", "kill"],
+    );
+  }
+});
