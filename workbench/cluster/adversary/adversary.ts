@@ -17,12 +17,14 @@ import {
 } from "../network/journal.ts";
 import { type Network } from "../network/network.ts";
 import { type RunOptions } from "../run_options.ts";
+import { Chain } from "./chain.ts";
 import { Coverage } from "./coverage.ts";
 import { FaultInjector } from "./fault_injector.ts";
 import { type FaultPlan, permits } from "./fault_plan.ts";
 import { MessageFaults } from "./message_faults.ts";
 import { MessageShapes, mixHash } from "./message_shapes.ts";
 import { NodeFaults } from "./node_faults.ts";
+import { OldMessages } from "./old_messages.ts";
 import { lastingPhase, type Phase, Tactics } from "./tactics.ts";
 import { CALM_SHARE, TimeScaleMeter } from "./time_scale.ts";
 import { Windows } from "./windows.ts";
@@ -62,6 +64,7 @@ export class Adversary {
   readonly #tactics: Tactics;
   #faults: Faults | undefined;
   #meter: TimeScaleMeter | undefined;
+  #chain: Chain | undefined;
   /** The current phase, or undefined while no faults are injected. */
   #phase: Phase | undefined;
   readonly #phaseStarts: number[] = [];
@@ -105,6 +108,18 @@ export class Adversary {
       nodes,
     );
     const faults = this.#faults = { injector, nodes, messages };
+    if (plan.focus === "chain") {
+      this.#chain = new Chain(
+        plan,
+        options.nodeIds,
+        new OldMessages(messages),
+        {
+          latency: network.latency,
+          now: () => scheduler.now(),
+          endPhaseAt: (time) => this.#endPhaseAt(time),
+        },
+      );
+    }
     network.afterSend = (packet) => this.#onSend(packet, faults);
     const start = this.#start = scheduler.now() + idle;
     const length = options.timeLimit * 1000;
@@ -118,7 +133,11 @@ export class Adversary {
   /** Observes the messages that the nodes receive. */
   readonly onMessage: JournalSink = ({ type, packet }) => {
     const { dest } = packet;
-    if (type !== "recv" || !this.options.nodeIds.includes(dest)) return;
+    if (type !== "recv") return;
+    if (this.#phase !== undefined && !involvesClient(packet)) {
+      this.#chain?.onReceive(packet, this.#shapes.of(packet.body));
+    }
+    if (!this.options.nodeIds.includes(dest)) return;
     this.#meter?.onInput(dest, this.scheduler.now());
     this.#windows.onReceive(dest, this.scheduler.now());
     const event = mixHash(this.#shapes.of(packet.body), RECEIVED);
@@ -180,10 +199,12 @@ export class Adversary {
       this.#faults?.injector.isOver
     ) return this.#end();
     this.#phaseStarts.push(this.scheduler.now() - this.#start);
-    const phase = this.#tactics.phase(number, timeScale, this.#involved);
+    const phase = this.#chain?.phase(number, timeScale) ??
+      this.#tactics.phase(number, timeScale, this.#involved);
     this.#endPhaseAt(this.scheduler.now() + phase.duration);
     this.#enter({ ...phase, restarts: [...phase.restarts, ...this.#victims] });
     this.#victims = [];
+    this.#chain?.deliver();
   }
 
   #enter(phase: Phase): void {
@@ -211,6 +232,7 @@ export class Adversary {
     const phase = injector.isOver ? undefined : this.#phase;
     const isBlocked = isInternal && phase !== undefined &&
       messages.onSend(packet, shape, phase);
+    if (phase) this.#chain?.onSend(packet, shape);
     if (!isFromNode) return;
     if (isInternal) {
       this.#meter?.onSend(src, body.type, this.scheduler.now());

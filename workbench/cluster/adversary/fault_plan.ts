@@ -15,7 +15,7 @@ export type FaultKind =
   | "duplicate";
 
 /** The values of {@linkcode FaultPlan.focus}. */
-export const FOCUSES = ["unsynced", "timers", "quorums"] as const;
+export const FOCUSES = ["unsynced", "timers", "quorums", "chain"] as const;
 
 /**
  * The input of an adversary. A plan is plain data, and a run with the same
@@ -46,6 +46,7 @@ export interface FaultPlan {
    * - `unsynced`: a node restarts just after sending a message during a sync.
    * - `timers`: a pause ends just before or after another node's timer fires.
    * - `quorums`: the reachable majority changes within single requests.
+   * - `chain`: a damaging step is followed by one that exposes the damage.
    */
   readonly focus?: typeof FOCUSES[number];
   /** The probability that a kill is a process crash. */

@@ -25,7 +25,7 @@ const RELEASE_CHANCE = 0.15;
 const MAX_AGE = 8;
 
 /** A message, or a copy of one, that is being held back. */
-interface Held {
+export interface Held {
   readonly packet: Packet;
   /** The recorded step, whose delay is corrected at the message's release. */
   readonly step: { readonly at: number; by: number };
@@ -100,6 +100,41 @@ export class MessageFaults {
     this.#releaseInOrder([...this.#stale.values(), this.#blocked].flat());
   }
 
+  /** Holds back a message that has just been sent, or a copy of it. */
+  holdBack(
+    packet: Packet,
+    action: "delay" | "duplicate",
+    random: Random,
+  ): Held | undefined {
+    // A second delay of a blocked message would exceed the longest one.
+    if (this.#blocked.at(-1)?.packet === packet) return undefined;
+    if (action === "duplicate" && !this.#rates.duplicates()) return undefined;
+    const at = justBefore(this.injector.scheduler.now());
+    return this.#hold(packet, action, at, random);
+  }
+
+  /** Returns whether a message has yet to reach the longest permitted delay. */
+  isHeld({ step }: Held): boolean {
+    return step.at + this.#maxHold > this.injector.scheduler.now();
+  }
+
+  /**
+   * Delivers held messages shortly after a time, even across a cut link, and
+   * returns those that were still held.
+   */
+  deliver(
+    messages: readonly Held[],
+    time: number = this.injector.scheduler.now(),
+  ): Packet[] {
+    return messages.flatMap((held) => {
+      time = this.injector.instantAfter(time);
+      const arrival = this.#release(held, time);
+      if (arrival === undefined) return [];
+      this.nodeFaults.letPass(held.packet.src, held.packet.dest, arrival);
+      return [held.packet];
+    });
+  }
+
   #duplicate(packet: Packet, at: number, random: Random): void {
     if (random.chance(1 / 2) && permits(this.plan, "delay")) {
       this.#keep(this.#hold(packet, "duplicate", at, random));
@@ -134,7 +169,7 @@ export class MessageFaults {
   #releaseOne(node: string, random: Random): void {
     const now = this.injector.scheduler.now();
     const stale = (this.#stale.get(node) ?? [])
-      .filter(({ step }) => step.at + this.#maxHold > now);
+      .filter((held) => this.isHeld(held));
     this.#stale.set(node, stale);
     const ripe = stale.filter(({ ripeAt }) => ripeAt <= now);
     if (ripe.length === 0) return;
@@ -148,10 +183,7 @@ export class MessageFaults {
       this.#releaseInOrder(stale.filter(isOnLink));
       this.#stale.set(node, stale.filter((other) => !isOnLink(other)));
     }
-    const time = now + this.network.latency * random.float();
-    const arrival = this.#release(held, this.injector.instantAfter(time));
-    if (arrival === undefined) return;
-    this.nodeFaults.letPass(held.packet.src, node, arrival);
+    this.deliver([held], now + this.network.latency * random.float());
   }
 
   /** Returns the time at which the message will arrive, if it was released. */

@@ -68,7 +68,7 @@ export interface Phase {
  * Returns a test that selects a random share of all hashes. A rare kind of
  * message is therefore as likely to be selected as a frequent one.
  */
-function randomSubset(
+export function randomSubset(
   random: Random,
   share: number,
 ): (hash: number) => boolean {
@@ -118,7 +118,8 @@ export class Tactics {
       ? [random.pick(others)]
       : [...partition, ...others];
     const staleShare =
-      random.chance(STALE_RUN_SHARE) && plan.focus !== "unsynced"
+      random.chance(STALE_RUN_SHARE) && plan.focus !== "unsynced" &&
+        plan.focus !== "chain"
         ? drawFor("delay", [0.2, 0.2, 0.6])
         : 0;
     this.mayBeStale = randomSubset(
@@ -163,7 +164,7 @@ export class Tactics {
           ...random.chance(CONNECTED_SHARE) ? lastingPhase(random) : phase,
           duration: phase.duration * QUORUM_DURATION,
         };
-      case undefined:
+      default:
         return phase;
     }
   }

@@ -11,7 +11,12 @@ import { type SimulatedRun } from "@glomers/cluster/options";
 type Focus = FaultPlan["focus"];
 
 /** The share of the runs that have each focus, if the claims permit it. */
-const SHARES = { unsynced: 0.07, quorums: 0.08, timers: 0.03 } as const;
+const SHARES = {
+  unsynced: 0.07,
+  quorums: 0.08,
+  timers: 0.03,
+  chain: 0.3,
+} as const;
 
 /** Draws the focus of a run, or returns undefined for an ordinary run. */
 export function drawFocus(
@@ -23,9 +28,37 @@ export function drawFocus(
     return "unsynced";
   }
   if (random.chance(SHARES.quorums)) return "quorums";
-  return random.chance(SHARES.timers) && nemesis.includes("pause")
-    ? "timers"
+  if (random.chance(SHARES.timers) && nemesis.includes("pause")) {
+    return "timers";
+  }
+  return random.chance(SHARES.chain) && nemesis.length > 0
+    ? "chain"
     : undefined;
+}
+
+/** The ways in which a run's load differs from that of an ordinary run. */
+interface FocusedLoad {
+  readonly lengthFactor: number;
+  readonly requestFactor: number;
+  readonly clientsPerNode?: number;
+  readonly nodeCounts?: readonly number[];
+}
+
+/** Returns the load that a focus requires. */
+export function loadOf(focus: Focus): FocusedLoad {
+  const dense = { requestFactor: 2, clientsPerNode: 8 };
+  switch (focus) {
+    case "unsynced":
+    case "quorums":
+      // Requests must overlap.
+      return { ...dense, lengthFactor: 1 / 5 };
+    case "chain":
+      // Steps wait for progress, and need a majority without the leader.
+      return { ...dense, lengthFactor: 1 / 2, nodeCounts: [3, 3, 3, 3, 3, 5] };
+    case "timers":
+    case undefined:
+      return { lengthFactor: 1, requestFactor: 1 };
+  }
 }
 
 /** The mean latencies of the network and the disks, in ms. */

@@ -7,7 +7,7 @@ import { type FaultKind, type FaultPlan } from "@glomers/cluster/faults";
 import { Random } from "@glomers/cluster";
 import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { type SeedJob } from "../verdict.ts";
-import { drawFocus, drawFocusedLatencies } from "./focus.ts";
+import { drawFocus, drawFocusedLatencies, loadOf } from "./focus.ts";
 import { type ChosenSetting, type SearchSpace } from "./search_space.ts";
 import { drawArguments } from "./variations.ts";
 
@@ -53,11 +53,6 @@ const SMALLEST_RUN = 100;
 /** The range of such a run's length, in units of the time scale. */
 const MIN_LENGTH = 24;
 const MAX_LENGTH = 120;
-/** The factors for the length and the requests of a run whose requests overlap. */
-const DENSE_LENGTH = 1 / 5;
-const DENSE_REQUESTS = 2;
-/** The number of clients per node in such a run. */
-const DENSE_CLIENTS = 8;
 /** The longest extra delay if the focus is on quorums, in mean latencies. */
 const BRIEF_HOLD = 10;
 /**
@@ -169,7 +164,9 @@ class RunDraw {
     private readonly focus: FaultPlan["focus"],
   ) {
     this.#base = space.base;
-    this.variety = focus === "unsynced" ? 0 : random.pick(VARIETIES);
+    this.variety = focus === "unsynced" || focus === "chain"
+      ? 0
+      : random.pick(VARIETIES);
   }
 
   /** Decides whether the run uses an optional technique or setting. */
@@ -191,25 +188,26 @@ class RunDraw {
       doublingsOf(number, maxDoublings),
       space.startsSlowly ? Math.min(SLOW_START_DOUBLINGS, maxDoublings) : 0,
     );
-    const isDense = this.focus === "unsynced" || this.focus === "quorums";
+    const focused = loadOf(this.focus);
     const length = timeScale * random.logUniform(MIN_LENGTH, MAX_LENGTH) *
-      2 ** (doublings / 4) * (isDense ? DENSE_LENGTH : 1);
+      2 ** (doublings / 4) * focused.lengthFactor;
     const timeLimit = unlessFixed(
       this.space,
       "timeLimit",
       rounded(length / 1000),
     );
-    const requests = SMALLEST_RUN * 2 ** doublings;
-    const denseRequests = Math.min(maxRequests, DENSE_REQUESTS * requests);
-    const rate = rounded((isDense ? denseRequests : requests) / timeLimit);
+    const requests = SMALLEST_RUN * 2 ** doublings * focused.requestFactor;
+    const rate = rounded(Math.min(maxRequests, requests) / timeLimit);
     const { nodeCounts, clientCounts } = clustersOf(this.#base, number);
     const nodeIds = unlessFixed(
       this.space,
       "nodeIds",
-      numberedNodeIds(random.pick(space.nodeCounts ?? nodeCounts)),
+      numberedNodeIds(
+        random.pick(space.nodeCounts ?? focused.nodeCounts ?? nodeCounts),
+      ),
     );
     const clientsPerNode = space.clientsPerNode ??
-      (isDense ? DENSE_CLIENTS : random.pick(clientCounts));
+      focused.clientsPerNode ?? random.pick(clientCounts);
     return {
       nodeIds,
       concurrency: unlessFixed(
@@ -227,7 +225,7 @@ class RunDraw {
     const { recoversWithin, availability } = this.#base;
     const isClaimed = recoversWithin !== undefined ||
       availability !== undefined;
-    return isClaimed && this.focus === undefined &&
+    return isClaimed && (this.focus === undefined || this.focus === "chain") &&
       this.random.chance(LIVENESS_SHARE);
   }
 

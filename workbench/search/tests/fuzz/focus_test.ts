@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
-import { message, type Node } from "@glomers/maelstrom";
+import { message, type Node, type Program, string } from "@glomers/maelstrom";
 import { type FaultPlan, type FaultStep } from "@glomers/cluster/faults";
 import { simulate } from "@glomers/cluster/run";
+import { type Simulation } from "@glomers/cluster/simulation";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import { drawJob, type FuzzJob } from "../../fuzz/swarm.ts";
 
@@ -10,13 +11,29 @@ const FLAGS =
   "--program node.ts --seed test -w echo --node-count 3 --rate 5 --time-limit 5";
 
 /** Returns the first runs of a search that have a focus. */
-function jobsWith(focus: FaultPlan["focus"], claims: string): FuzzJob[] {
+function jobsWith(
+  focus: FaultPlan["focus"],
+  claims: string,
+  count: number = 20,
+): FuzzJob[] {
   const space = parseSearchSpace(`${FLAGS} ${claims}`.split(" "));
   return Array.from(
     { length: 1000 },
     (_, i) => drawJob(space, `focus/${i}`, i + 1, [300]),
   )
-    .filter(({ faultPlan }) => faultPlan.focus === focus).slice(0, 20);
+    .filter(({ faultPlan }) => faultPlan.focus === focus).slice(0, count);
+}
+
+/** Checks that the adversary's steps reproduce every message of a run. */
+async function assertReplays(
+  run: FuzzJob["run"],
+  program: Program,
+  live: Simulation,
+): Promise<void> {
+  const steps = live.adversary?.steps ?? [];
+  const scripted = { ...run, faultScript: { file: "", steps } };
+  const replay = await simulate(scripted, program, { keepJournal: true });
+  assert.deepEqual([...replay.journal.lines()], [...live.journal.lines()]);
 }
 
 /**
@@ -48,9 +65,7 @@ async function offsetsOf(
     for (const { at } of steps.filter((step) => step.do === kind)) {
       offsets.push(...sent.map((time) => at - time));
     }
-    const scripted = { ...run, faultScript: { file: "", steps } };
-    const replay = await simulate(scripted, program, { keepJournal: true });
-    assert.deepEqual([...replay.journal.lines()], [...live.journal.lines()]);
+    await assertReplays(run, program, live);
   }
   return offsets;
 }
@@ -84,3 +99,75 @@ Deno.test("focus: a run needs the claim for its faults, and keeps fixed settings
   const [{ run, faultPlan }] = jobsWith("quorums", "--latency 7");
   assert.deepEqual([run.latency, run.rate, faultPlan.kinds], [7, 5, []]);
 });
+
+const recover = message("recover", { incarnation: string });
+const state = message("state", { incarnation: string });
+
+/**
+ * Returns a program whose nodes ask their peers for state when they start.
+ *
+ * @param onOldState called with the time at which a node receives the answer to
+ * an earlier incarnation that had already served a client
+ */
+function recovering(onOldState: (time: number) => void): Program {
+  const served = new Set<string>();
+  return (node) => {
+    node.onInit(() => {
+      const { incarnation } = node;
+      for (const peer of node.peers) node.send(peer, recover({ incarnation }));
+    });
+    node.on(recover, ({ incarnation }, { src }) => {
+      node.send(src, state({ incarnation }));
+    });
+    node.on(state, ({ incarnation }) => {
+      const isOld = incarnation !== node.incarnation && served.has(incarnation);
+      if (isOld) onOldState(node.now());
+    });
+    node.on(note, () => {});
+    node.every(50, () => node.send(node.peers[0], note({})));
+    node.serve("echo", {
+      echo({ echo }) {
+        served.add(node.incarnation);
+        return { type: "echo_ok", echo };
+      },
+    });
+  };
+}
+
+Deno.test("focus: a chain answers a second recovery with the first, and then isolates a node", async () => {
+  let exposures = 0;
+  const jobs = jobsWith(
+    "chain",
+    "--nemesis kill,partition --p-duplicate 0.1",
+    70,
+  );
+  for (const { run, faultPlan } of jobs) {
+    const times: number[] = [];
+    const program = recovering((time) => times.push(time));
+    const { adversary } = await simulate(run, program, { faultPlan });
+    const hasStep = (kind: FaultStep["do"], from: number, to: number) =>
+      adversary?.steps.some((step) =>
+        step.do === kind && from < step.at && step.at < to
+      );
+    exposures += times.filter((time) =>
+      hasStep("start", time - 1, time) && hasStep("cut", time + 0.1, time + 100)
+    ).length;
+  }
+  assert.ok(exposures >= 4, `${exposures} exposures`);
+});
+
+for (const claims of ["kill", "kill,partition,pause --p-duplicate 0.1"]) {
+  Deno.test(`focus: a chain under ${claims} replays, and holds no message twice`, async () => {
+    for (const { run, faultPlan } of jobsWith("chain", `--nemesis ${claims}`)) {
+      const program = recovering(() => {});
+      const live = await simulate(run, program, {
+        faultPlan,
+        keepJournal: true,
+      });
+      await assertReplays(run, program, live);
+      const ids = (live.adversary?.steps ?? [])
+        .flatMap((step) => "message" in step ? [step.message] : []);
+      assert.equal(new Set(ids).size, ids.length);
+    }
+  });
+}
