@@ -82,15 +82,22 @@ export async function secureFailure(
   };
 }
 
+/** Returns the number of columns, if the output goes to a terminal. */
+export const terminalWidth = (): number | undefined =>
+  process.stderr.isTTY && process.stderr.columns || undefined;
+
 /** Returns the paragraphs that follow a failure's findings. */
 export function explanationText(
   { explanation, stored, verdict }: Investigated,
   verbose: boolean,
 ): string[] {
   const [finding] = (stored.result ?? verdict).findings;
-  const width = process.stderr.isTTY && process.stderr.columns || undefined;
   return explanation
-    ? formatExplanation(explanation, { finding, verbose, width })
+    ? formatExplanation(explanation, {
+      finding,
+      verbose,
+      width: terminalWidth(),
+    })
     : [];
 }
 

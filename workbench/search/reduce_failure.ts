@@ -151,7 +151,7 @@ export async function reduceFailure(
     return { ...small, runs: total.runs, stoppedBy: "replay" };
   }
   const isAllowed = (run: SimulatedRun) =>
-    found.fuzzed === undefined || hasFixedSettings(found.fuzzed.space, run);
+    found.fuzzed === undefined || isWithin(found.fuzzed.space, run);
   const smallest = await new Isolator(
     shrinking,
     { ...small, verdict },
@@ -205,4 +205,11 @@ async function shrinkSettings(
   const shrinker = new Shrinker(seeds, { run, verdict }, onSmaller, attempts);
   await shrinker.shrinkSettings();
   return shrinker.smallest;
+}
+
+/** Checks that shrinking has kept the fixed settings and added no unclaimed partition. */
+function isWithin(space: SearchSpace, run: SimulatedRun): boolean {
+  const hasCut = run.faultScript?.steps.some((step) => step.do === "cut");
+  return hasFixedSettings(space, run) &&
+    (!hasCut || space.base.nemesis.includes("partition"));
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type FaultStep, nodesOf } from "@glomers/cluster/faults";
+import { type FaultStep, MAX_HOLD, nodesOf } from "@glomers/cluster/faults";
 
 type Steps = readonly FaultStep[];
 
@@ -54,7 +54,7 @@ export function* retimed(steps: Steps, fault: FaultStep): Generator<Steps> {
   for (const neighbor of neighbors) {
     for (const change of [duration, -duration]) {
       const by = Number(((neighbor.by ?? 0) + change).toFixed(6));
-      if (by <= 0) continue;
+      if (by <= 0 || by > MAX_HOLD) continue;
       yield others.with(others.indexOf(neighbor), { ...neighbor, by });
     }
   }

@@ -3,6 +3,7 @@ import { type FaultStep } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
 import { integer, message, type Program } from "@glomers/maelstrom";
 import { sequentialRunner } from "@glomers/test-support/runs";
+import { defaultSearchSpace } from "../fuzz/search_space.ts";
 import { reduceFailure, sizeOfFailure } from "../reduce_failure.ts";
 import { inOrder } from "../seeds.ts";
 import { abortedVerdict } from "../verdict.ts";
@@ -16,6 +17,7 @@ const tick = message("tick", { number: integer });
 async function shrunk(
   program: Program,
   faultOf: (index: number) => { do: "drop" } | { do: "delay"; by: number },
+  claims?: string,
 ) {
   const runner = sequentialRunner(program);
   const plain = runOf(
@@ -30,7 +32,10 @@ async function shrunk(
   const run = { ...plain, faultScript: { file: "", steps } };
   const verdict = await runner.run({ run });
   assert.equal(verdict.valid, false);
-  const reduced = await reduceFailure({ run, verdict }, runner);
+  const fuzzed = claims === undefined
+    ? undefined
+    : { space: defaultSearchSpace(runOf(claims)) };
+  const reduced = await reduceFailure({ run, verdict, fuzzed }, runner);
   assert.equal((await runner.run({ run: reduced.run })).valid, false);
   return {
     ...reduced,
@@ -56,6 +61,15 @@ Deno.test("shrinking: one partition replaces a burst of losses and delays", asyn
   );
   assert.deepEqual(actions, ["cut"]);
   assert.ok(explanation?.isMinimal);
+});
+
+Deno.test("shrinking: a search that claims only loss gets no partition", async () => {
+  const { actions } = await shrunk(
+    impatient,
+    () => ({ do: "drop" }),
+    "-w echo --p-loss 0.5",
+  );
+  assert.deepEqual(new Set(actions), new Set(["drop"]));
 });
 
 Deno.test("shrinking: it gives up on many delays rather than introduce loss", async () => {

@@ -138,7 +138,7 @@ const titleOf = ({ source, checker }: Checked) =>
 
 /**
  * Returns the types of anomaly in a verdict. A stored run may have failed an
- * assertion, which its history does not show.
+ * assertion or a check of its own, such as recovery, that the model lacks.
  */
 function kindsIn(
   { valid, checked, findings }: Checked["verdict"],
@@ -146,7 +146,10 @@ function kindsIn(
 ): string[] {
   if (valid === true) return [];
   const assertions = findings.filter(({ called }) => called === "assertion");
-  return [...assertions.map(({ type }) => type), ...typesOf(checked)];
+  const kinds = [...assertions.map(({ type }) => type), ...typesOf(checked)];
+  return kinds.length === 0 && valid === false
+    ? [...new Set(findings.map(({ type }) => type))]
+    : kinds;
 }
 
 /** Returns the object that `--json` prints for one history. */

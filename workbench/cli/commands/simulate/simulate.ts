@@ -22,6 +22,7 @@ import {
   type SeedPoolOptions,
 } from "@glomers/search/pool";
 import { exitCode } from "../../exit_code.ts";
+import { terminalWidth } from "../../investigate.ts";
 import { type SeedRunner, shortHash, type Verdict } from "@glomers/search";
 import { formatExplanation } from "@glomers/search/explain";
 import { stringifyExplanation } from "@glomers/store/explanation";
@@ -215,6 +216,7 @@ async function runSeeds(
           formatExplanation(explanation, {
             finding: result.findings[0],
             verbose,
+            width: terminalWidth(),
           }),
         more: { path: explanation },
       });

@@ -84,9 +84,10 @@ function listChanges(before: List, after: List, path: Path): VariableChange[] {
   let next = start;
   for (let index = start; index < oldEnd; index++) {
     if (next < newEnd && isEqual(before[index], after[next])) next++;
-    else {changes.push([
-        withSets({ path: [...path, index], before: before[index] }, before),
-      ]);}
+    else {
+      const removal = { path: [...path, index], before: before[index] };
+      changes.push([withSets(removal, before)]);
+    }
   }
   for (; next < newEnd; next++) {
     changes.push([
