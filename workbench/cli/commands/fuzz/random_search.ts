@@ -20,6 +20,7 @@ import { type Discovery } from "./report_failure.ts";
 import { reportPass } from "./report_pass.ts";
 import {
   formatOutcomes,
+  gapOf,
   retrySaved,
   type SavedOutcome,
 } from "./retry_saved.ts";
@@ -121,7 +122,7 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     `No failure found in ${countOf(totals.runs, "run")} (${
       seconds.toFixed(1)
     } s).`,
-    statistics.gap,
+    gapOf(outcomes) ?? statistics.gap,
   );
 }
 

@@ -69,7 +69,7 @@ export async function retrySaved(
           countOf(runs, "run")
         } for ${file} could be checked.`,
         !isFinished && !hasTime() &&
-        `The search near ${file} was cut short. Raise --duration.`,
+        `The search near ${file} was cut short. Raise --duration, or pass --runs instead.`,
       ].filter((note) => note !== false);
       const status = isFinished && 2 * validRuns >= runs ? "passed" : "unknown";
       return { file, status, runs, notes };
@@ -91,4 +91,14 @@ export function formatOutcomes(
   ) => `${length} ${status}`);
   const runs = outcomes.reduce((sum, { runs }) => sum + runs, 0);
   return `${counts.join(", ")} (in ${countOf(runs, "run")})`;
+}
+
+/** Returns the reason why the saved failures leave the search without a verdict. */
+export function gapOf(
+  outcomes: readonly SavedOutcome[],
+): { readonly reason: string } | undefined {
+  const { length } = outcomes.filter(({ status }) => status === "unknown");
+  return length === 0
+    ? undefined
+    : { reason: `${countOf(length, "saved failure")} got no verdict` };
 }

@@ -399,5 +399,11 @@ Deno.test(
         "passed",
       ]);
       assert.match(fixed.notes[0], /no longer apply/);
+      const hurried = await search(
+        gossiper(500, Infinity, "state"),
+        "--p-loss 0.1 --duration 0.01",
+      );
+      assert.equal(hurried.valid, "unknown");
+      assert.match(hurried.reason, /1 saved failure/);
     }),
 );
