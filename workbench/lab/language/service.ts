@@ -6,6 +6,7 @@
 import ts from "typescript";
 import { completionsAt } from "./completions.ts";
 import { errorsIn } from "./errors.ts";
+import { shortenExample } from "./example.ts";
 import { Project } from "./project.ts";
 import { misusedPromises } from "./promises.ts";
 import {
@@ -72,7 +73,7 @@ export class LanguageService implements Language {
       {},
       undefined,
     );
-    return found && describe(found);
+    return found && describe(found, label);
   }
 
   hover(source: Source, at: number): (Description & Span) | undefined {
@@ -80,7 +81,8 @@ export class LanguageService implements Language {
     const found = service.getQuickInfoAtPosition(file.fileName, at);
     if (found === undefined) return undefined;
     const { start, length } = found.textSpan;
-    return { ...describe(found), from: start, to: start + length };
+    const symbol = source.text.slice(start, start + length);
+    return { ...describe(found, symbol), from: start, to: start + length };
   }
 
   signature(source: Source, at: number): Description | undefined {
@@ -124,12 +126,18 @@ function describe(
   { displayParts, documentation, tags = [] }:
     | ts.QuickInfo
     | ts.CompletionEntryDetails,
+  symbol: string,
 ): Description {
+  const { examples = [], others = [] } = Object.groupBy(
+    tags,
+    ({ name }) => name === "example" ? "examples" : "others",
+  );
   return {
     declaration: textOf(displayParts),
     documentation: [
       textOf(documentation),
-      ...tags.map(({ name, text }) =>
+      ...examples.map(({ text }) => shortenExample(textOf(text), symbol)),
+      ...others.map(({ name, text }) =>
         `# ${headingOf(name)}\n\n${textOf(text).replace(/^\{(\w+)\}/, "`$1`")}`
       ),
     ].join("\n\n"),

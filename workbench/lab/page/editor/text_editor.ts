@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { closeBrackets, closeBracketsKeymap } from "@codemirror/autocomplete";
 import {
   defaultKeymap,
   history,
@@ -59,6 +60,7 @@ import { tags } from "@lezer/highlight";
 import { type Files } from "../../language/protocol.ts";
 import { changedLines } from "../../run/changed_lines.ts";
 import { KEYS } from "./editor_keys.ts";
+import { renderParagraph } from "./language/description.ts";
 import { diagnosticsIn, isFromTypeScript } from "./language/diagnostics.ts";
 import { languageSupport } from "./language/support.ts";
 import { lineMarker, type Marker, showMarker } from "./line_marker.ts";
@@ -89,8 +91,8 @@ export interface EditorProps {
   readonly marker?: Marker;
   /** The line to move the cursor to. Pass a new object for each move. */
   readonly cursor?: { readonly line: number };
-  /** Whether long lines scroll horizontally instead of wrapping. */
-  readonly isUnwrapped?: boolean;
+  /** Whether to omit the gutter of error icons, so that 80 columns fit. */
+  readonly isCompact?: boolean;
   /** Called when the user edits the text. Without it, the text is read-only. */
   readonly change?: (text: string) => void;
   /** Called when the user presses Ctrl-Enter or Cmd-Enter. */
@@ -251,9 +253,8 @@ class ErrorWidget extends WidgetType {
   }
 
   override toDOM(): HTMLElement {
-    const element = document.createElement("p");
+    const element = renderParagraph(this.text);
     element.className = "sentence";
-    element.textContent = this.text;
     return element;
   }
 }
@@ -302,10 +303,9 @@ function stateOf(
     extensions: [
       EditorState.readOnly.of(props.change === undefined),
       linter(null, { tooltipFilter }),
-      // Unwrapped code needs the width of this gutter to fit 80 columns.
-      props.isUnwrapped ? [] : lintGutter({ tooltipFilter }),
+      props.isCompact ? [] : lintGutter({ tooltipFilter }),
       lineNumbers(),
-      props.isUnwrapped ? [] : EditorView.lineWrapping,
+      EditorView.lineWrapping,
       lineMarker,
       errorField,
       compared,
@@ -314,6 +314,7 @@ function stateOf(
       drawSelection(),
       history(),
       bracketMatching(),
+      closeBrackets(),
       highlightSelectionMatches(),
       search({ top: true }),
       indentUnit.of("  "),
@@ -331,6 +332,7 @@ function stateOf(
       // Keyboard users can leave the editor with Escape followed by Tab.
       keymap.of([
         indentWithTab,
+        ...closeBracketsKeymap,
         ...defaultKeymap,
         ...historyKeymap,
         ...searchKeymap,
@@ -462,8 +464,5 @@ const theme = EditorView.theme({
     backgroundColor: "var(--bad-stage)",
     fontFamily: uiFont,
     whiteSpace: "pre-wrap",
-    // Keep the error visible when the text is scrolled horizontally.
-    position: "sticky",
-    left: "0",
   },
 });

@@ -51,6 +51,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const [tab, setTab] = useState<Tab>("Task");
   const [cursor, setCursor] = useState<EditorProps["cursor"]>();
   const [isReferenceOpen, setReferenceOpen] = useState(false);
+  const [isTaskOpen, setTaskOpen] = useState(true);
   const [isConsoleOpen, setConsoleOpen] = useState(false);
   const [hintRequests, setHintRequests] = useState(0);
 
@@ -99,7 +100,12 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   };
 
   return (
-    <main class="exercise" data-tab={tab} data-solved={isSolved}>
+    <main
+      class="exercise"
+      data-tab={tab}
+      data-task-open={isTaskOpen}
+      data-solved={isSolved}
+    >
       <nav class="exercise-tabs" aria-label="Panes">
         {tabs.map((name) => (
           <button
@@ -127,6 +133,8 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
       />
       <section class="exercise-code" aria-label="Code">
         <Toolbar
+          isTaskOpen={isTaskOpen}
+          toggleTask={() => setTaskOpen(!isTaskOpen)}
           file={file}
           code={code}
           problem={values.problem}
@@ -139,7 +147,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           mark={isOutdated ? undefined : mark}
           marker={isOutdated ? undefined : shownMarker}
           cursor={cursor}
-          isUnwrapped
+          isCompact
           change={setCode}
           run={startCheck}
         />

@@ -1,6 +1,6 @@
 /**
  * The bar above an exercise's editor, which shows whether the code is saved and
- * lets the learner download or reset it.
+ * lets the learner download it, reset it or hide the task.
  *
  * @module
  */
@@ -12,6 +12,8 @@ import { Confirmation } from "./dialog.tsx";
 import { Tick } from "./tick.tsx";
 
 interface Props {
+  readonly isTaskOpen: boolean;
+  readonly toggleTask: () => void;
   readonly file: string;
   readonly code: string;
   readonly problem: SaveProblem | undefined;
@@ -19,10 +21,20 @@ interface Props {
   readonly reset?: () => void;
 }
 
-export function Toolbar({ file, code, problem, reset }: Props) {
+export function Toolbar(
+  { isTaskOpen, toggleTask, file, code, problem, reset }: Props,
+) {
   const [isConfirming, setConfirming] = useState(false);
   return (
     <header class="exercise-toolbar">
+      <button
+        type="button"
+        class="link task-toggle"
+        aria-expanded={isTaskOpen}
+        onClick={toggleTask}
+      >
+        {isTaskOpen ? "Hide task" : "Show task"}
+      </button>
       <b>{file}</b>
       {problem === undefined
         ? (

@@ -173,6 +173,18 @@ test("the tasks' examples of messaging have no problems", (language) => {
   assert.deepEqual(underlined(language, body), []);
 });
 
+test("a completion shows the call without a test's setup", (language) => {
+  const text = `import { type Node } from "glomers";
+    export default (node: Node) => node.seqKv.`;
+  const { documentation = "" } =
+    language.details({ path: "main.ts", text }, text.length, {
+      label: "cas",
+      boost: 0,
+    }) ?? {};
+  assert.match(documentation, /```ts\n.*\n.*\.cas\([^]*# Throws/);
+  assert.doesNotMatch(documentation, /import|cluster/i);
+});
+
 test("a completion replaces a prefix that is a keyword", (language) => {
   for (const prefix of ["in", "do", "int"]) {
     const before = "Math.random(); ";

@@ -33,7 +33,7 @@ testPage(
     const error = page.locator(".cm-lintRange-error");
     assert.equal(await error.innerText(), "count");
     await page.locator(".cm-lintRange-warning").first().hover();
-    await page.locator(".cm-diagnostic-warning", { hasText: "await" })
+    await page.locator(".cm-diagnostic-warning code", { hasText: "await" })
       .waitFor();
     await passCheck(page);
     assert.equal(await error.innerText(), "count");

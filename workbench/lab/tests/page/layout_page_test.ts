@@ -111,3 +111,44 @@ testPage("controls and labels neither overlap nor are clipped", async (t) => {
     assert.notEqual(await colorOf("msgsPerOp"), await colorOf("max"));
   });
 }, { isForCi: true });
+
+testPage("an exercise has room to write on a small screen", async (t) => {
+  await using site = new Site();
+  await using shown = await show(site.address("#exercise/1"), {
+    viewport: SIZES[0],
+    before: RECORD_CANVAS_TEXT + REDUCE_MOTION,
+  });
+  const { page } = shown;
+  const click = (name: string) =>
+    page.getByRole("button", { name, exact: true }).click();
+  const widths = () =>
+    page.locator(".cm-scroller").evaluate(({ clientWidth, scrollWidth }) => ({
+      clientWidth,
+      scrollWidth,
+    }));
+
+  await t.step("brackets close as they are typed", async () => {
+    await write(page, "call");
+    await page.keyboard.type("([1], {[");
+    await page.keyboard.press("Backspace");
+    assert.equal(await page.locator(".cm-line").innerText(), "call([1], {})");
+  });
+
+  await t.step("long lines and inline errors wrap", async () => {
+    const message = "Use `await`. " + "x".repeat(200);
+    await write(page, `export default () => { throw new Error("${message}") }`);
+    await click("Check");
+    await page.locator(".cm-content .sentence code").waitFor();
+    const { clientWidth, scrollWidth } = await widths();
+    assert.equal(scrollWidth, clientWidth);
+  });
+
+  await t.step("hiding the task widens the editor", async () => {
+    const before = await widths();
+    await click("Hide task");
+    await page.locator(".exercise-task").waitFor({ state: "hidden" });
+    assert.ok((await widths()).clientWidth > before.clientWidth + 250);
+    await click("Show task");
+    await page.locator(".exercise-task").waitFor();
+  });
+}, { isForCi: true });

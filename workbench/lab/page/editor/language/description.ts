@@ -17,7 +17,9 @@ function element(tag: string, ...children: (Node | string)[]): HTMLElement {
 export const renderParagraph = (text: string): HTMLElement =>
   element(
     "p",
-    ...text.split("`").map((part, i) => i % 2 ? element("code", part) : part),
+    ...text.split(/`([^`]+)`/).map((part, i) =>
+      i % 2 ? element("code", part) : part
+    ),
   );
 
 const renderBlock = (text: string): HTMLElement =>
@@ -50,7 +52,7 @@ export const descriptionTheme = EditorView.theme({
     overflow: "auto",
   },
   ".description": { padding: "6px 8px", whiteSpace: "normal" },
-  ".description > *": { margin: "0" },
+  ".description > *, .cm-diagnostic p": { margin: "0" },
   ".description > * + *": { marginTop: "6px" },
   ".description pre": { whiteSpace: "pre-wrap", color: "var(--type-0)" },
   // A long type must leave room for the doc comment.

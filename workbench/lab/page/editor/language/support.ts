@@ -104,7 +104,11 @@ function featuresOf(language: Remote<Language>, sourceOf: SourceOf): Extension {
     const problems = await language.problems(sourceOf(view.state));
     return [
       ...diagnosticsIn(view.state).filter((other) => !isFromTypeScript(other)),
-      ...problems.map((problem) => ({ ...problem, source: TYPESCRIPT })),
+      ...problems.map((problem) => ({
+        ...problem,
+        source: TYPESCRIPT,
+        renderMessage: () => renderParagraph(problem.message),
+      })),
     ];
   };
   return [

@@ -74,7 +74,7 @@ export function TaskFooter({ exercise, solution, hasPassed, showHint }: Props) {
           isWide
           close={close}
         >
-          <Editor name={exercise.solution} text={solution} isUnwrapped />
+          <Editor name={exercise.solution} text={solution} isCompact />
           <footer>
             <button type="button" class="do" onClick={close}>Close</button>
           </footer>
