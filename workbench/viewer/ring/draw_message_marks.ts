@@ -27,7 +27,9 @@ export function drawMessageMarks(
   if (message.lost !== undefined) return;
   const reach = reachOf(message, layout.size);
   pen.fillStyle = message.token === undefined ? colors.soft : colors.foreground;
-  drawArrowhead(pen, layout, message, at, reach);
+  pen.beginPath();
+  for (const { x, y } of arrowheadOf(layout, message, at)) pen.lineTo(x, y);
+  pen.fill();
   if (message.isMarked) {
     const x = reach.x + GAP;
     const y = reach.y + GAP;
@@ -56,16 +58,16 @@ export function reachOf({ token }: MessageNow, size: number): Point {
   return { x: size * Math.max(TOKEN.minWidth, width), y: size * TOKEN.height };
 }
 
-function drawArrowhead(
-  pen: Pen,
+/** Returns the corners of a message's arrowhead. */
+export function arrowheadOf(
   layout: Layout,
   message: MessageNow,
   at: Point,
-  reach: Point,
-): void {
+): Point[] {
+  const reach = reachOf(message, layout.size);
   const start = pointOf(layout, { ...message, share: 0 });
   const end = pointOf(layout, { ...message, share: 1 });
-  if (start === undefined || end === undefined) return;
+  if (start === undefined || end === undefined) return [];
   const angle = Math.atan2(end.y - start.y, end.x - start.x);
   const dx = Math.cos(angle);
   const dy = Math.sin(angle);
@@ -75,9 +77,9 @@ function drawArrowhead(
     : ARROWHEAD * layout.size;
   const x = at.x + base * dx;
   const y = at.y + base * dy;
-  pen.beginPath();
-  pen.moveTo(x + length * dx, y + length * dy);
-  pen.lineTo(x - length / 2 * dy, y + length / 2 * dx);
-  pen.lineTo(x + length / 2 * dy, y - length / 2 * dx);
-  pen.fill();
+  return [
+    { x: x + length * dx, y: y + length * dy },
+    { x: x - length / 2 * dy, y: y + length / 2 * dx },
+    { x: x + length / 2 * dy, y: y - length / 2 * dx },
+  ];
 }

@@ -167,7 +167,11 @@ function drawTrails(
 ): void {
   const trails = placed.flatMap(({ message, at }) => {
     const share = Math.max(0, message.share - 0.34);
-    const tail = pointOf(layout, { ...message, share });
+    const start = pointOf(layout, { ...message, share });
+    const end = pointOf(layout, message);
+    // A token that has moved aside takes its trail along.
+    const tail = start && end &&
+      { x: at.x + start.x - end.x, y: at.y + start.y - end.y };
     const long = tail && Math.hypot(at.x - tail.x, at.y - tail.y);
     return long && long >= 1
       ? [{ tail, at, long, isQuestion: message.isQuestion === true }]

@@ -5,7 +5,11 @@
  * @module
  */
 import { type Box, overlap } from "../ui/labels.ts";
-import { CAPTION_DISTANCE, reachOf } from "./draw_message_marks.ts";
+import {
+  arrowheadOf,
+  CAPTION_DISTANCE,
+  reachOf,
+} from "./draw_message_marks.ts";
 import {
   clamp,
   type Layout,
@@ -25,7 +29,7 @@ export interface Placed {
 /** The largest number of tokens that are moved apart in one frame. */
 const MAX_TOKENS = 24;
 /** The farthest that a token moves in each direction, in pixels. */
-const MAX_SHIFT = 64;
+const MAX_SHIFT = 96;
 /** The gap between a token that has moved and its obstacle, in pixels. */
 const GAP = 2;
 /** An estimate of half the width of a character of small text, in pixels. */
@@ -54,7 +58,8 @@ export function placeMessages(layout: Layout, moment: Moment): Placed[] {
     }
     const { x: half } = reachOf(message, layout.size);
     const inside = { ...point, x: clamp(point.x, half, layout.width - half) };
-    const box = boxOf(message, inside, layout.size);
+    const box = arrowheadOf(layout, message, inside)
+      .reduce(including, boxOf(message, inside, layout.size));
     const shift = smallestShift(box, taken, layout);
     taken.push(moved(box, shift));
     return [{ message, at: moved(inside, shift) }];
@@ -101,6 +106,18 @@ export function boxOf(message: MessageNow, at: Point, size: number): Box {
   });
   if (caption === "") return box;
   return { ...box, height: box.height + CAPTION_DISTANCE + MIN_FONT_SIZE / 2 };
+}
+
+/** Extends a box to a point. */
+function including(box: Box, point: Point): Box {
+  const x = Math.min(box.x, point.x);
+  const y = Math.min(box.y, point.y);
+  return {
+    x,
+    y,
+    width: Math.max(box.x + box.width, point.x) - x,
+    height: Math.max(box.y + box.height, point.y) - y,
+  };
 }
 
 const boxAround = (at: Point, { x, y }: Point): Box => ({

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { arrange } from "../../pictures/counter/arrangement.ts";
+import { arrowheadOf } from "../../ring/draw_message_marks.ts";
 import { layoutOf, pointOf } from "../../ring/layout.ts";
 import { type MessageNow, type Moment } from "../../ring/moment.ts";
 import { boxOf, obstaclesOf, placeMessages } from "../../ring/placement.ts";
@@ -44,6 +45,26 @@ Deno.test("placement: requests and replies cover nothing on their way", () => {
         }
       }
     }
+  }
+});
+
+Deno.test("placement: no arrowhead covers a token on a busy link", () => {
+  const moment = momentOf(
+    ["n0"],
+    [0, 0.2, 0.4, 0.6, 0.8, 1].flatMap((share) => [
+      { from: "n0", to: "seq-kv", share, token: "114" },
+      { from: "seq-kv", to: "n0", share, token: "23" },
+    ]),
+  );
+  const layout = layoutOf(moment, 356, 460);
+  const placed = placeMessages(layout, moment);
+  const tokens = placed.map(({ message, at }) =>
+    boxOf(message, at, layout.size)
+  );
+  for (const { message, at } of placed) {
+    const [tip] = arrowheadOf(layout, message, at);
+    const area = { ...tip, width: 0.1, height: 0.1 };
+    assert.deepEqual(tokens.filter((token) => overlap(area, token)), []);
   }
 });
 
