@@ -78,7 +78,10 @@ export function obstaclesOf(
 ): Box[] {
   const boxes = [...notes];
   for (const [name, spot] of spots) {
-    const text = services.includes(name) ? name.length * HALF_CHARACTER : 0;
+    // A service's frame adds about one character on each side.
+    const text = services.includes(name)
+      ? (name.length + 2) * HALF_CHARACTER
+      : 0;
     const { width = 2 * Math.max(reach, text), height = 2 * reach } =
       spot.box ?? {};
     boxes.push(boxAround(spot, { x: width / 2, y: height / 2 }));
