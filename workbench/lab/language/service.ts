@@ -128,6 +128,7 @@ function describe(
     | ts.CompletionEntryDetails,
   symbol: string,
 ): Description {
+  const [summary, ...details] = textOf(documentation).split("\n\n");
   const { examples = [], others = [] } = Object.groupBy(
     tags,
     ({ name }) => name === "example" ? "examples" : "others",
@@ -135,8 +136,9 @@ function describe(
   return {
     declaration: textOf(displayParts),
     documentation: [
-      textOf(documentation),
+      summary,
       ...examples.map(({ text }) => shortenExample(textOf(text), symbol)),
+      ...details,
       ...others.map(({ name, text }) =>
         `# ${headingOf(name)}\n\n${textOf(text).replace(/^\{(\w+)\}/, "`$1`")}`
       ),

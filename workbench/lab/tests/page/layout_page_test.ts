@@ -116,7 +116,6 @@ testPage("an exercise has room to write on a small screen", async (t) => {
   await using site = new Site();
   await using shown = await show(site.address("#exercise/1"), {
     viewport: SIZES[0],
-    before: RECORD_CANVAS_TEXT + REDUCE_MOTION,
   });
   const { page } = shown;
   const click = (name: string) =>
