@@ -134,8 +134,8 @@ testPage("an exercise has room to write on a small screen", async (t) => {
   });
 
   await t.step("long lines and inline errors wrap", async () => {
-    const message = "Use `await`. " + "x".repeat(200);
-    await write(page, `export default () => { throw new Error("${message}") }`);
+    const type = "`a`" + "x".repeat(200);
+    await write(page, `export default (node) => node.on("${type}", () => {});`);
     await click("Check");
     await page.locator(".cm-content .sentence code").waitFor();
     const { clientWidth, scrollWidth } = await widths();
