@@ -29,7 +29,7 @@ import {
   type SimulationSettings,
   withoutGoSignals,
 } from "@glomers/cluster/simulation";
-import { type LoadedProgram } from "@glomers/cluster/loader";
+import { type LoadedProgram, LoopFinder } from "@glomers/cluster/loader";
 import { loadCustomModules, openTracer, simulate } from "@glomers/cluster/run";
 import { isModulePath } from "@glomers/cluster/options";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
@@ -47,6 +47,7 @@ import { LiveDocument, trace } from "@glomers/store/document";
 import {
   abortedVerdict,
   type InternalErrorReport,
+  loopVerdict,
   type SeedJob,
   stormVerdict,
   type Unusable,
@@ -178,6 +179,7 @@ async function performGuarded(
     omitsVariables,
     wantsFigures,
     maxMessages = Infinity,
+    loopLimit,
     storePath,
     findsBreakpoint,
     breakpoint,
@@ -187,6 +189,7 @@ async function performGuarded(
   denied = undefined;
   rejections.length = 0;
   using resources = new DisposableStack();
+  const loops = loopLimit ? new LoopFinder(loopLimit) : undefined;
   let program: SimulatedProgram;
   let aroundReceive: SimulationSettings["aroundReceive"];
   try {
@@ -206,6 +209,8 @@ async function performGuarded(
       program = resources.use(await openTracer(options, storePath));
     } else if (options.program.endsWith(".wasm")) {
       program = compiled(options.program);
+    } else if (loops) {
+      program = await loadProgramFile(options.program, loops);
     } else {
       program = await loaded(options.program);
     }
@@ -232,6 +237,7 @@ async function performGuarded(
   const onMessage: JournalSink = (event) => {
     recorder?.settings.onMessage(event);
     reporter.onMessage(event);
+    loops?.onMessage(event);
     storm.onMessage(event);
     sha?.update(journalLine(event));
     document?.onMessage(event);
@@ -240,8 +246,10 @@ async function performGuarded(
     aroundReceive,
     onEvent(time: number) {
       reporter.onEvent(time);
+      loops?.check();
       storm.check();
     },
+    onNodeRun: loops?.onNodeRun.bind(loops),
     onEnd: reporter.onEnd,
     onModuleRun: reporter.onModuleRun,
     uncaught: async ({ valid }: TestResult) => {
@@ -279,6 +287,7 @@ async function performGuarded(
         },
       });
   } catch (error) {
+    if (loops?.found) return loopVerdict(loops.found);
     if (error instanceof MessageStorm) return stormVerdict(error);
     if (error instanceof RunError) {
       detectDenial(error.message);

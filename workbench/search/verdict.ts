@@ -27,6 +27,7 @@ import {
   type FaultPlan,
   type ScriptReport,
 } from "@glomers/cluster/faults";
+import type { ProgramError } from "@glomers/cluster/loader";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type PauseSite, type Simulation } from "@glomers/cluster/simulation";
 import { type RunEvents } from "./run_events.ts";
@@ -60,6 +61,8 @@ export interface SeedJob {
   readonly wantsFigures?: true;
   /** The number of messages from nodes at which the run fails as a storm. */
   readonly maxMessages?: number;
+  /** The real time after which a loop aborts the run with its line, in ms. */
+  readonly loopLimit?: number;
   /** A folder in which to store the full results. */
   readonly storePath?: string;
   /** The ID of a message. The run is aborted where a node handles it. */
@@ -143,6 +146,8 @@ export interface Verdict {
    * progress, which indicates a long run rather than a bug.
    */
   readonly wasTooLong?: boolean;
+  /** Whether the run timed out because virtual time stopped advancing. */
+  readonly hasStalled?: boolean;
   /**
    * Whether the run was stopped without a result, as at a limit of time, memory
    * or messages. Its counts are then unknown, and a replay would not end either.
@@ -233,6 +238,21 @@ export function stormVerdict({ message, position }: MessageStorm): Verdict {
       called: "message storm",
       ...isLocated && { location: { file, line } },
     }]),
+  };
+}
+
+/** Returns the verdict of a run that was aborted in a loop. */
+export function loopVerdict(
+  { message, position: { file, line } }: ProgramError,
+): Verdict {
+  const isLocated = file !== undefined && line !== undefined;
+  return {
+    ...abortedVerdict(message),
+    ...reported([{
+      ...textDraft("timeout", message),
+      ...isLocated && { location: { file, line } },
+    }]),
+    hasStalled: true,
   };
 }
 

@@ -40,7 +40,7 @@ export function explainByIsolation(
     cause: {
       type,
       text:
-        say`These operations ran on different nodes, and no node sent a message to another node or to a service.`,
+        say`These operations ran on different nodes, and no node sent a message to another node or to a service in this run.`,
       ...lesson && { lesson },
       facts: [silence],
     },

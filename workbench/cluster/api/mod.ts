@@ -24,6 +24,7 @@ export { tellingLines } from "../output/message_logs.ts";
 export { reportsAssertion } from "../output/assertions.ts";
 export {
   type Activation,
+  type Locals,
   type StateStep,
   type VariableChange,
 } from "../hosts/typescript/variables/state_steps.ts";

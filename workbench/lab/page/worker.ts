@@ -148,8 +148,9 @@ export class Runner {
       return this.#settle(({ resolve }) => resolve(answer.outcome));
     }
     if (answer.kind === "failed") {
+      const hasHung = current.job.loopLimit !== undefined;
       return this.#settle(({ reject }) =>
-        reject(new JobFailed(answer.failure))
+        reject(new JobFailed(answer.failure, hasHung))
       );
     }
     current.time = answer.time;
@@ -183,9 +184,14 @@ export class Runner {
     }
     // Runs are deterministic, so repeat this run to find where it hangs. In the
     // repeated run, the worker reports every message delivery, starting at the
-    // virtual time of the first run's last progress report.
+    // virtual time of the first run's last progress report, and times each loop.
     this.#current = undefined;
-    this.run({ ...job, want: undefined, reportDeliveriesFrom: time }, options)
+    this.run({
+      ...job,
+      want: undefined,
+      reportDeliveriesFrom: time,
+      loopLimit: timeout / 2,
+    }, options)
       .then(
         current.resolve,
         current.reject,
@@ -200,5 +206,5 @@ function timeoutMessage(timeout: number, last: RunningJob["last"]): string {
       "Check its setup code for an infinite loop."
     : `The program was stopped because ${last.node} was busy for ${seconds} s. ` +
       "Check for an infinite loop. The last message that the node received, at " +
-      `${(last.time / 1000).toFixed(3)} s, was ${last.what}`;
+      `${(last.time / 1000).toFixed(3)} s, was ${last.what}.`;
 }

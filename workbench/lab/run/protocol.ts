@@ -6,6 +6,7 @@
  */
 import { type RunDocument } from "@glomers/analysis";
 import { type Measured } from "@glomers/store/document";
+import { type Locals } from "@glomers/cluster";
 import { type FaultPlan } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { type SeedJob, type Verdict } from "@glomers/search";
@@ -51,6 +52,10 @@ export interface Job {
    * document.
    */
   readonly wantsVariables?: true;
+  /** The virtual times at which to record local variables. It requires `wantsEvents`. */
+  readonly localsAt?: readonly number[];
+  /** The real time after which a loop fails the job with its line, in ms. */
+  readonly loopLimit?: number;
   /** The number of messages after which the worker abandons the run. */
   readonly maxMessages?: number;
   /**
@@ -120,6 +125,13 @@ export class JobFailed extends Error {
   }
 }
 
+/** The local variables at the times that a job requested. */
+export interface RecordedLocals {
+  /** The sender's variables at the instant of sending, by journal ID. */
+  readonly bySentMessage: ReadonlyMap<number, Locals>;
+  readonly afterEvents: readonly Locals[];
+}
+
 /** The result of a job. */
 export interface JobResult {
   readonly verdict: Verdict;
@@ -135,6 +147,7 @@ export interface JobResult {
    * job requested it. Messages whose line is unknown are absent.
    */
   readonly sendLines?: ReadonlyMap<number, number>;
+  readonly locals?: RecordedLocals;
   /** The first error that the program threw. */
   readonly thrown?: ErrorReport;
   /** The real time that the run took, in ms. */

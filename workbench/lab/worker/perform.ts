@@ -8,6 +8,7 @@ import { plain, reported } from "@glomers/checkers/findings";
 import { sha256 } from "@noble/hashes/sha2";
 import { bytesToHex } from "@noble/hashes/utils";
 import { journalLine, type JournalSink } from "@glomers/cluster";
+import { LoopFinder } from "@glomers/cluster/loader";
 import { RunError } from "@glomers/common";
 import {
   LiveDocument,
@@ -22,7 +23,11 @@ import {
   verdictOf,
 } from "@glomers/search";
 import { StormDetector } from "@glomers/search/storms";
-import { simulateLoaded, type Simulation } from "@glomers/cluster/simulation";
+import {
+  simulateLoaded,
+  type Simulation,
+  type SimulationSettings,
+} from "@glomers/cluster/simulation";
 import { isModulePath, type SimulatedRun } from "@glomers/cluster/options";
 import { type Workload, workloadSpecs } from "@glomers/cluster/workloads";
 import {
@@ -34,6 +39,7 @@ import {
 import { compiledIn } from "./compiled.ts";
 import * as guard from "./guard.ts";
 import { loadSource, withProgramPaths } from "./program.ts";
+import { recordLocals } from "./record_locals.ts";
 import { RunLog } from "./run_log.ts";
 import { SendLines } from "./send_lines.ts";
 import { StartupErrors } from "./startup_errors.ts";
@@ -51,7 +57,7 @@ export interface Listener {
   checking(time: number): void;
   /**
    * Called before a message is delivered to a node. `what` is the message's
-   * text.
+   * type and sender.
    */
   delivering(time: number, node: string, what: string): void;
 }
@@ -99,8 +105,9 @@ async function performOnce(
   guard.start();
   log.captureConsole();
   const startup = new StartupErrors();
+  const loops = job.loopLimit ? new LoopFinder(job.loopLimit) : undefined;
   const program = compiledIn(source) ??
-    startup.watch(await loadSource(source));
+    startup.watch(await loadSource(source, loops));
   const document = want === "document" ? new LiveDocument() : undefined;
   const sha = want === "hash" ? sha256.create() : undefined;
   const sendLines = job.wantsOrigins && new SendLines(source);
@@ -124,12 +131,17 @@ async function performOnce(
     recorder?.settings.onMessage(event);
     sha?.update(encoder.encode(journalLine(event)));
     sendLines?.onMessage(event);
+    loops?.onMessage(event);
     storm.onMessage(event);
     time = event.time;
     log.advance(time);
     const { type, packet } = event;
     if (type === "recv" && time >= reportDeliveriesFrom) {
-      listener.delivering(time, packet.dest, packet.line);
+      listener.delivering(
+        time,
+        packet.dest,
+        `${packet.body.type} from ${packet.src}`,
+      );
     }
     reportProgress(time);
   };
@@ -148,8 +160,14 @@ async function performOnce(
       onMessage,
       onLogRecord: document?.onLogRecord,
       onEnd: () => listener.checking(time),
-      onEvent: () => storm.check(),
-      onNodeRun: (node, now) => log.enter(node, now),
+      onEvent() {
+        loops?.check();
+        storm.check();
+      },
+      onNodeRun(node, now) {
+        loops?.onNodeRun(node, now);
+        log.enter(node, now);
+      },
       betweenEvents: log.betweenEvents,
       log(node, text, now) {
         log.add(node, text);
@@ -162,10 +180,12 @@ async function performOnce(
       },
     });
   } catch (error) {
+    loops?.check();
     throw startup.locate(error);
   } finally {
     stopListening();
   }
+  loops?.check();
   if (simulation.valid !== true) {
     const { explanation } = simulation;
     const reportedTexts = [
@@ -190,30 +210,38 @@ async function performOnce(
       : undefined,
   };
   const finished = document?.finish(run, simulation);
+  const replay = async (settings: SimulationSettings): Promise<Simulation> => {
+    // The first run has already logged the same output and errors.
+    new RunLog({ ignoresConsole: true }).captureConsole();
+    const stopListening = listenForUncaught(() => {});
+    try {
+      return await simulateLoaded(workload, run, program, {
+        faultPlan: job.faultPlan,
+        ...settings,
+        onEvent: reportProgress,
+        onEnd: () => listener.checking(time),
+        mapPaths: withProgramPaths,
+      });
+    } finally {
+      await afterUncaughtReports();
+      stopListening();
+    }
+  };
   const variables = job.wantsVariables &&
-    await recordVariables(simulation, program, async (onStateStep) => {
-      // The first run has already logged the same output and errors.
-      new RunLog({ ignoresConsole: true }).captureConsole();
-      const stopListening = listenForUncaught(() => {});
-      try {
-        return await simulateLoaded(workload, run, program, {
-          faultPlan: job.faultPlan,
-          onStateStep,
-          onEvent: reportProgress,
-          onEnd: () => listener.checking(time),
-          mapPaths: withProgramPaths,
-        });
-      } finally {
-        await afterUncaughtReports();
-        stopListening();
-      }
-    });
+    await recordVariables(
+      simulation,
+      program,
+      (onStateStep) => replay({ onStateStep }),
+    );
+  const locals = job.localsAt && verdict.events &&
+    await recordLocals(verdict.events, job.localsAt, replay);
   return {
     verdict,
     document: finished && variables ? { ...finished, variables } : finished,
     measured: measured(simulation),
     log: log.lines,
     sendLines: sendLines?.byMessage,
+    locals,
     thrown: thrownIn(simulation),
     took,
   };

@@ -6,6 +6,7 @@
  */
 import { dirname, join } from "pathe";
 import {
+  type Breakpoints,
   LIBRARY_NAMES,
   type LoadedProgram,
   loadProgram,
@@ -40,9 +41,16 @@ let latest:
  */
 export async function loadSource(
   { main, files }: ProgramSource,
+  breakpoints?: Breakpoints,
 ): Promise<LoadedProgram> {
   if (!Object.hasOwn(files, main)) {
     throw new ProgramError(`The lab has no program named ${main}.`);
+  }
+  if (breakpoints) {
+    return await loadProgram(main, {
+      ...hostOf(files, new Map()),
+      breakpoints,
+    });
   }
   const isUnchanged = latest?.main === main &&
     [...latest.texts].every(([file, text]) => files[file] === text);

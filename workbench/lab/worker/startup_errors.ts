@@ -24,7 +24,8 @@ export class StartupErrors {
     };
     return {
       ...loaded,
-      withVariables: async () => this.watch(await loaded.withVariables()),
+      withVariables: async (includesLocals) =>
+        this.watch(await loaded.withVariables(includesLocals)),
       instantiate: (scope, probe) => {
         try {
           const program = loaded.instantiate(scope, probe);

@@ -18,6 +18,9 @@ import { type SeedPoolOptions } from "./options.ts";
 import { SeedProcess } from "./seed_process.ts";
 import { prepareWorker, type WorkerSetup } from "./worker_setup.ts";
 
+/** The real time after which a loop of a stalled run is reported, in ms. */
+const MAX_LOOP_TIME = 2000;
+
 /** An error that prevents every seed from running. */
 export class UnusableProgram extends RunError {
   override readonly name: string = "UnusableProgram";
@@ -156,7 +159,30 @@ export class SeedPool implements SeedRunner {
       if (!this.#printedNotes.has(note)) warn(`Note: ${note}`);
       this.#printedNotes.add(note);
     }
-    return verdict;
+    return verdict.hasStalled && job.loopLimit === undefined
+      ? await this.#withLoop(verdict, job)
+      : verdict;
+  }
+
+  /** Repeats a run that has stalled, to find the line of its loop. */
+  async #withLoop(
+    verdict: Verdict,
+    { run, faultPlan, exploration }: SeedJob,
+  ): Promise<Verdict> {
+    const loopLimit = Math.min(MAX_LOOP_TIME, this.options.timeout * 1000 / 2);
+    const quietRun = {
+      ...run,
+      logStderr: false,
+      logNetSend: false,
+      logNetRecv: false,
+    };
+    const { hasStalled, findings, explanation } = await this.runAlone({
+      run: quietRun,
+      faultPlan,
+      exploration,
+      loopLimit,
+    });
+    return hasStalled ? { ...verdict, findings, explanation } : verdict;
   }
 
   /**

@@ -60,6 +60,8 @@ export function verdictOfDeath(
     kinds: [type],
     ...reported([textDraft(type, cause)]),
     wasTooLong: hasTimedOut && wasMakingProgress(reach, silence),
+    hasStalled: hasTimedOut && !wasMakingProgress(reach, silence) &&
+      !isMessageStorm(reach, silence),
     isAborted: true,
     operations: 0,
     messages: 0,

@@ -12,11 +12,7 @@ export function NodeVariables({ values, changes }: {
   // The changed variables come first, so that they need no scrolling.
   const names = new Set([...changesByName.keys(), ...Object.keys(values)]);
   if (names.size === 0) {
-    return (
-      <p class="grey">
-        There are none to show. A handler's local variables are not recorded.
-      </p>
-    );
+    return <p class="grey">There are none outside its handlers.</p>;
   }
   return (
     <dl class="node-variables">

@@ -269,7 +269,7 @@ function sentNothing(trace: Trace): Cause | undefined {
     return {
       type: "never-sent",
       text:
-        say`The nodes never sent each other any message, so only ${source} knew of ${
+        say`In this run, the nodes never sent each other any message, so only ${source} knew of ${
           token(value)
         }.`,
       facts: [silence, outcomeFact(origin)],
@@ -284,7 +284,7 @@ function sentNothing(trace: Trace): Cause | undefined {
     type: "never-sent",
     text: say`After ${source} received ${
       token(value)
-    }, it never sent another node any message.`,
+    }, it never sent another node any message in this run.`,
     facts: [absence, outcomeFact(origin)],
   };
 }

@@ -234,6 +234,7 @@ Deno.test(
       const { code, text } = await glomers(folder, `fuzz ${flags}`);
       const { kinds, replay } = JSON.parse(text);
       assert.deepEqual([code, kinds], [1, ["timeout"]]);
+      assert.match(text, /in the loop at node\.ts:\d+/);
       assert.match(replay, /fuzz .* --seed \w+$/);
     }),
 );

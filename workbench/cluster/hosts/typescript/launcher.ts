@@ -15,7 +15,11 @@ import {
   IncarnationRecorder,
   StateRecorder,
 } from "./variables/state_recorder.ts";
-import { type Activation, type StateStep } from "./variables/state_steps.ts";
+import {
+  type Activation,
+  type LocalsListener,
+  type StateStep,
+} from "./variables/state_steps.ts";
 
 /** The callbacks that observe TypeScript nodes. */
 export interface TypeScriptSettings {
@@ -27,6 +31,8 @@ export interface TypeScriptSettings {
   readonly onStateStep?: (step: StateStep) => void;
   /** Called before such a node handles an event. It requires `onStateStep`. */
   readonly onActivation?: (activation: Activation) => void;
+  /** Receives the local variables of such a node. It requires `onStateStep`. */
+  readonly locals?: LocalsListener;
   /**
    * Called just before a TypeScript node starts or handles a message or a
    * timer, with the virtual time in ms.
@@ -39,16 +45,18 @@ export interface TypeScriptSettings {
 export async function typeScriptLauncher(
   program: Program | LoadedProgram,
   world: VirtualWorld,
-  { onStateStep, onActivation, onNodeRun, aroundReceive }: TypeScriptSettings,
+  { onStateStep, onActivation, locals, onNodeRun, aroundReceive }:
+    TypeScriptSettings,
 ): Promise<Launcher> {
   const { run, scheduler, logBudget } = world;
   const states = onStateStep && "withVariables" in program
     ? new StateRecorder(
-      await program.withVariables(),
+      await program.withVariables(locals !== undefined),
       () => scheduler.now(),
       world.mapPaths,
       onStateStep,
       onActivation,
+      locals,
     )
     : undefined;
   return {

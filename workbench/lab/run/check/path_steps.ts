@@ -7,9 +7,10 @@
 import { isClient } from "@glomers/analysis";
 import { type TimelineEntry } from "@glomers/analysis/explanation";
 import { stringifyJson } from "@glomers/common";
-import { stateAt, type VariableChange } from "@glomers/cluster";
+import { type Locals, stateAt, type VariableChange } from "@glomers/cluster";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { MessageIndex, type Moment, type RunEvents } from "@glomers/search";
+import { type RecordedLocals } from "../protocol.ts";
 import { type LineMarker } from "./line_marker.ts";
 
 /** The number of characters of a request's fields. */
@@ -34,6 +35,8 @@ export interface StepFacts {
   readonly request?: string;
   /** The state of the recipient, or of the sender if no node got the message. */
   readonly state?: NodeState;
+  /** The local variables of the sender and the recipient, if they were recorded. */
+  readonly locals?: readonly Locals[];
 }
 
 export class PathSteps {
@@ -48,6 +51,7 @@ export class PathSteps {
     private readonly sendLines: ReadonlyMap<number, number>,
     private readonly run: Pick<SimulatedRun, "nodeIds" | "latency">,
     private readonly main: string,
+    private readonly locals?: RecordedLocals,
   ) {
     this.#index = new MessageIndex(events, {
       latency: run.latency,
@@ -71,7 +75,27 @@ export class PathSteps {
       body: this.#bodyOf(entry),
       request: this.#requestOf(entry),
       state: this.#stateAfter(shown),
+      locals: this.#localsOf(entry, handling),
     };
+  }
+
+  #localsOf(
+    { message }: TimelineEntry,
+    handling: readonly Moment[],
+  ): Locals[] | undefined {
+    if (this.locals === undefined) return undefined;
+    const { bySentMessage, afterEvents } = this.locals;
+    const sending = message === undefined
+      ? undefined
+      : bySentMessage.get(message);
+    const handled = afterEvents.filter((locals) =>
+      locals.message === message &&
+      handling.some(({ node, time, location }) =>
+        locals.node === node && locals.time === time &&
+        locals.location?.line === location?.line
+      )
+    );
+    return sending ? [...handled, sending] : handled;
   }
 
   #bodyOf({ message: id }: TimelineEntry): string | undefined {

@@ -229,6 +229,9 @@ export class StageCheck {
         want: "document",
         wantsOrigins: true,
         wantsEvents: explanation && true,
+        localsAt: explanation?.timeline.flatMap((
+          { at, sentAt = at },
+        ) => [at, sentAt]),
         maxMessages: messageLimit(job.run),
       }, signal);
       if (signal.aborted) return;

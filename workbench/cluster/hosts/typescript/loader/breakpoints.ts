@@ -12,6 +12,7 @@ import {
   type Program,
 } from "acorn";
 import { simple as walk } from "acorn-walk";
+import { lineOf } from "./parse_module.ts";
 import { type PauseSite } from "./pause_site.ts";
 import { type SourceEdits } from "./source_edits.ts";
 
@@ -30,8 +31,10 @@ export function insertBreakpoints(
   breakpoints: Breakpoints,
   condition: string,
 ): void {
+  const loops = loopSites(tree);
   const pauseAt = (offset: number): string => {
-    const site = { file, line: getLineInfo(edits.code, offset).line, offset };
+    const { line } = getLineInfo(edits.code, offset);
+    const site = { file, line, offset, ...loops.get(offset) };
     return breakpoints.includes(site)
       ? `if(${condition}(${JSON.stringify(site)}))debugger;`
       : "";
@@ -68,11 +71,7 @@ export function insertBreakpoints(
       addToBranch(consequent);
       addToBranch(alternate);
     },
-    ForStatement: loop,
-    ForInStatement: loop,
-    ForOfStatement: loop,
-    WhileStatement: loop,
-    DoWhileStatement: loop,
+    ...loopVisitors(loop),
     ArrowFunctionExpression(node) {
       if (!node.expression) return;
       const [before, after] = around(node.body, node.async);
@@ -82,6 +81,34 @@ export function insertBreakpoints(
     },
   });
 }
+
+/** Finds the sites at which loops and their iterations begin, by offset. */
+function loopSites(tree: Program): Map<number, Partial<PauseSite>> {
+  const sites = new Map<number, Partial<PauseSite>>();
+  const loop = (node: AnyNode & { body: AnyNode }): void => {
+    const { start: offset, body } = node;
+    const first = body.type === "BlockStatement"
+      ? body.body.at(0)?.start ?? body.end - 1
+      : body.start;
+    const repeatsLoop = { line: lineOf(node), offset };
+    sites.set(offset, { entersLoop: offset });
+    sites.set(first, { ...sites.get(first), repeatsLoop });
+  };
+  walk(tree, {
+    ...loopVisitors(loop),
+    LabeledStatement: ({ start, body }) =>
+      sites.set(start, { ...sites.get(body.start) }),
+  });
+  return sites;
+}
+
+const loopVisitors = <Visitor>(loop: Visitor) => ({
+  ForStatement: loop,
+  ForInStatement: loop,
+  ForOfStatement: loop,
+  WhileStatement: loop,
+  DoWhileStatement: loop,
+});
 
 /** Returns the offset of the body, including any parentheses around it. */
 function afterArrow(

@@ -21,6 +21,7 @@ import { simple as walk } from "acorn-walk";
 import { analyze, type Reference } from "eslint-scope";
 import { SCOPED_GLOBALS } from "../globals/node_scope.ts";
 import { type Breakpoints, insertBreakpoints } from "./breakpoints.ts";
+import { exposeLocals } from "./expose_locals.ts";
 import { exposeVariables } from "./expose_variables.ts";
 import { type Registrations } from "./loaded_program.ts";
 import {
@@ -47,7 +48,7 @@ export interface CompiledModule
 }
 
 /** The purpose of the code that is added to a module for a replay. */
-export type Instrumentation = "variables" | Breakpoints;
+export type Instrumentation = "variables" | "locals" | Breakpoints;
 
 /** The name of the function's parameter. */
 const INSTANCE = "$glomers";
@@ -134,11 +135,14 @@ export function compileModule(
     return `[${JSON.stringify(name)},${getter}]`;
   });
   const dynamicRequests = rewriteExpressions(tree, accessors, edits);
-  const exposesVariables = instrumentation === "variables";
+  const exposesVariables = typeof instrumentation === "string";
   if (exposesVariables) {
     declarations.push(
       exposeVariables(tree, scopes, edits, `${INSTANCE}.probe`, file),
     );
+  }
+  if (instrumentation === "locals") {
+    exposeLocals(tree, scopes, edits, `${INSTANCE}.probe`, file);
   }
   if (isDebugged) {
     const condition = `${INSTANCE}.shouldPause`;

@@ -33,8 +33,14 @@ export async function loadProgram(
     return text;
   };
   const cachingHost = { ...host, read };
-  let instrumented: Promise<InstrumentedProgram> | undefined;
-  const withVariables = () => instrumented ??= load("variables");
+  const instrumented = new Map<Instrumentation, Promise<InstrumentedProgram>>();
+  const withVariables = (
+    includesLocals = false,
+  ): Promise<InstrumentedProgram> =>
+    instrumented.getOrInsertComputed(
+      includesLocals ? "locals" : "variables",
+      load,
+    );
   const load = async (instrumentation?: Instrumentation) => ({
     ...await compile(main, cachingHost, instrumentation),
     withVariables,

@@ -31,7 +31,7 @@ export interface LoadedProgram {
    * Compiles the same text again, with code that reports to the probe that
    * `instantiate` receives. The result is cached.
    */
-  withVariables(): Promise<InstrumentedProgram>;
+  withVariables(includesLocals?: boolean): Promise<InstrumentedProgram>;
 }
 
 /** A program whose instances need a {@linkcode ProgramProbe}. */
@@ -60,6 +60,15 @@ export type PrivateField = readonly [
   read: (instance: object) => unknown,
 ];
 
+/** A statement or an expression that a call has reached. */
+export interface CallSite {
+  /** The name of the function. */
+  readonly name: string;
+  readonly file: string;
+  readonly line: number;
+  readonly lastLine: number;
+}
+
 /** The object that instrumented code calls. */
 export interface ProgramProbe {
   /** A replacement for the global, which lets the probe avoid traps. */
@@ -71,5 +80,12 @@ export interface ProgramProbe {
     variables: readonly ExposedVariable[],
     self?: () => unknown,
   ): void;
+  /** Records the position of the call that `call` identifies, and returns `result`. */
+  reach(
+    call: unknown,
+    site: CallSite,
+    variables: () => readonly ExposedVariable[],
+    result?: unknown,
+  ): unknown;
   addClass(type: { prototype: object }, fields: readonly PrivateField[]): void;
 }

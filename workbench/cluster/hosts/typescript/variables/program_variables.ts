@@ -5,14 +5,22 @@
  * @module
  */
 import { type Node } from "@glomers/maelstrom";
+import { type SourceLocation } from "@glomers/checkers/findings";
 import {
+  type CallSite,
   type ExposedVariable,
   type PrivateField,
   type ProgramProbe,
 } from "../loader/loaded_program.ts";
 import { type Fields, Snapshots } from "./snapshots.ts";
+import { type CallVariables } from "./state_steps.ts";
 
 type Reader = () => unknown;
+type Locals = () => readonly ExposedVariable[];
+
+/** The number of calls that are kept during an event, and that are read. */
+const MAX_KEPT_CALLS = 1000;
+const MAX_READ_CALLS = 5;
 
 export class ProgramVariables implements ProgramProbe {
   /** The node, while the program's function is running. */
@@ -22,6 +30,8 @@ export class ProgramVariables implements ProgramProbe {
   /** The objects whose constructors received the node. */
   readonly #instances: Reader[] = [];
   readonly #snapshots = new Snapshots();
+  /** The calls that have run in the current event, with the latest last. */
+  readonly calls: Map<unknown, readonly [CallSite, Locals]> = new Map();
 
   readonly Proxy: ProxyConstructor = new Proxy(Proxy, {
     construct: (_, [target, handler]) => {
@@ -64,6 +74,43 @@ export class ProgramVariables implements ProgramProbe {
     this.#snapshots.classes.set(prototype, fields);
   }
 
+  reach(
+    call: unknown,
+    site: CallSite,
+    locals: Locals,
+    result?: unknown,
+  ): unknown {
+    const { calls } = this;
+    calls.delete(call);
+    calls.set(call, [site, locals]);
+    if (calls.size > MAX_KEPT_CALLS) calls.delete(calls.keys().next().value);
+    return result;
+  }
+
+  /** Returns the locals of the latest calls, beginning with those at `running`. */
+  snapshotCalls(running?: SourceLocation): CallVariables[] {
+    const isRunning = ({ file, line, lastLine }: CallSite) =>
+      Number(
+        file === running?.file && line <= running.line &&
+          running.line <= lastLine,
+      );
+    return [...this.calls.values()].reverse()
+      .sort(([a], [b]) => isRunning(b) - isRunning(a))
+      .slice(0, MAX_READ_CALLS)
+      .map(([{ name, file, line }, locals]) => {
+        const own = locals()
+          .filter(([name, place]) =>
+            !this.#declarations.has(`${name} (${place})`)
+          )
+          .map(([name, , read]) =>
+            [name, valueOf(() => shown(read()))] as const
+          );
+        const values = this.#snapshots.ofVariables(new Map(own), {});
+        return { name, file, line, values };
+      })
+      .filter(({ values }) => Object.keys(values).length > 0);
+  }
+
   /** The number of values that all snapshots have read. */
   get valuesRead(): number {
     return this.#snapshots.valuesRead;
@@ -81,6 +128,10 @@ export class ProgramVariables implements ProgramProbe {
     return this.#snapshots.ofVariables(values, previous);
   }
 }
+
+/** Keeps an undefined local variable, which is often the result of a read. */
+const shown = (value: unknown): unknown =>
+  value === undefined ? "<undefined>" : value;
 
 /** Returns undefined for a variable that is not initialized yet. */
 function valueOf(read: Reader): unknown {

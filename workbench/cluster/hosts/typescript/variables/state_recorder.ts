@@ -10,7 +10,11 @@ import { HandlerLocations } from "./handler_locations.ts";
 import { ProgramVariables } from "./program_variables.ts";
 import { type Fields } from "./snapshots.ts";
 import { changesBetween } from "./state_changes.ts";
-import { type Activation, type StateStep } from "./state_steps.ts";
+import {
+  type Activation,
+  type LocalsListener,
+  type StateStep,
+} from "./state_steps.ts";
 
 /** The limits of a run, beyond which its recording stops. */
 const MAX_VALUES_READ = 50_000_000;
@@ -34,6 +38,7 @@ export class StateRecorder {
     readonly mapPaths: (trace: string) => string,
     private readonly onStep: (step: StateStep) => void,
     readonly onActivation?: (activation: Activation) => void,
+    readonly locals?: LocalsListener,
   ) {}
 
   get isFull(): boolean {
@@ -85,6 +90,15 @@ export class IncarnationRecorder {
 
   sent({ msg_id }: Body): void {
     if (msg_id !== undefined) this.#locations.addRequest(msg_id, this.origin());
+    this.#reportLocals("beforeSend");
+  }
+
+  #reportLocals(when: "beforeSend" | "afterEvent"): void {
+    const { locals, now } = this.run;
+    if (!locals?.times.has(now())) return;
+    const { message, location } = this.#cause ?? {};
+    const calls = this.variables.snapshotCalls(this.#locations.caller());
+    locals[when]({ time: now(), node: this.id, message, location, calls });
   }
 
   beginMessage(message: number, body: Body): void {
@@ -130,6 +144,8 @@ export class IncarnationRecorder {
     const { run, variables } = this;
     const cause = this.#cause;
     if (cause === undefined) return;
+    this.#reportLocals("afterEvent");
+    variables.calls.clear();
     this.#cause = undefined;
     const before = this.#state;
     const { valuesRead } = variables;

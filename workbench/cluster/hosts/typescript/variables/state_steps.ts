@@ -43,3 +43,23 @@ export interface Activation
   /** The event. A `continuation` runs promise jobs that have no single cause. */
   readonly trigger: "message" | "timer" | "disk" | "continuation";
 }
+
+/** The local variables of one call, with the last line that it has reached. */
+export interface CallVariables extends SourceLocation {
+  /** The name of the function. */
+  readonly name: string;
+  readonly values: Readonly<Record<string, unknown>>;
+}
+
+/** The calls that have run most recently during an event. */
+export interface Locals extends Omit<Activation, "trigger"> {
+  readonly calls: readonly CallVariables[];
+}
+
+/** A recipient of local variables. */
+export interface LocalsListener {
+  /** The virtual times of the events to record, in ms. */
+  readonly times: ReadonlySet<number>;
+  beforeSend(locals: Locals): void;
+  afterEvent(locals: Locals): void;
+}

@@ -5,7 +5,10 @@
  */
 import { formatTime } from "@glomers/analysis/explanation";
 import { NodeVariables, stepByKey } from "@glomers/viewer";
-import { type NodeState } from "../../../run/check/path_steps.ts";
+import {
+  type NodeState,
+  type StepFacts,
+} from "../../../run/check/path_steps.ts";
 import { type SelectedStep } from "./use_selected_step.ts";
 
 export function StepPanel({ step, showLine }: {
@@ -58,22 +61,40 @@ export function StepPanel({ step, showLine }: {
       </div>
       <div role="group" aria-label="Variables" tabIndex={0}>
         {facts.state
-          ? <Variables state={facts.state} />
+          ? <Variables state={facts.state} locals={facts.locals} />
           : <p class="soft">Your code did not run in this step.</p>}
       </div>
     </section>
   );
 }
 
-function Variables({ state }: { readonly state: NodeState }) {
+function Variables(
+  { state, locals }: Pick<StepFacts, "locals"> & { readonly state: NodeState },
+) {
   const { node, time, values, changes } = state;
+  const calls =
+    locals?.flatMap(({ node, calls }, i) =>
+      calls.map(({ name, file, line, values }, j) => (
+        <div key={`${i} ${j}`} data-call={name}>
+          <h3 title={file}>Locals of {name} on {node}, line {line}</h3>
+          <NodeVariables values={values} changes={[]} />
+        </div>
+      ))
+    ) ?? (
+      <p class="soft">
+        Local variables are not shown, because a replay differed from this run.
+      </p>
+    );
+  // A change comes first, so that it needs no scrolling.
   return (
     <>
+      {changes.length === 0 && calls}
       <h3>
         Variables of {node} at {formatTime(time)}
         {changes.length === 0 && " (unchanged)"}
       </h3>
       <NodeVariables values={values} changes={changes} />
+      {changes.length > 0 && calls}
     </>
   );
 }

@@ -24,9 +24,10 @@ export function useSelectedStep({ shown, source }: CheckState): SelectedStep {
   const position = selection.shown === shown ? selection.position : undefined;
   const steps = useMemo(() => {
     if (shown === undefined || source === undefined) return undefined;
-    const { verdict: { events }, sendLines = new Map() } = shown.outcome;
+    const { verdict: { events }, sendLines = new Map(), locals } =
+      shown.outcome;
     return events &&
-      new PathSteps(events, sendLines, shown.run, source.main);
+      new PathSteps(events, sendLines, shown.run, source.main, locals);
   }, [shown, source]);
   return useMemo(() => {
     const facts = position && steps?.factsOf(position.entries[position.index]);

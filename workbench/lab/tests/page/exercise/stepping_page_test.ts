@@ -161,6 +161,8 @@ testPage("a failure of stage 5b can be inspected", async (t) => {
   await t.step("a request to a store highlights its call", async () => {
     await select(page, "→ lin-kv cas");
     await highlighted(page, "store.cas").waitFor();
+    await panelOf(page).locator("[data-call] [data-variable=key]").first()
+      .waitFor();
   });
 
   await t.step("both views state the symptom once", async () => {
