@@ -47,7 +47,6 @@ import { LiveDocument, trace } from "@glomers/store/document";
 import {
   abortedVerdict,
   type InternalErrorReport,
-  loopVerdict,
   type SeedJob,
   stormVerdict,
   type Unusable,
@@ -287,7 +286,10 @@ async function performGuarded(
         },
       });
   } catch (error) {
-    if (loops?.found) return loopVerdict(loops.found);
+    if (loops?.found) {
+      const { message, position } = loops.found;
+      return { ...abortedVerdict(message), loop: { message, position } };
+    }
     if (error instanceof MessageStorm) return stormVerdict(error);
     if (error instanceof RunError) {
       detectDenial(error.message);

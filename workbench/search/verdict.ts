@@ -148,6 +148,8 @@ export interface Verdict {
   readonly wasTooLong?: boolean;
   /** Whether the run timed out because virtual time stopped advancing. */
   readonly hasStalled?: boolean;
+  /** The loop that exceeded the job's `loopLimit`. */
+  readonly loop?: Pick<ProgramError, "message" | "position">;
   /**
    * Whether the run was stopped without a result, as at a limit of time, memory
    * or messages. Its counts are then unknown, and a replay would not end either.
@@ -238,21 +240,6 @@ export function stormVerdict({ message, position }: MessageStorm): Verdict {
       called: "message storm",
       ...isLocated && { location: { file, line } },
     }]),
-  };
-}
-
-/** Returns the verdict of a run that was aborted in a loop. */
-export function loopVerdict(
-  { message, position: { file, line } }: ProgramError,
-): Verdict {
-  const isLocated = file !== undefined && line !== undefined;
-  return {
-    ...abortedVerdict(message),
-    ...reported([{
-      ...textDraft("timeout", message),
-      ...isLocated && { location: { file, line } },
-    }]),
-    hasStalled: true,
   };
 }
 

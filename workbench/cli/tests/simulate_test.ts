@@ -424,7 +424,7 @@ Deno.test("simulate: a program that never ends fails its seed", async () => {
       `-w echo --program ${file} --seeds 1 --seed-timeout 1`,
     );
     assert.equal(code, 1, out);
-    assertMentions(out, "timeout", "1 s");
+    assertMentions(out, "timeout", "1 s", "in the loop at");
   } finally {
     await Deno.remove(file);
   }

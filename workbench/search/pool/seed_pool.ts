@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { reported, textDraft } from "@glomers/checkers/findings";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -169,20 +170,29 @@ export class SeedPool implements SeedRunner {
     verdict: Verdict,
     { run, faultPlan, exploration }: SeedJob,
   ): Promise<Verdict> {
-    const loopLimit = Math.min(MAX_LOOP_TIME, this.options.timeout * 1000 / 2);
+    const { timeout } = this.options;
+    const loopLimit = Math.min(MAX_LOOP_TIME, timeout * 1000 / 2);
     const quietRun = {
       ...run,
       logStderr: false,
       logNetSend: false,
       logNetRecv: false,
     };
-    const { hasStalled, findings, explanation } = await this.runAlone({
+    const { loop } = await this.runAlone({
       run: quietRun,
       faultPlan,
       exploration,
       loopLimit,
     });
-    return hasStalled ? { ...verdict, findings, explanation } : verdict;
+    if (loop === undefined) return verdict;
+    const { file, line } = loop.position;
+    const text =
+      `The run did not end within ${timeout} s. In a replay, ${loop.message}`;
+    const location = file && line ? { file, line } : undefined;
+    return {
+      ...verdict,
+      ...reported([{ ...textDraft("timeout", text), location }]),
+    };
   }
 
   /**
