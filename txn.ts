@@ -12,7 +12,9 @@
  * every transaction is answered immediately, transactions are causally
  * consistent ("Cure", ICDCS 2016), and all copies converge. A killed node loses
  * the writes that it has not sent yet. A node restarts as a new incarnation,
- * and writes from before the kill never override later ones.
+ * and writes from before the kill never override later ones. That requires a
+ * reply from lin-tso. If none arrives for eight seconds, the node logs a warning
+ * and serves anyway.
  *
  * The function `transactions` follows a write through three steps:
  *
@@ -536,6 +538,7 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
     // restart.
     const clockIsSet = node.timestamp().then((start) => {
       store.advanceClock(start * TICKS_PER_START);
+      return true;
     });
     // Wait for every peer, because the last writes of this node's previous
     // incarnation may have reached only one of them. A peer's first delta on a
@@ -550,7 +553,11 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
         node.sleep(STARTUP_POLL_INTERVAL),
       ]);
     }
-    await Promise.race([clockIsSet, node.sleep(TIMESTAMP_TIMEOUT)]);
+    if (await Promise.race([clockIsSet, node.sleep(TIMESTAMP_TIMEOUT)])) return;
+    node.log(
+      "lin-tso has not replied. Until it does, writes from before a restart " +
+        "may override new ones.",
+    );
   });
 
   return {

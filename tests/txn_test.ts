@@ -267,6 +267,7 @@ Deno.test("txn: a node waits eight seconds for lin-tso, and answers init within 
   assert.equal(cluster.isUp("n0"), false);
   await cluster.pass(1900);
   assert.equal(cluster.isUp("n0"), true);
+  assert.match(cluster.log.join("\n"), /lin-tso .* may override/);
 });
 
 Deno.test("txn: a restart advances the clock by billions of transactions", async () => {
