@@ -12,7 +12,7 @@ type Focus = FaultPlan["focus"];
 
 /** The share of the runs that have each focus, if the claims permit it. */
 const SHARES = {
-  unsynced: 0.07,
+  unsynced: 0.14,
   quorums: 0.08,
   timers: 0.03,
   chain: 0.3,
