@@ -9,6 +9,13 @@ export const links: Readonly<Record<string, string>> = {
   "never-sent": "broadcast/1_tell_all",
   "never-repeated": "broadcast/2_until_heard",
   "forgotten": "broadcast/3_compare_notes",
+  "overwritten": "counter/1_read_then_write",
+  "failed-cas": "counter/2_compare_and_set",
+  "stale-read": "counter/2_compare_and_set",
+  "applied-twice": "counter/3_write_before_read",
+  "went-back": "counter/4_one_key_each",
+  "exposed": "txn/2_each_write_at_once",
+  "diverged": "txn/3_whole_transactions",
   "kafka/same-everywhere": "kafka/1_each_its_own",
   "unique-ids/same-everywhere": "unique_ids/2_name_and_count",
 };

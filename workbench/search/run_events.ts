@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { type SourceLocation } from "@glomers/checkers/findings";
 import { type History, isClient } from "@glomers/checkers/history";
 import {
   type Activation,
@@ -12,6 +13,7 @@ import {
   type StateStep,
 } from "@glomers/cluster";
 import { type SimulationSettings } from "@glomers/cluster/simulation";
+import { lineIn, senderStack } from "./storm_detector.ts";
 
 /** A message of a run. Its ID is its position in the list of messages. */
 export interface RecordedMessage {
@@ -23,6 +25,8 @@ export interface RecordedMessage {
   readonly text: string;
   /** The node that passed on the request of a client in that client's name. */
   readonly forwarder?: string;
+  /** The line of a TypeScript program that sent the message. */
+  readonly location?: SourceLocation;
   /** For a request to seq-kv, the number of newer values that it missed. */
   staleness?: number;
 }
@@ -57,6 +61,13 @@ export class EventRecorder {
   /** The latest recipient of each request of a client. */
   readonly #recipients = new Map<string, string>();
   #activations = 0;
+  /** The file of the handler that ran last. */
+  #file: string | undefined;
+
+  /** @param mapPaths rewrites a stack trace so that it names the program's files */
+  constructor(
+    private readonly mapPaths: (trace: string) => string = (trace) => trace,
+  ) {}
 
   /** The callbacks through which a simulation reports its events. */
   readonly settings = {
@@ -73,6 +84,7 @@ export class EventRecorder {
           type: `${packet.body.type}`,
           text,
           ...this.#forwarderOf(packet),
+          ...this.#callSite(),
         });
       }
       this.#events.push(
@@ -116,7 +128,15 @@ export class EventRecorder {
     return forwarder === undefined || forwarder === dest ? {} : { forwarder };
   }
 
+  /** The journal reports a message while its sender is still on the stack. */
+  #callSite(): Pick<RecordedMessage, "location"> {
+    const file = this.#file;
+    const line = file && lineIn(this.mapPaths(senderStack()), file);
+    return file && line ? { location: { file, line } } : {};
+  }
+
   #activate(activation: Activation): void {
+    this.#file = activation.location?.file ?? this.#file;
     if (this.#isFull) return;
     const last = this.#events.at(-1);
     // A timer that had no effect needs no record.

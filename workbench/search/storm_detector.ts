@@ -43,7 +43,7 @@ export function senderStack(): string {
 }
 
 /** Returns the innermost line of a file in a stack trace. */
-function lineIn(stack: string, file: string): number | undefined {
+export function lineIn(stack: string, file: string): number | undefined {
   const [, position] = stack.split(`${file}:`);
   return position === undefined ? undefined : parseInt(position);
 }

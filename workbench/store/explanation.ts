@@ -27,6 +27,8 @@ const time: Shape<number> = {
   test: (value): value is number => Number.isFinite(value),
 };
 
+const location = optional(object({ file: string, line: natural }));
+
 const entryShape: Shape<TimelineEntry> = object({
   at: time,
   text: string,
@@ -44,7 +46,15 @@ const entryShape: Shape<TimelineEntry> = object({
   isLost: optional(boolean),
   nodes: optional(array(string)),
   until: optional(time),
-  location: optional(object({ file: string, line: natural })),
+  location,
+  damage: optional(
+    object({
+      text: string,
+      isSending: boolean,
+      location,
+      lesson: optional(string),
+    }),
+  ),
   isMinor: optional(boolean),
 });
 

@@ -4,11 +4,14 @@
  * @module
  */
 export type {
+  Damage,
   Explanation,
   FileSystemComparison,
   TimelineEntry,
 } from "../explanation/explanation.ts";
 export {
+  damageOf,
+  damageSource,
   faultsHeading,
   fileSystemNote,
   formatTime,

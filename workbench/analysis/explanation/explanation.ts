@@ -5,6 +5,18 @@
  */
 import { type SourceLocation } from "@glomers/checkers/findings";
 
+/** What a step did to the value that a finding is about. */
+export interface Damage {
+  /** The facts that the run proves, in a few sentences. */
+  readonly text: string;
+  /** Whether the step is the sending of a message rather than its handling. */
+  readonly isSending: boolean;
+  /** The line that sent the message, or else the line from which the code ran. */
+  readonly location?: SourceLocation;
+  /** The lesson on this kind of damage, such as `counter/1_read_then_write`. */
+  readonly lesson?: string;
+}
+
 /** A line of a timeline. */
 export interface TimelineEntry {
   /** The virtual time, in ms. */
@@ -23,6 +35,8 @@ export interface TimelineEntry {
    * reply without details. Such a reply may be shown on the line of its request.
    */
   readonly plainReply?: { readonly request: number; readonly label: string };
+  /** The mark of the damaging step. At most one entry has it. */
+  readonly damage?: Damage;
   /** Whether a variable lost data or a number decreased. */
   readonly losesData?: boolean;
   /** The node, service or client at which it happened. */

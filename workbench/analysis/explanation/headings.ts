@@ -4,7 +4,11 @@
  * @module
  */
 import { counted } from "@glomers/common";
-import { type Explanation, type TimelineEntry } from "./explanation.ts";
+import {
+  type Damage,
+  type Explanation,
+  type TimelineEntry,
+} from "./explanation.ts";
 
 const list = (items: readonly string[]): string =>
   new Intl.ListFormat("en").format(items);
@@ -72,4 +76,17 @@ export function fileSystemNote({ onExt4 }: Explanation): string | undefined {
     : "The failure occurs on a disk that does all that POSIX permits, but " +
       `not in ${onExt4.replays} replays under the gentler rules of ext4. To ` +
       "search under those rules, pass --file-system ext4.";
+}
+
+/** Returns the mark of the damaging step, if the run proves one. */
+export const damageOf = ({ timeline }: Explanation): Damage | undefined =>
+  timeline.find(({ damage }) => damage)?.damage;
+
+/** Returns the sentence that names the line of a damaging step, if it is known. */
+export function damageSource(
+  { location, isSending }: Damage,
+): string | undefined {
+  if (location === undefined) return undefined;
+  const place = `${location.file.split(/[/\\]/).at(-1)}:${location.line}`;
+  return isSending ? `The call is at ${place}.` : `The code ran from ${place}.`;
 }

@@ -111,7 +111,7 @@ async function performOnce(
   const document = want === "document" ? new LiveDocument() : undefined;
   const sha = want === "hash" ? sha256.create() : undefined;
   const sendLines = job.wantsOrigins && new SendLines(source);
-  const recorder = job.wantsEvents && new EventRecorder();
+  const recorder = job.wantsEvents && new EventRecorder(withProgramPaths);
   const storm = new StormDetector(
     job.maxMessages ?? Infinity,
     source.main,

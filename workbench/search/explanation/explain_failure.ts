@@ -12,6 +12,7 @@ import { randomChoicesOf } from "../shrink/explicit_steps.ts";
 import { type FailingRun, showsSameFailure } from "../shrink/failing_run.ts";
 import { runOne, withSteps } from "../shrink/isolator.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
+import { findDamage } from "./damage/find_damage.ts";
 import { DataFlow } from "./data_flow.ts";
 import { decisiveMoments } from "./decisive_messages.ts";
 import { describeChanges, VERBOSE } from "./details.ts";
@@ -58,9 +59,10 @@ export async function explainFailure(
   const deviations = deviationsOf(steps, run, index, flow);
   const symptom = symptomOf(verdict.findings[0], index);
   const facts = { index, flow, deviations, symptom };
+  const found = findDamage(verdict.findings[0], run, index, symptom);
   const selection = selectMoments(
     facts,
-    await decisiveMoments(failure, facts, seeds),
+    [...found?.moments ?? [], ...await decisiveMoments(failure, facts, seeds)],
   );
   const shown = new Set(
     [...selection.all].flatMap(({ message }) => message ?? []),
@@ -74,7 +76,7 @@ export async function explainFailure(
         ? ["stale reads of seq-kv"]
         : [],
     ],
-    timeline: timelineOf(facts, selection, isMinimal),
+    timeline: timelineOf(facts, selection, isMinimal, found),
     omittedMessages: events.messages.length - shown.size,
     twin: await compareWithTwin(failure.run, events, deviations, seeds),
   };

@@ -6,6 +6,8 @@
 import { counted } from "@glomers/common";
 import { type Finding } from "@glomers/checkers/findings";
 import {
+  damageOf,
+  damageSource,
   type Explanation,
   faultsHeading,
   fileSystemNote,
@@ -16,6 +18,7 @@ import {
   type TimelineEntry,
 } from "@glomers/analysis/explanation";
 
+const DEFAULT_WIDTH = 100;
 /** The narrowest column to which text is wrapped. */
 const MIN_ROOM = 20;
 /** The text before a line break, from the best place for the break to the worst. */
@@ -33,10 +36,27 @@ export interface ExplanationContext {
   readonly width?: number;
 }
 
-/** Returns the paragraphs that follow the findings. */
+/** Returns the paragraphs, beginning with that of the damaging step, if any. */
 export function formatExplanation(
   explanation: Explanation,
-  { finding, verbose, width = 100 }: ExplanationContext,
+  context: ExplanationContext,
+): string[] {
+  const damage = damageOf(explanation);
+  const path = formatPath(explanation, context);
+  if (damage === undefined) return path;
+  const lines = [
+    damage.text,
+    damageSource(damage),
+    damage.lesson && `See the lesson ${damage.lesson} in the lab.`,
+  ].flatMap((text) =>
+    text ? wrap("  ", text, context.width ?? DEFAULT_WIDTH) : []
+  );
+  return [["The damaging step in this run:", ...lines].join("\n"), ...path];
+}
+
+function formatPath(
+  explanation: Explanation,
+  { finding, verbose, width = DEFAULT_WIDTH }: ExplanationContext,
 ): string[] {
   const { faults, randomChoices, twin } = explanation;
   // A lost message that the finding has already traced needs no second account.
@@ -101,7 +121,7 @@ function withRepliesInline(
       until !== undefined || message === plainReply?.request
     );
     const request: TimelineEntry | undefined = entries[position];
-    if (plainReply && request?.to?.length === 1) {
+    if (plainReply && !entry.damage && request?.to?.length === 1) {
       entries[position] = {
         ...request,
         text: `${request.text} ⇒ ${plainReply.label}`,
@@ -118,10 +138,14 @@ function formatTimeline(
   const timeWidth = Math.max(
     ...timeline.map(({ at }) => formatTime(at).length),
   );
-  return timeline.flatMap(({ at, text, fault, details = [] }) => [
+  return timeline.flatMap(({ at, text, fault, damage, details = [] }) => [
     ...wrap(
       `  ${formatTime(at).padStart(timeWidth)}  `,
-      fault ? `** Fault ${fault}: ${text}` : text,
+      fault
+        ? `** Fault ${fault}: ${text}`
+        : damage
+        ? `!! Damaging step: ${text}`
+        : text,
       width,
     ),
     ...details.flatMap((detail) =>

@@ -42,7 +42,7 @@ export interface Selection {
   readonly doubleStore?: DoubleStore;
 }
 
-/** @param decisive moments that a replay has shown to matter */
+/** @param decisive moments that are known to matter */
 export function selectMoments(
   facts: FailureFacts,
   decisive: readonly Moment[],

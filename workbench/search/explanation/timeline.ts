@@ -5,6 +5,7 @@
  */
 import { formatTime, type TimelineEntry } from "@glomers/analysis/explanation";
 import { type Loss } from "@glomers/cluster";
+import { type FoundDamage } from "./damage/find_damage.ts";
 import {
   BRIEF,
   describeRestart,
@@ -53,11 +54,13 @@ export function timelineOf(
   facts: FailureFacts,
   selection: Selection,
   isMinimal: boolean,
+  found?: FoundDamage,
 ): TimelineEntry[] {
   const { all, major } = selection;
   const moments = [...all].toSorted((a, b) => a.index - b.index);
   const entries = facts.index.lines(moments).map((copies) => ({
     ...momentEntry(copies, facts, selection),
+    ...found && copies.includes(found.moments[0]) && { damage: found.damage },
     ...!copies.some((moment) => major.has(moment)) && { isMinor: true },
   }));
   return [...faultsOnPath(facts, selection, isMinimal), ...entries].toSorted((

@@ -27,3 +27,4 @@ export { blank, useSize } from "../ui/canvas.ts";
 export { createPoller } from "../ui/changes.ts";
 export { type Colors, useColors } from "../ui/colors.ts";
 export { NodeVariables } from "../variables/node_variables.tsx";
+export { DamageNote } from "../explanation/damage_note.tsx";

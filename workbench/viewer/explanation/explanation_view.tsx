@@ -7,6 +7,7 @@
  */
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import {
+  damageOf,
   type Explanation,
   faultsHeading,
   fileSystemNote,
@@ -18,6 +19,7 @@ import {
 } from "@glomers/analysis/explanation";
 import { useSize } from "../ui/canvas.ts";
 import { OneOf } from "../ui/choice.tsx";
+import { DamageNote } from "./damage_note.tsx";
 import { PathDiagram } from "./path_diagram.tsx";
 import { layOutPath } from "./path_layout.ts";
 import { PathStep, type StepLinks } from "./path_step.tsx";
@@ -68,6 +70,8 @@ export function ExplanationView(
   }, [entries]);
   const hasMore = twin !== undefined ||
     timeline.some(({ isMinor, allDetails }) => isMinor || allDetails);
+  // Stepping scrolls the path, so its owner shows the note outside of it.
+  const damage = stepping ? undefined : damageOf(explanation);
   const diskNote = fileSystemNote(explanation);
   const note = randomChoicesNote(explanation);
   return (
@@ -78,6 +82,7 @@ export function ExplanationView(
       data-selectable={stepping !== undefined}
       onKeyDown={stepping && ((event) => stepByKey(event, entries, stepping))}
     >
+      {damage && <DamageNote damage={damage} />}
       {faults.length === 0
         ? <p class="path-heading">{faultsHeading(explanation)}</p>
         : (

@@ -45,6 +45,7 @@ export function PathStep(
       <div>
         <p>
           {fault !== undefined && <b>{`Fault ${fault}: `}</b>}
+          {entry.damage && <b>Damaging step:&nbsp;</b>}
           <LinkedText text={text} editor={editor} />
         </p>
         {details.map((detail, i) => (

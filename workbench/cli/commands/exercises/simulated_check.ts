@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { damageOf } from "@glomers/analysis/explanation";
 import { counted } from "@glomers/common";
 import { formatFindings } from "@glomers/checkers/findings";
 import { type Stage } from "@glomers/exercises";
@@ -156,8 +157,13 @@ async function printFailure(
   const { run, result, advice } = failure.stored;
   const replay = commandFor({ ...run, logStderr: true });
   if (result !== undefined) {
+    const paragraphs = explanationText(failure, settings.verbose);
+    // The findings can fill a screen, so the damaging step precedes them.
+    if (failure.explanation && damageOf(failure.explanation)) {
+      inform(`\n${paragraphs.shift()}`);
+    }
     return await printFailedRun(result, replay, settings, [
-      ...explanationText(failure, settings.verbose),
+      ...paragraphs,
       ...advice ? [advice] : [],
     ]);
   }

@@ -27,7 +27,7 @@ export interface NodeState {
 
 /** The facts that the lab shows about a selected step. */
 export interface StepFacts {
-  /** The lines that took part in the step, with the sending line first. */
+  /** The lines that took part in the step, with the main one first. */
   readonly lines: readonly LineMarker[];
   /** The body of the message, with one field on each line. */
   readonly body?: string;
@@ -70,8 +70,9 @@ export class PathSteps {
     const startLine = starts.length > 0
       ? this.#startLine(starts[0])
       : undefined;
+    const lines = [sendLine, startLine].filter((line) => line !== undefined);
     return {
-      lines: [sendLine, startLine].filter((line) => line !== undefined),
+      lines: entry.damage?.isSending === false ? lines.toReversed() : lines,
       body: this.#bodyOf(entry),
       request: this.#requestOf(entry),
       state: this.#stateAfter(shown),

@@ -8,6 +8,7 @@ import { type ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type Stage } from "@glomers/exercises";
 import {
+  DamageNote,
   ExplanationView,
   type FailureView,
   FailureViewChoice,
@@ -23,6 +24,7 @@ import {
 import { momentsOf, shapeOf, step } from "@glomers/viewer/playback";
 import { plain } from "@glomers/checkers/findings";
 import { type RunDocument } from "@glomers/analysis";
+import { damageOf } from "@glomers/analysis/explanation";
 import { type StageResult } from "@glomers/search/exercises";
 import { type LineMarker } from "../../../run/check/line_marker.ts";
 import { type ShownRun } from "../../../run/check/stage_check.ts";
@@ -69,6 +71,7 @@ export function RunView(props: Props) {
   const isBrief = result?.figures !== undefined && shown.role !== "chosen" &&
     figuresToCompare(props.stage, result.figures).length > 0;
   const { explanation } = shown;
+  const damage = explanation && damageOf(explanation);
   const [failureView, setFailureView] = useState<FailureView>("path");
   const showsPath = explanation !== undefined && failureView === "path";
   const editor = props.showLine &&
@@ -93,6 +96,7 @@ export function RunView(props: Props) {
           >
             <SentenceText text={finding.headline} />
           </h3>
+          {damage && <DamageNote damage={damage} isInLab />}
           <p data-cause={finding.cause?.type}>
             <SentenceText text={finding.cause?.text ?? []} /> {children}
           </p>

@@ -1,9 +1,11 @@
 /**
- * Keeps the step of the displayed failure that the learner has selected.
+ * Keeps the step of the displayed failure that is selected, which at first is
+ * the damaging step.
  *
  * @module
  */
 import { useMemo, useState } from "preact/hooks";
+import { shownEntries } from "@glomers/analysis/explanation";
 import { type PathPosition, type Stepping } from "@glomers/viewer";
 import { PathSteps, type StepFacts } from "../../../run/check/path_steps.ts";
 import {
@@ -21,7 +23,12 @@ export function useSelectedStep({ shown, source }: CheckState): SelectedStep {
   const [selection, setSelection] = useState<
     { readonly shown?: ShownRun; readonly position?: PathPosition }
   >({});
-  const position = selection.shown === shown ? selection.position : undefined;
+  const opening = useMemo(() => {
+    const entries = shown?.explanation ? shownEntries(shown.explanation) : [];
+    const index = entries.findIndex(({ damage }) => damage);
+    return index < 0 ? undefined : { entries, index };
+  }, [shown]);
+  const position = selection.shown === shown ? selection.position : opening;
   const steps = useMemo(() => {
     if (shown === undefined || source === undefined) return undefined;
     const { verdict: { events }, sendLines = new Map(), locals } =
