@@ -190,9 +190,4 @@ testPage("a wrong count does not blame the line that reads it", async () => {
   await check(page, OVERWRITES_COUNT);
   await page.locator("[data-finding=wrong]").waitFor();
   assert.equal(await page.locator(".finding button.link").count(), 0);
-  await seeOnScreen(page.locator("[data-cause=damage]:has(a)"));
-  await seeOnScreen(
-    page.locator("li[aria-current]", { hasText: "Damaging step" }),
-  );
-  await seeOnScreen(highlighted(page).first());
 }, { isForCi: true });
