@@ -102,6 +102,9 @@ export interface EditorProps {
 /** Marks a change that came from the `text` prop and not from the user. */
 const external = Annotation.define<true>();
 
+/** The time after Escape in which Tab leaves the editor, in ms. */
+const LEAVE_TIMEOUT = 2000;
+
 export class TextEditor {
   readonly #view: EditorView;
   /**
@@ -329,7 +332,14 @@ function stateOf(
           return true;
         },
       }])),
-      // Keyboard users can leave the editor with Escape followed by Tab.
+      // Keyboard users can leave the editor with Escape followed by Tab. By
+      // default, CodeMirror ignores an Escape that also closes a popup or
+      // clears the selection.
+      EditorView.domEventObservers({
+        keydown({ key }, view) {
+          if (key === "Escape") view.setTabFocusMode(LEAVE_TIMEOUT);
+        },
+      }),
       keymap.of([
         indentWithTab,
         ...closeBracketsKeymap,

@@ -94,6 +94,12 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
     setTab("Code");
   };
 
+  const reset = () => {
+    setCode(starter);
+    // The Reset button disappears, so the focus cannot return to it.
+    showLine(1);
+  };
+
   const showHint = () => {
     work.openNextHint(stage);
     setHintRequests((count) => count + 1);
@@ -138,7 +144,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           file={file}
           code={code}
           problem={values.problem}
-          reset={code === starter ? undefined : () => setCode(starter)}
+          reset={code === starter ? undefined : reset}
         />
         <Editor
           name={file}
@@ -151,6 +157,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           change={setCode}
           run={startCheck}
         />
+        <p class="editor-keys soft">Escape, then Tab leaves the editor.</p>
         {isReferenceOpen && (
           <section
             class="exercise-reference"

@@ -2,7 +2,8 @@
  * Saves the user's work in the browser's storage.
  *
  * Each value has its own key, is written as soon as it changes, and is never
- * cached. A tab therefore cannot overwrite another tab's work with old data.
+ * cached. A tab therefore cannot overwrite another tab's work with old data. A
+ * rejected write is retried only if no other tab has changed its key since.
  *
  * @module
  */
@@ -11,7 +12,7 @@
 export type Backend = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 
 /** The reason that a value could not be saved. */
-export type SaveProblem = "full" | "unavailable";
+export type SaveProblem = "full" | "unavailable" | "conflict";
 
 const PREFIX = "gossip-glomers.";
 
@@ -19,6 +20,8 @@ const PREFIX = "gossip-glomers.";
 export class SavedValues {
   /** The values that the backend rejected. `undefined` is a removal. */
   readonly #unsaved = new Map<string, string | undefined>();
+  /** The stored value that each rejected write was meant to replace. */
+  readonly #expected = new Map<string, string | undefined>();
   readonly #listeners = new Set<() => void>();
   #problem: SaveProblem | undefined;
 
@@ -37,6 +40,10 @@ export class SavedValues {
 
   get(key: string): string | undefined {
     if (this.#unsaved.has(key)) return this.#unsaved.get(key);
+    return this.#read(key);
+  }
+
+  #read(key: string): string | undefined {
     try {
       return this.open().getItem(PREFIX + key) ?? undefined;
     } catch (error) {
@@ -51,12 +58,29 @@ export class SavedValues {
    */
   set(key: string, value: string | undefined): void {
     this.#unsaved.set(key, value);
+    this.#flush();
+  }
+
+  /** Saves the unsaved values even if another tab has changed them. */
+  overwrite(): void {
+    this.#expected.clear();
+    this.#flush();
+  }
+
+  #flush(): void {
     this.#problem = undefined;
     for (const [key, value] of this.#unsaved) {
+      const stored = this.#read(key);
+      if (!this.#expected.has(key)) this.#expected.set(key, stored);
+      if (![undefined, value, this.#expected.get(key)].includes(stored)) {
+        this.#problem ??= "conflict";
+        continue;
+      }
       try {
         if (value === undefined) this.open().removeItem(PREFIX + key);
         else this.open().setItem(PREFIX + key, value);
         this.#unsaved.delete(key);
+        this.#expected.delete(key);
       } catch (error) {
         this.#problem = problemOf(error);
       }

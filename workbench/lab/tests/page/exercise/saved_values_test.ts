@@ -59,3 +59,20 @@ Deno.test("saved values: blocked storage is reported before the first edit", () 
   assert.equal(values.get("echo"), "a");
   assert.equal(values.hasUnsaved, true);
 });
+
+Deno.test("saved values: a retry replaces another tab's value only on request", () => {
+  const backend = new MemoryBackend();
+  const first = new SavedValues(() => backend);
+  const second = new SavedValues(() => backend);
+  backend.isFull = true;
+  first.set("echo", "a");
+  backend.isFull = false;
+  second.set("echo", "b");
+  first.set("echo", "aa");
+  assert.equal(first.problem, "conflict");
+  assert.deepEqual([first.get("echo"), second.get("echo")], ["aa", "b"]);
+
+  first.overwrite();
+  assert.equal(first.problem, undefined);
+  assert.equal(second.get("echo"), "aa");
+});
