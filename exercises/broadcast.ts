@@ -43,7 +43,7 @@ const lightLoad =
 const heavyLoad = `${largeCluster} --rate 100 --time-limit 20`;
 
 const stricter =
-  "A read must list each value once, and only values that clients have sent. Every final read must be complete.";
+  "reads are free of duplicates and of values that no client sent, or that every final read is complete";
 
 export const broadcast: Exercise = {
   id: "broadcast",

@@ -65,7 +65,8 @@ export const counter: Exercise = {
       ],
       claims:
         "-w g-counter --node-count 3 --rate 200 --time-limit 40 --latency 5 --nemesis partition",
-      stricter: "No read may exceed the sum of the additions that have begun.",
+      stricter:
+        "every read is at most the sum of the additions that have begun",
       seeds: 60,
       benchmark: {
         flags: threeNodes,

@@ -51,7 +51,7 @@ export interface Stage {
    * and every request must succeed.
    */
   readonly calm?: string;
-  /** The rules of the task that fly.io's test does not check, as a sentence. */
+  /** The rules of the task that fly.io's test does not check, as a clause. */
   readonly stricter?: string;
   /** The number of runs in the search. An executable may get fewer. */
   readonly seeds: number;

@@ -49,7 +49,7 @@ const claims =
 const twoNodeClaims = `${claims} --node-count 2`;
 
 const stricter =
-  "The committed offsets must be kept, and in the end every node must return every message.";
+  "committed offsets are kept, or that every node returns every message in the end";
 
 export const kafka: Exercise = {
   id: "kafka",

@@ -40,7 +40,7 @@ const oneClient =
   `${claims} --node-count 2 --concurrency 1 --rate 50 --time-limit 3 --latency 50 ${serial}`;
 
 const stricter =
-  "The nodes must converge to values that show no dirty write, and a node's reads must reflect its own writes.";
+  "reads return only written values and reflect the node's own writes, or that the nodes converge without dirty writes";
 
 export const txn: Exercise = {
   id: "txn",
@@ -75,7 +75,7 @@ export const txn: Exercise = {
       ],
       claims: `${claims} --node-count 1 --time-limit 5 --latency 5 ${serial}`,
       stricter:
-        "Each read must return the latest value, and transactions must not be interleaved.",
+        "each read returns the latest value, or that transactions are not interleaved",
       seeds: 40,
       benchmark: {
         flags: `${oneNode} ${readUncommitted}`,

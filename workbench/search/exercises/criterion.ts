@@ -22,16 +22,16 @@ export function describeSearch(stage: Stage): string {
 
 /** The message for a learner whose program passes only at fly.io's level. */
 export const FLY_IO_CREDIT =
-  "Your program passes fly.io's test. You may go on, or try our stricter level.";
+  "Your program passes fly.io's test only. Fix it, or go on for now.";
 
-/** Describes how a stage demands more than fly.io's test. */
+/** States in one sentence what fly.io's test of a stage does not check. */
 export function describeStrictness(stage: Stage): string {
   const { nemesis, timeLimit } = runWith(stage.claims, "-", "-");
-  return [
-    "This stage checks more than fly.io's test.",
-    ...nemesis.includes("partition")
-      ? [`A partition can last for ${timeLimit} s.`]
-      : [],
-    stage.stricter ?? "Every request must succeed in a run without faults.",
-  ].join(" ");
+  if (stage.stricter === undefined) {
+    return "fly.io's test does not vary the load and the timing as our runs do.";
+  }
+  const faults = nemesis.includes("partition")
+    ? `, and it has no partition of ${timeLimit} s`
+    : "";
+  return `fly.io's test does not check that ${stage.stricter}${faults}.`;
 }

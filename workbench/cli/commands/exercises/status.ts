@@ -7,7 +7,7 @@
 import { counted } from "@glomers/common";
 import { toggle, UsageError } from "@glomers/flags";
 import { type Stage } from "@glomers/exercises";
-import { flyIoFlags } from "@glomers/search/exercises";
+import { describeStrictness, flyIoFlags } from "@glomers/search/exercises";
 import { aligned, inform } from "@glomers/terminal";
 import {
   Arguments,
@@ -28,7 +28,7 @@ import {
   nextUnsolved,
   type Selection,
 } from "./select_stage.ts";
-import { formatSuggestions } from "./stage_text.ts";
+import { formatSuggestions, wrap } from "./stage_text.ts";
 
 const flags = {
   "check": toggle(
@@ -76,15 +76,20 @@ function formatStatus(project: Project): string {
     ];
   });
   const { length: passed } = passedStages(project);
-  const { length: lower } = allStages.filter(({ stage }) =>
+  const lower = allStages.filter(({ stage }) =>
     project.levelOf(stage.id) === "fly.io"
   );
-  const share = lower > 0 ? `, ${lower} of them at fly.io's level` : "";
+  const share = lower.length > 0
+    ? `, ${lower.length} of them at fly.io's level`
+    : "";
   const sections = [
     aligned(rows, () => true).join("\n"),
     `You have passed ${passed} of ${
       counted(allStages.length, "stage")
     }${share}.`,
+    ...lower.map(({ stage }) =>
+      wrap(`~ ${stage.id}: ${describeStrictness(stage)}`)
+    ),
     nextUnsolved(project) && formatSuggestions([
       [`task ${current.id}`, "Read the current task"],
       [current.id, "Check your node"],
@@ -100,8 +105,8 @@ function describeProgress(
   if (failing) {
     return `${passed ? "passed" : "passed fly.io's test"} earlier, now failing`;
   }
-  const verdict = passed ? "passed" : "passes fly.io's test";
-  return realTime ? `${verdict} in real time` : verdict;
+  const verdict = passed ? "passed" : "~ passes fly.io's test only";
+  return realTime ? `${verdict}${passed ? "" : ","} in real time` : verdict;
 }
 
 const passedStages = (project: Project): Selection[] =>

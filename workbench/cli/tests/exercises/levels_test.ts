@@ -73,7 +73,7 @@ Deno.test("levels: nodes that diverge pass 6b only at fly.io's level", {
   assert.deepEqual(learner.project.progressOf("6b"), { passedFlyIo: true });
   assert.match(
     await expectExit(learner, "status", 0),
-    /^> +6b .*passes fly\.io's test$/m,
+    /^> +6b .*passes fly\.io's test only$[^]*^~ 6b: fly\.io's test does not check/m,
   );
   assert.match(await expectExit(learner, "status --check", 0), /1 passed/);
 });

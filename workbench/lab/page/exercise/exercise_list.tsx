@@ -8,12 +8,14 @@ import { addressOfStage } from "../../run/routes.ts";
 import { useSavedValues } from "../storage/use_saved_values.ts";
 import { DownloadProject } from "./download_project.tsx";
 import { SavedWork } from "./saved_work.ts";
-import { Tick } from "./tick.tsx";
+import { LevelMark } from "./tick.tsx";
 
 export function ExerciseList() {
   const work = new SavedWork(useSavedValues());
   const stages = allStages.map(({ stage }) => stage);
   const passed = stages.filter((stage) => work.hasPassed(stage)).length;
+  const lower =
+    stages.filter((stage) => work.levelOf(stage) === "fly.io").length;
   const next = work.nextStage();
   return (
     <main class="contents exercise-list">
@@ -30,7 +32,8 @@ export function ExerciseList() {
         )}
         <span class="soft">
           {passed} of {stages.length}{" "}
-          stages passed. Your work is saved only in this browser.
+          stages passed{lower > 0 && `, ${lower} of them at fly.io's level`}.
+          Your work is saved only in this browser.
         </span>
         <DownloadProject work={work} />
       </p>
@@ -42,10 +45,11 @@ export function ExerciseList() {
               <li key={stage.id}>
                 <a href={addressOfStage(stage)}>{stage.id}: {stage.title}</a>
                 {work.hasPassed(stage) && (
-                  <small>
-                    <Tick /> {work.levelOf(stage) === "strict"
+                  <small data-level={work.levelOf(stage)}>
+                    <LevelMark level={work.levelOf(stage)} />{" "}
+                    {work.levelOf(stage) === "strict"
                       ? "Passed"
-                      : "Passes fly.io's test"}
+                      : "Passes fly.io's test only"}
                   </small>
                 )}
               </li>

@@ -12,7 +12,9 @@ import {
   useState,
 } from "preact/hooks";
 import { type Exercise, nextStage, type Stage } from "@glomers/exercises";
-import { levelOf } from "@glomers/search/exercises";
+import { type Level, levelOf } from "@glomers/search/exercises";
+import { plain } from "@glomers/checkers/findings";
+import { headlineOf } from "../../run/check/headline.ts";
 import { type Catalog } from "../../run/catalog.ts";
 import { withPortableImports } from "../../run/portable_imports.ts";
 import { addressOfStage } from "../../run/routes.ts";
@@ -67,15 +69,26 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
   const { status, source, marker, error } = check.state;
   const mark = useMemo(() => markOf(error, file), [error, file]);
   const shownMarker = step.position ? step.marker : marker;
-  const checkedCode = source?.files[file];
+  const last = status === "idle" ? work.lastResult(stage) : undefined;
+  const checkedCode = source?.files[file] ?? last?.code;
   const isOutdated = checkedCode !== undefined && checkedCode !== code;
-  const level = check.state.result && levelOf(check.state.result);
+  const level = check.state.result ? levelOf(check.state.result) : last?.level;
   const isSolved = level !== undefined && !isOutdated;
   // An ordinary effect runs after the result is painted, so a prompt reload
   // would lose the pass.
   useLayoutEffect(() => {
     if (level !== undefined) work.markPassed(stage, level);
   }, [level]);
+  const finding = check.state.shown?.outcome.document?.findings.at(0);
+  useLayoutEffect(() => {
+    if (status !== "passed" && status !== "failed") return;
+    work.setLastResult(stage, {
+      code: checkedCode ?? code,
+      headline: headlineOf(check.state),
+      reason: finding ? plain(finding.headline) : error?.message,
+      level,
+    });
+  }, [status, source, finding]);
 
   // The editor marks the lines that have changed since the last failed check.
   const failedCode = useRef<string>();
@@ -202,7 +215,7 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
           : <span class="soft">Runs {stage.seeds} seeds (Ctrl+Enter)</span>}
         <button
           type="button"
-          class={isSolved ? "do outlined" : "do"}
+          class={isSolved && level === "strict" ? "do outlined" : "do"}
           onClick={startCheck}
         >
           Check
@@ -212,23 +225,29 @@ export function ExerciseScreen({ catalog, exercise, stage }: Props) {
         <Result
           stage={stage}
           check={check}
+          last={last}
           passedLevel={work.levelOf(stage)}
           isOutdated={isOutdated}
           showLine={showLine}
           stepping={step}
         />
       </div>
-      {isSolved && <Next stage={stage} />}
+      {isSolved && <Next stage={stage} level={level} />}
     </main>
   );
 }
 
 /** Links to the next stage, or to the list after the last stage. */
-function Next({ stage }: { readonly stage: Stage }) {
+function Next(
+  { stage, level }: { readonly stage: Stage; readonly level: Level },
+) {
   const next = nextStage(stage.id)?.stage;
   return (
-    <div class="exercise-next">
-      <a class="do" href={next ? addressOfStage(next) : "#exercises"}>
+    <div class="exercise-next" data-level={level}>
+      <a
+        class={level === "strict" ? "do" : "do outlined"}
+        href={next ? addressOfStage(next) : "#exercises"}
+      >
         {next ? `Next: ${next.title} (${next.id})` : "Show all exercises"}
       </a>
     </div>

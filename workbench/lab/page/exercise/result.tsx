@@ -3,7 +3,11 @@
  *
  * @module
  */
-import { FLY_IO_CREDIT, type Level } from "@glomers/search/exercises";
+import {
+  describeStrictness,
+  FLY_IO_CREDIT,
+  type Level,
+} from "@glomers/search/exercises";
 import { type Stage } from "@glomers/exercises";
 import { counted } from "@glomers/common";
 import { SentenceText, type Stepping } from "@glomers/viewer";
@@ -12,6 +16,7 @@ import { type CheckState } from "../../run/check/stage_check.ts";
 import { Performance } from "./result/performance.tsx";
 import { LineLink, RunView } from "./result/run_view.tsx";
 import { SeedDots } from "./result/seed_dots.tsx";
+import { type LastResult } from "./saved_work.ts";
 import { type Check } from "./use_check.ts";
 
 export interface ResultProps {
@@ -20,6 +25,8 @@ export interface ResultProps {
   readonly stepping: Stepping;
   /** The highest level at which the learner has ever passed the stage. */
   readonly passedLevel?: Level;
+  /** The saved result to show while there is no check on this page. */
+  readonly last?: LastResult;
   /** Whether the editor's text differs from the program that was checked. */
   readonly isOutdated: boolean;
   /** Moves the editor's cursor to a line. */
@@ -27,12 +34,16 @@ export interface ResultProps {
 }
 
 export function Result(
-  { stage, check, passedLevel, isOutdated, showLine, stepping }: ResultProps,
+  { stage, check, passedLevel, last, isOutdated, showLine, stepping }:
+    ResultProps,
 ) {
   const { state, player } = check;
   const { status, result, error, shown, source, marker } = state;
-  const mood = moodOf(state);
-  const headline = headlineOf(state, passedLevel);
+  const mood = last
+    ? (last.level === "strict" ? "good" : "bad")
+    : moodOf(state);
+  const isFlyIoOnly = result?.passesOnFlyIo || last?.level === "fly.io";
+  const headline = last?.headline ?? headlineOf(state, passedLevel);
   // After an edit, the line number may refer to different code.
   const lineLink = marker && !isOutdated && (
     <LineLink marker={marker} showLine={showLine} />
@@ -46,26 +57,40 @@ export function Result(
       <div class="scrolled">
         <header>
           <p
-            class={result?.passesOnFlyIo && !isOutdated
-              ? "small credit"
-              : "small soft"}
+            data-level={isFlyIoOnly ? "fly.io" : undefined}
+            class={isFlyIoOnly && !isOutdated ? "small credit" : "small soft"}
           >
-            {isOutdated && status !== "idle"
+            {isOutdated
               ? "You have edited the code since this check."
+              : isFlyIoOnly
+              ? FLY_IO_CREDIT
               : captionOf(stage, state)}
           </p>
+          {isFlyIoOnly && <p class="small">{describeStrictness(stage)}</p>}
           <h2>{headline}</h2>
           <p class="unseen" role="status">
             {status === "checking" ? "Checking" : headline}
           </p>
-          <SeedDots
-            count={stage.seeds}
-            seeds={result?.seeds}
-            selected={shown?.seed}
-            show={check.show}
-          />
+          {!last && (
+            <SeedDots
+              count={stage.seeds}
+              seeds={result?.seeds}
+              selected={shown?.seed}
+              show={check.show}
+            />
+          )}
         </header>
-        {status === "idle" && (
+        {last?.reason && (
+          <p class="note">
+            <SentenceText text={[last.reason]} />
+          </p>
+        )}
+        {last && (
+          <p class="note">
+            This is your last result. Check again to inspect the runs.
+          </p>
+        )}
+        {status === "idle" && !last && (
           <p class="note">
             Check runs your program with{" "}
             {counted(stage.seeds, "seed")}. Each seed determines the requests,
@@ -124,7 +149,6 @@ function captionOf(stage: Stage, { status, result }: CheckState): string {
   if (status === "checking" && result?.status === "measuring") {
     return "Measuring performance …";
   }
-  if (result?.passesOnFlyIo) return FLY_IO_CREDIT;
   if (result?.status === "comparing") {
     return status === "checking"
       ? "Running fly.io's test …"

@@ -13,6 +13,16 @@ const LEVEL_KEYS: Readonly<Record<Level, string>> = {
   "fly.io": "passedFlyIo",
 };
 
+/** The summary of a stage's last finished check. */
+export interface LastResult {
+  /** The program that was checked. */
+  readonly code: string;
+  readonly headline: string;
+  /** The finding or the error, if the check failed. */
+  readonly reason?: string;
+  readonly level?: Level;
+}
+
 /** A typed view of the saved values that belong to the exercises. */
 export class SavedWork {
   constructor(private readonly values: SavedValues) {}
@@ -57,6 +67,20 @@ export class SavedWork {
     const furthest = stages.findLastIndex((stage) => this.hasPassed(stage));
     return stages.at(furthest + 1) ??
       stages.find((stage) => !this.hasPassed(stage));
+  }
+
+  lastResult({ id }: Stage): LastResult | undefined {
+    const saved = this.values.get(`stage.${id}.result`);
+    try {
+      return saved === undefined ? undefined : JSON.parse(saved);
+    } catch (error) {
+      console.warn(`The saved result of stage ${id} is damaged.`, error);
+      return undefined;
+    }
+  }
+
+  setLastResult({ id }: Stage, result: LastResult): void {
+    this.values.set(`stage.${id}.result`, JSON.stringify(result));
   }
 
   markPassed({ id }: Stage, level: Level = "strict"): void {

@@ -28,13 +28,25 @@ export interface Check {
  */
 const WARM_UP = 500;
 
-/** Returns the check of a stage. It is reset when the stage changes. */
+/** The finished check of each stage that the learner has left. */
+const finished = new Map<Stage, CheckState>();
+
+/** Returns the check of a stage, starting from its last result on this page. */
 export function useCheck(stage: Stage): Check {
   const workers = useMemo(() => new RunnerQueue(), []);
   const player = useMemo(() => new Player(), []);
-  const stageCheck = useMemo(() => new StageCheck(stage, workers), [stage]);
+  const stageCheck = useMemo(
+    () => new StageCheck(stage, workers, finished.get(stage)),
+    [stage],
+  );
   useWatched(stageCheck);
-  useEffect(() => () => stageCheck.stop(), [stageCheck]);
+  useEffect(() => () => {
+    stageCheck.stop();
+    const { state } = stageCheck;
+    if (state.status === "passed" || state.status === "failed") {
+      finished.set(stage, state);
+    } else finished.delete(stage);
+  }, [stageCheck]);
   useEffect(() => {
     const timer = setTimeout(() => workers.warm(), WARM_UP);
     return () => {

@@ -79,7 +79,6 @@ const failureOf = (error: unknown): ErrorReport =>
   error instanceof JobFailed ? error.failure : internalErrorReport(error);
 
 export class StageCheck {
-  state: CheckState = { status: "idle" };
   readonly #watchers = new Set<() => void>();
   #checking = new AbortController();
   #replaying = new AbortController();
@@ -91,6 +90,7 @@ export class StageCheck {
   constructor(
     private readonly stage: Stage,
     private readonly workers: Workers,
+    public state: CheckState = { status: "idle" },
   ) {}
 
   /** Subscribes to changes and returns a function that unsubscribes. */

@@ -15,7 +15,7 @@ import { addressOfStage } from "../../../run/routes.ts";
 import { renderInlineCode } from "../../inline_code.tsx";
 import { latencyDefinition } from "../benchmark.ts";
 import { type SavedWork } from "../saved_work.ts";
-import { Tick } from "../tick.tsx";
+import { LevelMark } from "../tick.tsx";
 
 interface Props {
   readonly exercise: Exercise;
@@ -68,7 +68,7 @@ function Stepper({ exercise, stage: current, work }: Props) {
           const level = work.levelOf(stage);
           const verdict = level === "strict"
             ? "passed"
-            : "passes fly.io's test";
+            : "passes fly.io's test only";
           const suffix = hasPassed ? `, ${verdict}` : "";
           return (
             <li key={stage.id} class={hasPassed ? "done" : undefined}>
@@ -79,7 +79,7 @@ function Stepper({ exercise, stage: current, work }: Props) {
                 aria-label={`${stage.id}: ${stage.title}${suffix}`}
                 aria-current={stage === current ? "step" : undefined}
               >
-                {hasPassed && <Tick />}
+                {hasPassed && <LevelMark level={level} />}
                 {stage.id}
               </a>
             </li>

@@ -124,7 +124,7 @@ testPage(
       await page.keyboard.press("ControlOrMeta+Enter");
       await result.getByText("appears in every read").waitFor();
       await page.reload();
-      await result.getByRole("heading", { name: "passed this stage earlier" })
+      await result.getByRole("heading", { name: "60 of 60 runs passed" })
         .waitFor();
       await button(page, "Check").click();
       await link(page, /^Next/).click();

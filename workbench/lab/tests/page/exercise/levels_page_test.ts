@@ -32,17 +32,22 @@ testPage(
     const result = page.getByRole("region", { name: "Result" });
     await result.getByText(FLY_IO_CREDIT).waitFor({ timeout: 120_000 });
     await result.and(page.locator("[data-status=failed]")).waitFor();
-    await page.getByRole("link", { name: /^Next.*6c/ }).click();
+    await page.locator(".exercise-next .outlined").click();
+    await result.getByText("Not checked yet").first().waitFor();
+    await page.goBack();
+    await result.locator(".finding").waitFor();
     await page.reload();
     await page.getByRole("link", { name: /^6b.*passes fly\.io's test/ })
       .click();
-    await result.getByRole("heading", { name: "fly.io's test" }).waitFor();
+    await result.getByRole("heading", { name: /stricter runs failed/ })
+      .waitFor();
+    await result.getByText("does not check").waitFor();
     await page.getByRole("link", { name: "All", exact: true }).click();
     await page.getByRole("link", { name: /^Continue.*6c/ }).waitFor();
     const marks = await page.locator(".exercise-list li small").allInnerTexts();
     assert.deepEqual(marks.map((mark) => mark.trim()), [
       "Passed",
-      "Passes fly.io's test",
+      "Passes fly.io's test only",
     ]);
     assert.deepEqual(problems, []);
   },
