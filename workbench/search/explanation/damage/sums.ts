@@ -165,9 +165,32 @@ function unstored(add: Call, ledger: Ledger): DamagingStep {
     sumOf(request.to ?? request.value) - sumOf(request.from ?? before) === delta
   );
   const remark = `, but the stored count lacks its ${delta}`;
-  return failure
-    ? failed(failure, add, remark)
-    : handled(add, `acknowledged ${callName(add)}${remark}`);
+  return failure ? failed(failure, add, remark) : discarded(add, ledger) ??
+    handled(add, `acknowledged ${callName(add)}${remark}`);
+}
+
+/** Finds the assignment that emptied the variable in which an addition waited. */
+function discarded(
+  add: Call,
+  { assignments }: Ledger,
+): DamagingStep | undefined {
+  const delta = deltaOf(add);
+  const buffering = assignments.find((write) =>
+    write.moment === add.arrival && growthOf(write) === delta
+  );
+  const emptying = assignments.find(({ moment, place, after }) =>
+    place === buffering?.place && moment.index > add.arrival.index &&
+    sumOf(after) < delta
+  );
+  return emptying && {
+    ...written(
+      emptying,
+      `${
+        callName(add)
+      } had added ${delta} there, which the stored count lacks.`,
+    ),
+    evidence: [add.arrival],
+  };
 }
 
 function unshared(
