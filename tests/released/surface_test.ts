@@ -1,6 +1,7 @@
 /**
  * Checks that every export, signature, command and lab URL of a release
- * still exists. Each release's `surface.txt` lists them.
+ * still exists. `surface.txt` lists each signature and command once, after the
+ * first release that guarantees it.
  *
  * If a signature is widened, add it to {@linkcode wider}, and add a program
  * that uses the old form to `scripts_test.ts`.
@@ -31,12 +32,18 @@ function listedCommands(): string[] {
   return [...names].map(([name]) => `help: ${name}`);
 }
 
-const releasedBy = (commit: string): string[] =>
-  Deno.readTextFileSync(`${root}tests/released/${commit}/surface.txt`)
-    .trim().split("\n")
-    // The help omits this word. `command_lines_test.ts` checks that it works.
-    .filter((line) => line !== "help: run.sh workbench")
-    .map((line) => line.replace("help: workbench ", "help: run.sh "));
+/** The release that guarantees only its names, and not their signatures. */
+const FIRST_RELEASE = "79bc596";
+
+const released = Deno.readTextFileSync(`${root}tests/released/surface.txt`)
+  .trim().split("\n")
+  // The help omits this word. `command_lines_test.ts` checks that it works.
+  .filter((entry) => !entry.endsWith(" help: run.sh workbench"))
+  .map((entry) => {
+    const [commit, ...words] = entry.split(" ");
+    const line = words.join(" ").replace("help: workbench ", "help: run.sh ");
+    return { commit, line };
+  });
 
 /** Extracts the name, such as `node.rpc`, from a signature. */
 const nameOf = (line: string): string =>
@@ -83,21 +90,18 @@ const wider: ReadonlySet<string> = new Set([
   "own.ts: function quantiles(values: readonly number[]): Quantiles | undefined",
 ]);
 
-for (
-  const commit of ["9ad586c", "d4a792c", "10443e1e", "ba08fa6a", "44478b2c"]
-) {
-  Deno.test(`released: the API and commands of ${commit} keep their signatures`, () => {
-    const signatures = new Set([...now].map(withoutParameterNames));
-    const gone = releasedBy(commit).filter((line) =>
-      !signatures.has(withoutParameterNames(line)) && !wider.has(line)
-    );
-    assert.deepEqual(gone, []);
-  });
-}
+Deno.test("released: the API and commands keep their signatures", () => {
+  const signatures = new Set([...now].map(withoutParameterNames));
+  const gone = released.filter(({ commit, line }) =>
+    commit !== FIRST_RELEASE &&
+    !signatures.has(withoutParameterNames(line)) && !wider.has(line)
+  );
+  assert.deepEqual(gone, []);
+});
 
-Deno.test("released: every name that 79bc596 exported still exists", () => {
+Deno.test("released: every name that was exported still exists", () => {
   const names = new Set([...now].map(nameOf));
-  const gone = releasedBy("79bc596").filter((line) => !names.has(nameOf(line)));
+  const gone = released.filter(({ line }) => !names.has(nameOf(line)));
   assert.deepEqual(gone, []);
 });
 
