@@ -20,7 +20,6 @@ import {
 import { parseTestOptions } from "@glomers/cli/commands";
 import { runTest } from "@glomers/store/run";
 import { simulate } from "@glomers/cluster/run";
-import { plotFrontier, type Point } from "./frontier.ts";
 import { quote } from "@glomers/cluster/internals";
 import { published } from "@glomers/cluster/workloads";
 import { atMost, noTarget, type Row } from "./row.ts";
@@ -66,23 +65,12 @@ const settings = [
   },
 ];
 
-/** The values of `--max-wait` to plot, in ms. */
-const maxWaits = [
-  0,
-  115,
-  165,
-  180,
-  200,
-  300,
-  400,
-  500,
-  600,
-  800,
-  1000,
-  1200,
-  1300,
-  1400,
-];
+/** A run's message count and its stable latencies, in ms. */
+interface Point {
+  readonly msgsPerOp: number;
+  readonly median: number;
+  readonly max: number;
+}
 
 /**
  * Returns the test options for stage 3d. The caller must pass the node count in
@@ -145,11 +133,10 @@ const medians = (points: readonly Point[]): Point => ({
 
 async function measureSeeds(
   args: readonly string[],
-  count: number,
   program: Program = broadcast,
 ): Promise<Point[]> {
   const points: Point[] = [];
-  for (let seed = 0; seed < count; seed++) {
+  for (let seed = 0; seed < SEEDS; seed++) {
     points.push(await simulated(`bench ${seed}`, args, program));
   }
   return points;
@@ -189,7 +176,7 @@ export async function* rows(): AsyncGenerator<Row> {
     const method = `${SEEDS} seeds`;
     yield* rowsForSetting(
       setting,
-      medians(await measureSeeds(setting.args, SEEDS)),
+      medians(await measureSeeds(setting.args)),
       method,
     );
   }
@@ -200,12 +187,11 @@ export async function* rows(): AsyncGenerator<Row> {
   );
   yield* limit();
   yield* durability();
-  yield* frontier();
 }
 
 /** Measures the baseline, a direct broadcast without fault tolerance. */
 async function* limit(): AsyncGenerator<Row> {
-  const { msgsPerOp, median } = medians(await measureSeeds([], SEEDS, direct));
+  const { msgsPerOp, median } = medians(await measureSeeds([], direct));
   const peer = "baseline without fault tolerance";
   yield noTarget({
     area,
@@ -225,7 +211,7 @@ async function* limit(): AsyncGenerator<Row> {
 
 /** Measures the cost of storing values before acknowledging them. */
 async function* durability(): AsyncGenerator<Row> {
-  const { msgsPerOp, max } = medians(await measureSeeds(["--durable"], SEEDS));
+  const { msgsPerOp, max } = medians(await measureSeeds(["--durable"]));
   const peer = "compare with the default";
   yield noTarget({
     area,
@@ -241,29 +227,6 @@ async function* durability(): AsyncGenerator<Row> {
     unit: "ms",
     peer,
   });
-}
-
-/** Sweeps `--max-wait` and draws docs/data/broadcast_frontier.svg. */
-async function* frontier(): AsyncGenerator<Row> {
-  const swept: (Point & { readonly label: string })[] = [];
-  for (const maxWait of maxWaits) {
-    const points = await measureSeeds(["--max-wait", `${maxWait}`], 3);
-    swept.push({ ...medians(points), label: `${maxWait}` });
-  }
-  const folder = new URL("../../docs/data/", import.meta.url);
-  await Deno.mkdir(folder, { recursive: true });
-  const path = new URL("broadcast_frontier.svg", folder);
-  await Deno.writeTextFile(path, plotFrontier(swept));
-  for (const { label, msgsPerOp, max } of swept) {
-    yield noTarget({
-      area,
-      figure:
-        `frontier, --max-wait ${label}: messages (maximum latency ${max.toFixed()} ms)`,
-      value: msgsPerOp,
-      unit: "msgs/op",
-      peer: "plotted in docs/data/broadcast_frontier.svg",
-    });
-  }
 }
 
 /** Measures larger clusters at the same request rate and latency. */

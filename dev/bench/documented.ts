@@ -372,12 +372,8 @@ export const documented: readonly Section[] = [
   },
   {
     title: "Simulation",
-    method: "A speed is that of the fastest of four runs in one process, " +
-      "from the first operation to the verdict. The other rows " +
-      "measure the whole command once.",
+    method: "Each row measures the whole command once.",
     selections: [
-      ["simulation", /^3d /, "speed of 3d"],
-      ["simulation", /^5b /, "speed of 5b, the slowest challenge"],
       [
         "simulate",
         /^3d, the whole/,
@@ -406,35 +402,11 @@ export const documented: readonly Section[] = [
     ],
   },
   {
-    title: "Test runner",
-    method: "The Go node is compiled to WebAssembly. The memory is what a " +
-      "run retains until its check. The rendering time is the median " +
-      "of five loads in headless Chromium.",
-    selections: [
-      [
-        "network",
-        /^4 processes[^:]*$/,
-        "throughput between four real processes",
-      ],
-      ["modules", /^3b, .* Go/, "one simulated run of 3b with a node in Go"],
-      [
-        "memory",
-        /^6c[^,]*100,000 operations$/,
-        "memory per 100,000 operations of 6c",
-      ],
-      ["report", /^3d, .*first/, "initial rendering time of the report for 3d"],
-    ],
-  },
-  {
-    title: "The lab",
-    method: "These are elapsed times in headless Chromium, as medians of " +
-      "five measurements for the editor and three for Check.",
-    selections: [
-      named("lab", "time to first render, an exercise with its editor"),
-      named("lab", "a warm completion of a node's members"),
-      named("lab", "exercise 3c, time from Check until it has failed"),
-      named("lab", "exercise 3c, time from Check until it has passed"),
-    ],
+    title: "A traced message",
+    method: "A trivial C node makes four system calls per message. Its cost " +
+      "is divided by that of one stop in a minimal tracer, and the " +
+      "lowest of three runs counts. The target is 7.",
+    selections: [named("tracer", "a message of four system calls: CPU time")],
   },
   {
     title: "Fuzzing",

@@ -71,11 +71,7 @@ const areas: Record<
   raft: () => import("./raft.ts"),
   library: () => import("./library.ts"),
   startup: () => import("./startup.ts"),
-  network: () => import("./network.ts"),
-  simulation: () => import("./simulation.ts"),
-  modules: () => import("./modules.ts"),
   tracer: () => import("./tracer.ts"),
-  memory: () => import("./memory.ts"),
   txn_oracle: () => import("./checkers/txn_oracle.ts"),
   linearizability_oracle: () => import("./checkers/linearizability_oracle.ts"),
   porcupine: () => import("./peers/areas/porcupine.ts"),
@@ -107,8 +103,6 @@ const areas: Record<
     return { rows: etcdRows };
   },
   fuzzing_mutants: () => import("./fuzzing/mutants.ts"),
-  report: () => import("./report.ts"),
-  lab: () => import("./lab.ts"),
 };
 
 /** The former areas, each with the area that measures the same code. */
@@ -117,9 +111,19 @@ const aliases: ReadonlyMap<string, string> = new Map([
   ["kafka_checker", "kafka_growth"],
   ["linearizable", "porcupine_hard"],
   ["loader", "simulate"],
+  ["memory", "kafka_long_run"],
+  ["simulation", "simulate"],
   ["txn_checker", "check"],
   ["txn_models", "check"],
   ["txn_search", "check"],
+]);
+
+/** The former areas whose code no area measures. */
+const removed: ReadonlySet<string> = new Set([
+  "lab",
+  "modules",
+  "network",
+  "report",
 ]);
 
 /**
@@ -130,7 +134,9 @@ const aliases: ReadonlyMap<string, string> = new Map([
  */
 export function selectAreas(given: readonly string[]): string[] {
   if (given.length === 0) return Object.keys(areas);
-  const selected = given.map((name) => aliases.get(name) ?? name);
+  const selected = given.filter((name) => !removed.has(name)).map((name) =>
+    aliases.get(name) ?? name
+  );
   const unknown = selected.find((area) => !Object.hasOwn(areas, area));
   if (unknown !== undefined) {
     throw new UsageError(`unknown benchmark ${unknown}; choose from ${names}`);
@@ -193,6 +199,10 @@ async function main(signal: AbortSignal): Promise<number> {
   for (const name of given.filter((name) => aliases.has(name))) {
     console.error(`The area ${name} was replaced by ${aliases.get(name)}.`);
   }
+  for (const name of given.filter((name) => removed.has(name))) {
+    console.error(`The area ${name} was removed; --help lists the others.`);
+  }
+  if (wanted.length === 0) return 0;
   if (json) {
     signal.addEventListener("abort", () => Deno.exit(1));
     for (const area of wanted) {

@@ -20,7 +20,8 @@ A ratio is our figure divided by the other one, so below 1 is better unless a
 row says otherwise. CPU time is the user and system time of a whole command,
 including startup. Simulated figures are reproducible, whereas timings depend on
 the machine and its load. [The benchmarks' README](../../dev/bench/README.md)
-has the details of the methods.`;
+has the details of the methods. Each section names the version during whose
+development it was last measured.`;
 
 /** The columns of a table. The last two are omitted if it compares nothing. */
 const COLUMNS = ["figure", "this project", "compared with", "ratio"];
@@ -79,7 +80,7 @@ function formatSection(
 
 /**
  * Returns the results page with new figures. A section is replaced only if
- * `rows` has all of its figures, so that each section describes one commit and
+ * `rows` has all of its figures, so that each section describes one version and
  * one machine. Other sections are copied from the previous page.
  *
  * @param warn receives a message for each section that was measured only in

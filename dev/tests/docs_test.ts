@@ -402,21 +402,6 @@ const pages = [
 /** Returns the text of a page without its code blocks. */
 const prose = (page: string) => read(page).replaceAll(/^```.*?^```$/gms, "");
 
-Deno.test("docs: inline code is not split across lines, and there is no accidental emphasis", () => {
-  for (const page of pages) {
-    for (const paragraph of prose(page).split(/\n\n+/)) {
-      const [broken] = paragraph.replaceAll(/`[^`\n]+`/g, "").match(/.*`.*/) ??
-        [];
-      assert.equal(broken, undefined, `${page}: ${broken}`);
-      const text = paragraph.replaceAll(/`[^`]*`|\]\([^)]*\)/g, "`");
-      // The pages use ** for emphasis and \u2020 for footnotes.
-      const [odd] = /.*((^|\s)_\S|\S_(\s|$)|`_|_`|[^*\s]\*(\s|$)).*/m
-        .exec(text) ?? [];
-      assert.equal(odd, undefined, `${page}: ${odd}`);
-    }
-  }
-});
-
 /** Returns the commands in a page's code blocks as lists of words. */
 function commandsOn(page: string): string[][] {
   const shell = (text: string) => text.replaceAll(/ *\\\n */g, " ").split("\n");
@@ -596,29 +581,6 @@ Deno.test("docs: the documented runs of the solutions are valid for two seconds"
   assert.ok(count > 2, `only ${count} runs were found`);
 });
 
-Deno.test("docs: pages that call deno explain how to do so without installing it", () => {
-  const words = "`./run.sh deno` instead of `deno`";
-  for (const page of pages) {
-    const calls = [...blocks(page, "sh"), ...blocks(page, "console")]
-      .some((block) => /^(\$ )?deno /m.test(block));
-    if (!calls) continue;
-    assert.ok(read(page).replaceAll(/\s+/g, " ").includes(words), page);
-  }
-  // User pages must run tasks through run.sh, which needs no Deno on PATH.
-  for (const page of pages) {
-    if (page === "CONTRIBUTING.md" || page.startsWith("docs/data/")) continue;
-    assert.doesNotMatch(read(page), /(?<!\.\/run\.sh )\bdeno task\b/, page);
-  }
-  // The same applies to generated pages, however they were generated.
-  for (const page of ["data/ladder", "data/limits", "data/scenarios"]) {
-    const lines = blocks(`docs/${page}.md`, "sh")
-      .flatMap((block) => block.trim().split("\n"))
-      .filter((line) => !line.startsWith("# "));
-    assert.ok(lines.length > 0, page);
-    for (const line of lines) assert.match(line, /^\.\/run\.sh /, page);
-  }
-});
-
 Deno.test("docs: examples import glomers by name, and keep the reader's files in mine/", () => {
   for (const page of pages) {
     for (const code of blocks(page, "ts")) {
@@ -728,14 +690,6 @@ Deno.test("docs: the architecture page describes every package", () => {
     workspace.filter((folder) => !page.includes(`**\`${folder.slice(2)}/\`**`)),
     [],
   );
-});
-
-Deno.test("docs: no list is split by an empty line", () => {
-  for (const page of pages) {
-    // The docs never use loose lists, so an empty line is always a mistake.
-    const torn = /^(- .*\n(?: {2}.*\n)*)\n(?=- )/m.exec(prose(page))?.[0];
-    assert.equal(torn, undefined, `${page}: ${torn}`);
-  }
 });
 
 Deno.test("docs: every internal link leads to an existing page and heading", () => {

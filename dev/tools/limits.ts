@@ -246,6 +246,7 @@ export async function countPassingCells(
 
 /**
  * Formats the highest value of a row that passed, and the lowest that failed.
+ * A row that passed as far as the tool can confirm yields a lower bound.
  */
 function formatLimit(
   row: readonly MeasuredCell[],
@@ -254,7 +255,11 @@ function formatLimit(
   const format = (cell?: Cell) => cell?.value.toLocaleString("en") ?? "-";
   const passed = format(row.findLast((cell) => held.has(cell)));
   const failed = row.find(({ series }) => series.withVerdict(false).length > 0);
-  return failed === undefined ? passed : `${passed} (${format(failed)})`;
+  if (failed !== undefined) return `${passed} (${format(failed)})`;
+  const isCapped = row.every((cell) =>
+    held.has(cell) || costOf(cell) > MAX_COST
+  );
+  return isCapped ? `≥ ${passed}` : passed;
 }
 
 function markdown(
@@ -307,8 +312,11 @@ ${legend.join("\n")}
 
 A cell shows the highest value at which all ${CONFIRMING_SEEDS} seeds passed. That many seeds
 detect a failure rate of 1% with a probability of 95%. If a seed failed at a higher
-value, the lowest such value follows in parentheses. The largest loads and clusters
-are slow to simulate, so they are tested with only a few seeds.
+value, the lowest such value follows in parentheses.
+
+A value marked ≥ is only a lower bound, because it is the highest that the tool
+tests with that many seeds. Higher loads and larger clusters are slow to simulate,
+so they get only a few seeds, which can reveal a failure but confirm nothing.
 
 ${table}
 

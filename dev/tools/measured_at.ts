@@ -3,14 +3,9 @@
  *
  * @module
  */
-import { spawnSync } from "node:child_process";
+import manifest from "../../package.json" with { type: "json" };
 
-/** Returns a phrase such as `commit 817c7a4`, for the pages in docs/data/. */
+/** Returns a phrase such as `version 1.0.0`, for the pages in docs/data/. */
 export function measuredAt(): string {
-  const { status, stdout } = spawnSync(
-    "git",
-    ["rev-parse", "--short", "HEAD"],
-    { cwd: import.meta.dirname, encoding: "utf8" },
-  );
-  return status === 0 ? `commit ${stdout.trim()}` : "an unknown commit";
+  return `version ${manifest.version}`;
 }

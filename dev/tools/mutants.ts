@@ -195,7 +195,7 @@ export function entriesOf(page: string): Map<string, string> {
  * Returns the page with the new results and without the entries of removed
  * mutants.
  */
-export function updatePage(
+function updatePage(
   page: string,
   found: readonly (Catch | TestCatch)[],
 ): string {

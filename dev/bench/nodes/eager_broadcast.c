@@ -1,4 +1,4 @@
-// A C version of go_broadcast, which resends each value to every peer until it
+// A broadcast node that resends each value to every peer until it
 // is acknowledged. It parses only the JSON that the workbench and its peers
 // write.
 #include <assert.h>

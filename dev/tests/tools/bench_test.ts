@@ -42,8 +42,6 @@ const OLD_PAGE = "## Solutions under load\n\nold solutions\n\n" +
   "## Simulation\n\nold simulation\n";
 
 const simulationRows: readonly Row[] = [
-  ["simulation", "3d Efficient broadcast"],
-  ["simulation", "5b Multi-node log"],
   ["simulate", "3d, the whole command"],
   ["simulate", "5b, the whole command"],
   ["kafka_long_run", "30 minutes of Kafka"],
@@ -55,7 +53,7 @@ Deno.test("bench: an update replaces the measured section and keeps the others",
   const page = updatePage(OLD_PAGE, simulationRows, assert.fail);
   assert.match(page, /old solutions/);
   assert.doesNotMatch(page, /old simulation/);
-  assert.match(page, /speed of 3d +\| 1,234 s/);
+  assert.match(page, /for 3d: CPU time +\| 1,234 s/);
 });
 
 Deno.test("bench: a section that was measured in part is kept, with a warning", () => {
@@ -90,4 +88,9 @@ Deno.test("bench: the names of former areas are still accepted", () => {
     "porcupine_hard",
     "simulate",
   ]);
+  assert.deepEqual(selectAreas(["memory", "simulation"]), [
+    "kafka_long_run",
+    "simulate",
+  ]);
+  assert.deepEqual(selectAreas(["lab", "modules", "network", "report"]), []);
 });

@@ -1,3 +1,0 @@
-module go_broadcast
-
-go 1.21
