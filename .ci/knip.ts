@@ -53,7 +53,7 @@ const SCRIPTS = [
   "**/*_test.{ts,tsx}",
   "dev/bench/{fuzzing/search_process,peers/baseline,peers/minimal_simulator}.ts",
   "dev/tests/corpus/rewrite.ts",
-  "dev/tools/{databases,fuzz,oldest_deno,take_pictures}.ts",
+  "dev/tools/{databases,fuzz,lint_style,oldest_deno,take_pictures}.ts",
   "dev/tools/evidence/{main,mutant_process,show}.ts",
   "workbench/lab/site/main.ts",
 ];

@@ -44,7 +44,7 @@ export function parseScenariosOptions(args: readonly string[]) {
 }
 
 /** The generated page and its charts. */
-export interface Scenarios {
+interface Scenarios {
   /** The page, in Markdown. */
   readonly page: string;
   /** The SVG charts, by file name. */
@@ -56,7 +56,7 @@ export interface Scenarios {
  *
  * @param ended called after each run
  */
-export async function scenarios(
+async function scenarios(
   chosen: readonly Subject[],
   about: MeasurementOptions,
   pool: Seeds,

@@ -115,7 +115,7 @@ export function settingsOf(grid: Grid): Setting[] {
 }
 
 /** Returns the simulation options for running a solution under a setting. */
-export function runOf(subject: Subject, setting: Setting): SimulatedRun {
+function runOf(subject: Subject, setting: Setting): SimulatedRun {
   const { latency, spread, nodes, fault } = setting;
   const { flags, nodeArguments = [] } = subject;
   const words = `${flags} --node-count ${nodes} --concurrency 2n ` +

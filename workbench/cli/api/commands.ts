@@ -4,7 +4,7 @@
  *
  * @module
  */
-export { buildProgram, type BuiltProgram } from "../build/build_program.ts";
+export { buildProgram } from "../build/build_program.ts";
 export {
   challengeSyntax,
   parse as parseChallengeRequest,

@@ -214,7 +214,7 @@ const ACCEPTED_PROGRAMS =
 /**
  * A program that is ready to simulate. Disposing it deletes temporary files.
  */
-export interface BuiltProgram extends Disposable {
+interface BuiltProgram extends Disposable {
   readonly path: string;
 }
 

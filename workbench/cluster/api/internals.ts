@@ -4,15 +4,12 @@
  *
  * @module
  */
-export { RealScheduler, TimeQueue } from "../clock/scheduler.ts";
-export { Cluster } from "../cluster.ts";
+export { TimeQueue } from "../clock/scheduler.ts";
 export { SimulatedDisk } from "../disk/simulated_disk.ts";
 export { commandOnPage } from "../flags/replay_command.ts";
-export { ProcessNode } from "../hosts/process/process_node.ts";
 export { faultCycles } from "../nemeses/by_name.ts";
 export { type Victim } from "../nemeses/nemesis.ts";
-export { MAX_HOLD, Network } from "../network/network.ts";
-export { RpcClient } from "../network/rpc_client.ts";
+export { MAX_HOLD } from "../network/network.ts";
 export { createServices } from "../network/services.ts";
 export { StoredValues } from "../network/stored_values.ts";
 export { parseScheduleStep, type ScheduleStep } from "../schedule_steps.ts";
