@@ -95,14 +95,6 @@ const table = (...rows: readonly (readonly string[])[]) =>
   [rows[0], rows[0].map(() => "---"), ...rows.slice(1)]
     .map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 
-/** Lists what clients do. Workloads with the same clients share an item. */
-const workloadList = () =>
-  [...Map.groupBy(Object.values(workloadSpecs), ({ clients }) => clients)]
-    .map(([clients, workloads]) => {
-      const names = workloads.map(({ name }) => `\`${name}\``).join(", ");
-      return `- ${names}: Clients ${clients}.`;
-    }).join("\n");
-
 /** Tabulates the requests of Maelstrom's workloads. */
 const requestTable = () =>
   table(
@@ -207,7 +199,6 @@ const anomalyTable = () =>
 
 /** The generator of each section, keyed by the name in the section's marker. */
 const parts: Readonly<Record<string, () => string | Promise<string>>> = {
-  "workloads": workloadList,
   "requests": requestTable,
   "workloads' flags": flagsByWorkload,
   "Maelstrom's flags": () => formatFlagList(maelstromFlags),
