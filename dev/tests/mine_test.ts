@@ -94,7 +94,7 @@ Deno.test("mine/: the project's own checks ignore the folder", {
       const args of [
         ["fmt", "--check"],
         ["lint"],
-        ...TRIES_ALL ? [["task", "check"]] : [],
+        ...TRIES_ALL ? [["task", "typecheck"]] : [],
         ["test", "--no-check", "--lock=deno.lock", "--frozen"],
       ]
     ) {

@@ -16,7 +16,7 @@ const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const CHECKS: ReadonlyMap<string, readonly string[]> = new Map([
   ["--with-fmt", ["fmt", "--check"]],
   ["--with-lint", ["lint"]],
-  ["--with-types", ["task", "--quiet", "check"]],
+  ["--with-types", ["task", "--quiet", "typecheck"]],
 ]);
 
 const args = Deno.args.filter((arg) => !CHECKS.has(arg));

@@ -97,7 +97,8 @@ let read: Promise<Documentation> | undefined;
 const documentation = () => read ??= readDocumentation();
 
 Deno.test("publishing: a dry run succeeds and excludes tests and tools", async () => {
-  // `deno task check` checks the types, and `.ci/release` the other packages.
+  // `deno task typecheck` checks the types, and `.ci/release` the other
+  // packages.
   const { success, text } = await deno(
     "publish",
     "--config=lib/deno.json",
