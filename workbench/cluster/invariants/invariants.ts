@@ -7,16 +7,16 @@
 import { UnusableError } from "../errors.ts";
 import { type History } from "@glomers/checkers/history";
 import { didYouMean } from "@glomers/flags";
-import { DecidedInvariant } from "./decided.ts";
+import { DecidedInvariant } from "./general/decided.ts";
 import { type Invariant } from "./invariant.ts";
-import { KafkaInvariant } from "./kafka.ts";
-import { ListsInvariant } from "./lists.ts";
-import { RaftInvariant } from "./raft.ts";
-import { ReplicatedLogInvariant } from "./replicated_log.ts";
-import { SetsInvariant } from "./sets.ts";
-import { StateMachineInvariant } from "./state_machine.ts";
-import { SumsInvariant } from "./sums.ts";
-import { TxnInvariant } from "./txn.ts";
+import { KafkaInvariant } from "./solutions/kafka.ts";
+import { ListsInvariant } from "./solutions/lists.ts";
+import { RaftInvariant } from "./blocks/raft.ts";
+import { ReplicatedLogInvariant } from "./blocks/replicated_log.ts";
+import { SetsInvariant } from "./general/sets.ts";
+import { StateMachineInvariant } from "./blocks/state_machine.ts";
+import { SumsInvariant } from "./general/sums.ts";
+import { TxnInvariant } from "./solutions/txn.ts";
 
 /** The invariant for each kind of state that programs pass to `node.reveal`. */
 const kinds: Readonly<Record<string, () => Invariant<never>>> = {

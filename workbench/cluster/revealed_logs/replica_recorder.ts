@@ -7,7 +7,7 @@ import { show } from "@glomers/checkers/findings";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type ReplicaRecord } from "./log_records.ts";
 import { type Observer } from "../invariants/invariants.ts";
-import { type Versions } from "../invariants/txn.ts";
+import { type Versions } from "../invariants/solutions/txn.ts";
 
 /** The limit on the number of recorded values. */
 const MAX_VALUES = 200_000;

@@ -12,7 +12,7 @@ import {
 } from "@glomers/maelstrom/basics";
 import { type Raft } from "@glomers/maelstrom";
 import { type LogEntry } from "./log_records.ts";
-import { type RevealedKafka } from "../invariants/kafka.ts";
+import { type RevealedKafka } from "../invariants/solutions/kafka.ts";
 import { MapWatcher } from "../invariants/map_watcher.ts";
 import {
   describeCommand,

@@ -5,8 +5,8 @@
  * @module
  */
 import { canonicalJson, truncate } from "@glomers/common";
-import { type Invariant } from "./invariant.ts";
-import { MapWatcher } from "./map_watcher.ts";
+import { type Invariant } from "../invariant.ts";
+import { MapWatcher } from "../map_watcher.ts";
 
 /** The values that a node considers final, by a key such as a log index. */
 type Decisions = ReadonlyMap<unknown, unknown>;

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { Checksums } from "./checksums.ts";
-import { type Invariant } from "./invariant.ts";
+import { Checksums } from "../checksums.ts";
+import { type Invariant } from "../invariant.ts";
 
 /** A node's `StateMachine`. */
 export interface RevealedMachine {

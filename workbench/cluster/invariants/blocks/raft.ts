@@ -8,7 +8,7 @@
 import { type Raft } from "@glomers/maelstrom";
 import { type History } from "@glomers/checkers/history";
 import { lostWrite } from "./acknowledged.ts";
-import { type Invariant } from "./invariant.ts";
+import { type Invariant } from "../invariant.ts";
 
 /** The state that {@linkcode Raft} reveals, for any type of command. */
 export type RaftState = Pick<

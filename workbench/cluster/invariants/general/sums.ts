@@ -1,7 +1,7 @@
 /**
- * The invariants of `counter.ts`. Each node owns a versioned sum of the `add`
- * operations that it accepted, and stores the newest known version of every
- * other node's sum.
+ * The invariants of a replicated counter, as in `counter.ts`. Each node owns a
+ * versioned sum of the `add` operations that it accepted, and stores the newest
+ * known version of every other node's sum.
  *
  * A node must never replace a sum with an older version, and a given version
  * must have the same value on all nodes. At the end of the run, some node must
@@ -11,7 +11,7 @@
  * @module
  */
 import { type History, pairs } from "@glomers/checkers/history";
-import { type Invariant } from "./invariant.ts";
+import { type Invariant } from "../invariant.ts";
 
 /** A sum with its version number. */
 type Sum = readonly [version: number, total: number | bigint, ...unknown[]];

@@ -5,7 +5,7 @@
  */
 import { packJson } from "@glomers/checkers/util";
 import { sameJson } from "@glomers/common";
-import { type Invariant } from "./invariant.ts";
+import { type Invariant } from "../invariant.ts";
 
 /** A node's copy of a `ReplicatedLog`. */
 export interface RevealedLog {

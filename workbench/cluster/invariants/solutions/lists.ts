@@ -15,7 +15,7 @@
 import { canonicalJson } from "@glomers/maelstrom";
 import { counted, sameJson } from "@glomers/common";
 import { type History, pairs } from "@glomers/checkers/history";
-import { type Invariant } from "./invariant.ts";
+import { type Invariant } from "../invariant.ts";
 
 /** `["r", key, null]`, `["append", key, element]` or `["w", key, value]`. */
 export type Op = [f: string, key: unknown, value: unknown];

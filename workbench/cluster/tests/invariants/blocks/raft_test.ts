@@ -4,8 +4,11 @@
  */
 import assert from "node:assert/strict";
 import { type RaftEntry } from "@glomers/maelstrom";
-import { lostWrite } from "../../invariants/acknowledged.ts";
-import { RaftInvariant, type RaftState } from "../../invariants/raft.ts";
+import { lostWrite } from "../../../invariants/blocks/acknowledged.ts";
+import {
+  RaftInvariant,
+  type RaftState,
+} from "../../../invariants/blocks/raft.ts";
 import { type Op } from "@glomers/checkers/history";
 import { loadWording } from "@glomers/test-support";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Invariant } from "./invariant.ts";
+import { type Invariant } from "../invariant.ts";
 
 /**
  * A write to a key. Writes are ordered by Lamport time, and ties are broken by

@@ -13,9 +13,9 @@ import {
 } from "@glomers/maelstrom/basics";
 import { sameJson } from "@glomers/common";
 import { type History } from "@glomers/checkers/history";
-import { Checksums } from "./checksums.ts";
-import { type Invariant } from "./invariant.ts";
-import { MapWatcher } from "./map_watcher.ts";
+import { Checksums } from "../checksums.ts";
+import { type Invariant } from "../invariant.ts";
+import { MapWatcher } from "../map_watcher.ts";
 
 /**
  * A node's copy of all logs. A program must look up a log in `logs` whenever it

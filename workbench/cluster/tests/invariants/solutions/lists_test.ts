@@ -8,7 +8,7 @@ import {
   type Op,
   type Revealed,
   type Stamp,
-} from "../../invariants/lists.ts";
+} from "../../../invariants/solutions/lists.ts";
 import { transactionHistory } from "@glomers/test-support/histories";
 import { loadWording } from "@glomers/test-support";
 

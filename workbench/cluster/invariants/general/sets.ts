@@ -1,5 +1,5 @@
 /**
- * The invariants of the grow-only sets in `broadcast.ts` and `beyond/g_set.ts`.
+ * The invariants of a replicated grow-only set, as in `broadcast.ts`.
  *
  * A running node's set never shrinks, and every acknowledged element is in some
  * node's set. Without durable storage, an element may be lost if the only node
@@ -9,7 +9,7 @@
  */
 import { canonicalJson } from "@glomers/maelstrom";
 import { type History, pairs } from "@glomers/checkers/history";
-import { type Invariant } from "./invariant.ts";
+import { type Invariant } from "../invariant.ts";
 
 /** The state that a node exposes by calling `node.reveal`. */
 export interface RevealedSet {

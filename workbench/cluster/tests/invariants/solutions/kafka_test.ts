@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { KafkaInvariant, type RevealedKafka } from "../../invariants/kafka.ts";
+import {
+  KafkaInvariant,
+  type RevealedKafka,
+} from "../../../invariants/solutions/kafka.ts";
 import { type Op } from "@glomers/checkers/history";
 import { loadWording } from "@glomers/test-support";
 
