@@ -30,7 +30,10 @@ import { formatSuggestions, formatTitle, wrap } from "./stage_text.ts";
 
 /** The flags of every command that checks a stage. */
 export const attemptFlags = {
-  "as-maelstrom": toggle("run only fly.io's test, not the stricter check"),
+  "fly-io-only": {
+    ...toggle("run only fly.io's test, not the stricter check"),
+    formerName: "as-maelstrom",
+  },
   "real-time": toggle("run real processes instead of simulating seeds"),
   "verbose": toggle("print every finding of a failed run, with its details"),
   ...jobsFlags,
@@ -54,9 +57,9 @@ export interface AttemptResult {
 /** Returns whether a check reached the level that the learner asked for. */
 export function hasPassed(
   { level }: AttemptResult,
-  { asMaelstrom }: CheckSettings,
+  { flyIoOnly }: CheckSettings,
 ): boolean {
-  return level === (asMaelstrom ? "fly.io" : "strict");
+  return level === (flyIoOnly ? "fly.io" : "strict");
 }
 
 /**
@@ -71,9 +74,9 @@ export async function attemptStage(
   options: AttemptOptions,
 ): Promise<number> {
   const { stage } = selection;
-  if (options.asMaelstrom && flyIoFlags(stage) === undefined) {
+  if (options.flyIoOnly && flyIoFlags(stage) === undefined) {
     throw new UsageError(
-      `fly.io has no test for stage ${stage.id}; check it without --as-maelstrom`,
+      `fly.io has no test for stage ${stage.id}; check it without --fly-io-only`,
     );
   }
   project.current = stage.id;
@@ -89,7 +92,7 @@ export async function attemptStage(
   }
   const suggestions = formatSuggestions([
     outcome.level === "fly.io"
-      ? [`${stage.id} --as-maelstrom`, "Pass at fly.io's level and go on"]
+      ? [`${stage.id} --fly-io-only`, "Pass at fly.io's level and go on"]
       : [`task ${stage.id}`, "Read the task"],
     suggestHelp(project, stage),
   ]);
@@ -229,6 +232,6 @@ function formatOutcome(
     return `${wrap(describeStrictness(stage))}\n\n` +
       `Stage ${stage.id} failed at our stricter level${manner}.\n${FLY_IO_CREDIT}`;
   }
-  const test = settings.asMaelstrom ? " fly.io's test" : "";
+  const test = settings.flyIoOnly ? " fly.io's test" : "";
   return `Stage ${stage.id} ${passed ? "passed" : "failed"}${test}${manner}.`;
 }

@@ -27,7 +27,7 @@ export interface CheckSettings {
   /** Whether to print every finding of a failed run. */
   readonly verbose: boolean;
   /** Whether to run only fly.io's test. */
-  readonly asMaelstrom: boolean;
+  readonly flyIoOnly: boolean;
   readonly signal: AbortSignal;
   /** How to rebuild the node, because a replay does not. */
   readonly rebuild?: string;

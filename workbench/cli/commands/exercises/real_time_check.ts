@@ -39,7 +39,7 @@ export async function checkInRealTime(
 ): Promise<Level | undefined> {
   checkExecutable(program);
   const tryFlyIo = () => runFlyIoTest(stage, program, settings);
-  if (settings.asMaelstrom) return await tryFlyIo();
+  if (settings.flyIoOnly) return await tryFlyIo();
   const { flags, limits } = stage.benchmark;
   for (const [index, extreme] of extremeFlags(stage).entries()) {
     // The seed gives every check the same kinds of request.
@@ -62,7 +62,7 @@ async function runFlyIoTest(
 ): Promise<Level | undefined> {
   const flags = flyIoFlags(stage);
   if (flags === undefined) return undefined;
-  const args = `${flags} --as-maelstrom --seed fly-1`.split(" ");
+  const args = `${flags} --show-maelstrom-verdict --seed fly-1`.split(" ");
   const options = parseTestOptions([...args, "--bin", program]);
   inform(`\nRunning fly.io's test in real time for ${options.timeLimit} s`);
   const result = await runWithProgress(options, settings.signal);
@@ -70,7 +70,7 @@ async function runFlyIoTest(
   if (result.asMaelstrom?.valid === true) {
     return meetsLimits(withFlyIoLimits(stage), result) ? "fly.io" : undefined;
   }
-  if (settings.asMaelstrom) {
+  if (settings.flyIoOnly) {
     await printFailedRun(result, testCommandFor(options), settings);
   } else inform("That test failed too.");
   return undefined;

@@ -64,7 +64,7 @@ export async function checkBySimulation(
       size: settings.jobs,
       programs: isExecutable ? [] : [program],
       tracesExecutables: isExecutable,
-      timeout: stage.benchmark.limits || settings.asMaelstrom
+      timeout: stage.benchmark.limits || settings.flyIoOnly
         ? SEED_TIMEOUT
         : SMALL_RUN_TIMEOUT,
       signal: settings.signal,
@@ -109,7 +109,7 @@ async function runSeeds(
     // Once a seed has failed, a limit of the simulator must not hide the
     // failure.
     runner: { all: (runs) => (hasFailed ? shrinkingRunner : pool).all(runs) },
-    level: settings.asMaelstrom ? "fly.io" : undefined,
+    level: settings.flyIoOnly ? "fly.io" : undefined,
     stopAtFirstFailure: true,
     async reduce(found, { runs, nodeCost }) {
       const occasion = `\nSeed ${found.run.seed} failed`;

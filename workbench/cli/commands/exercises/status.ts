@@ -52,8 +52,8 @@ export const command: CommandModule = {
     if (!check && (options.realTime || options.verbose || options.jobs)) {
       throw new UsageError("--real-time, --verbose and --jobs require --check");
     }
-    if (!check && options.asMaelstrom) {
-      throw new UsageError("--as-maelstrom requires --check");
+    if (!check && options.flyIoOnly) {
+      throw new UsageError("--fly-io-only requires --check");
     }
     const project = Project.open();
     if (check) return await recheck(project, { ...options, signal });
@@ -148,9 +148,9 @@ async function recheck(
   let isInvalid = false;
   for (const selection of selections) {
     const { stage } = selection;
-    const asMaelstrom = flyIoFlags(stage) !== undefined &&
-      (options.asMaelstrom || project.levelOf(stage.id) === "fly.io");
-    const settings = { ...options, asMaelstrom };
+    const flyIoOnly = flyIoFlags(stage) !== undefined &&
+      (options.flyIoOnly || project.levelOf(stage.id) === "fly.io");
+    const settings = { ...options, flyIoOnly };
     const outcome = await buildAndCheck(project, selection, settings);
     const passed = hasPassed(outcome, settings);
     if (!passed) failed.push(stage.id);

@@ -28,7 +28,7 @@ Deno.test(
     using learner = new Learner("typescript");
     learner.solve("echo.ts");
     for (
-      const [args, level] of [["1 --as-maelstrom", "fly.io"], ["1", "strict"]]
+      const [args, level] of [["1 --fly-io-only", "fly.io"], ["1", "strict"]]
     ) {
       const text = await expectExit(learner, args, 0);
       assert.match(text.trimEnd(), /\nStage 1 passed.*\n.* task 2$/);
@@ -52,12 +52,12 @@ Deno.test("levels: the progress of a release is read and kept", async () => {
   );
 });
 
-Deno.test("levels: --as-maelstrom needs a test of fly.io's to run", {
+Deno.test("levels: --fly-io-only needs a test of fly.io's to run", {
   ignore: !TRIES_ALL,
 }, async () => {
   using learner = new Learner("typescript");
-  await expectExit(learner, "7a --as-maelstrom", 2);
-  await expectExit(learner, "status --as-maelstrom", 2);
+  await expectExit(learner, "7a --fly-io-only", 2);
+  await expectExit(learner, "status --fly-io-only", 2);
   assert.deepEqual(learner.project.progressOf("7a"), {});
 });
 
@@ -83,10 +83,10 @@ Deno.test(
   { ignore: !TRIES_ALL },
   async () => {
     using learner = new Learner("typescript");
-    await expectExit(learner, "1 --as-maelstrom", 1);
+    await expectExit(learner, "1 --fly-io-only", 1);
     assert.deepEqual(learner.project.progressOf("1"), { failing: true });
     learner.solve("echo.ts");
-    await expectExit(learner, "1 --as-maelstrom --real-time", 0);
+    await expectExit(learner, "1 --fly-io-only --real-time", 0);
     assert.deepEqual(learner.project.progressOf("1"), {
       passedFlyIo: true,
       realTime: true,
