@@ -4,8 +4,11 @@
  *
  * @module
  */
-import { type Published } from "@glomers/cluster/internals";
-import { challenges, published } from "@glomers/cluster/workloads";
+import {
+  challenges,
+  type Published,
+  published,
+} from "@glomers/cluster/workloads";
 
 /** A limit or another author's figure, in the unit of our measurement. */
 interface Reference {

@@ -7,8 +7,7 @@ import { fileURLToPath } from "node:url";
 import { kafka } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "@glomers/cluster/run";
-import { quote } from "@glomers/cluster/internals";
-import { published } from "@glomers/cluster/workloads";
+import { published, quote } from "@glomers/cluster/workloads";
 import { atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

@@ -4,8 +4,7 @@
  * @module
  */
 import { markdown } from "@glomers/terminal";
-import { type Published } from "@glomers/cluster/internals";
-import { published } from "@glomers/cluster/workloads";
+import { type Published, published } from "@glomers/cluster/workloads";
 
 /** Returns the table of sources as Markdown. */
 export function sources(): string {

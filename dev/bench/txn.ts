@@ -8,8 +8,7 @@ import { txn } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { runTest } from "@glomers/store/run";
 import { simulate } from "@glomers/cluster/run";
-import { quote } from "@glomers/cluster/internals";
-import { published } from "@glomers/cluster/workloads";
+import { published, quote } from "@glomers/cluster/workloads";
 import { atMost, type Row } from "./row.ts";
 import { valid } from "./runs.ts";
 

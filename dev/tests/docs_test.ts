@@ -34,7 +34,7 @@ import { parseSoakOptions } from "../tools/soak.ts";
 import { acceptedNames, Arguments } from "@glomers/flags/command";
 import { allSyntaxes } from "./command_syntaxes.ts";
 import { workloadFlags } from "@glomers/cluster/options";
-import { createServices } from "@glomers/cluster/internals";
+import { createServices } from "@glomers/cluster/components";
 import { Random } from "@glomers/cluster";
 import { codeOf, filesBelow, needs } from "@glomers/test-support/system";
 import { check, readHistory } from "@glomers/checkers";

@@ -192,9 +192,9 @@ Deno.test("modules: the lab's page imports its logic, and not the reverse", () =
   assert.deepEqual(between("workbench/lab/run/", "workbench/lab/page/"), []);
 });
 
-Deno.test("packages: only tests and dev/ import the cluster's internals", () => {
+Deno.test("packages: only tests and dev/ import the cluster's components", () => {
   const importers = modules.filter((path) =>
-    specifiersOf(path).includes("@glomers/cluster/internals")
+    specifiersOf(path).includes("@glomers/cluster/components")
   );
   assert.ok(importers.length > 0);
   assert.deepEqual(

@@ -9,8 +9,11 @@ import { listAppend } from "@glomers/solutions";
 import { number } from "@glomers/flags";
 import { Arguments, type Command } from "@glomers/flags/command";
 import { seedPrefixFlag } from "./table_flags.ts";
-import { commandOnPage } from "@glomers/cluster/internals";
-import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  commandOnPage,
+  parseRun,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 import { Progress } from "@glomers/terminal/streams";
 import { simulate } from "@glomers/cluster/run";
 import { type Answer, TestCluster } from "@glomers/cluster/testing";

@@ -12,8 +12,11 @@
 import { number } from "@glomers/flags";
 import { Arguments, type Command } from "@glomers/flags/command";
 import { onlyFlag, seedPrefixFlag } from "./table_flags.ts";
-import { commandOnPage } from "@glomers/cluster/internals";
-import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  commandOnPage,
+  parseRun,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 import { jobsFlags } from "@glomers/search/pool";
 import { type Seeds } from "@glomers/search";
 import { named, programsOf, type Subject } from "./subjects.ts";

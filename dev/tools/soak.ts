@@ -11,7 +11,7 @@ import { Arguments, type Command } from "@glomers/flags/command";
 import { checkShardFlags, shardFlags } from "@glomers/cli/commands";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { Progress } from "@glomers/terminal/streams";
-import { freshSeed } from "@glomers/cluster/internals";
+import { freshSeed } from "@glomers/common/random";
 import { describeSeed, jobsFlags } from "@glomers/search/pool";
 import { type SeedJob, type SeedRunner } from "@glomers/search";
 import { inShard, type Shard, sizeOf, Tally } from "@glomers/search/shards";

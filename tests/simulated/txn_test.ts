@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import txn from "../../txn.ts";
-import { faultCycles, type Victim } from "@glomers/cluster/internals";
+import { faultCycles, type Victim } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
 import { Random } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";

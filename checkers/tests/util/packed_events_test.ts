@@ -4,7 +4,7 @@ import { checkKafka } from "../../kafka/check.ts";
 import { parseJson, stringifyJson } from "@glomers/common";
 import { EventPacker, withFields } from "../../util/packed_events.ts";
 import { Random } from "@glomers/common/random";
-import { StoredValues } from "@glomers/cluster/internals";
+import { StoredValues } from "@glomers/cluster/components";
 
 function eventWith(value: unknown): Op {
   return { index: 0, time: 1, type: "ok", process: 2, f: "poll", value, a: 3 };

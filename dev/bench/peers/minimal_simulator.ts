@@ -14,7 +14,7 @@ import { pathToFileURL } from "node:url";
 import { type Op } from "@glomers/checkers/history";
 import { checkLinearizableRegisters } from "@glomers/checkers/workloads";
 import { Random } from "@glomers/cluster";
-import { TimeQueue } from "@glomers/cluster/internals";
+import { TimeQueue } from "@glomers/cluster/components";
 import {
   type Body,
   type Disk,

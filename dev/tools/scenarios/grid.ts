@@ -5,9 +5,9 @@
  * @module
  */
 import { median } from "@glomers/checkers/history";
-import { commandOnPage } from "@glomers/cluster/internals";
 import {
   commandFor,
+  commandOnPage,
   parseRun,
   type SimulatedRun,
 } from "@glomers/cluster/options";

@@ -9,7 +9,7 @@ export {
   type FaultPlan,
   FOCUSES,
 } from "../adversary/fault_plan.ts";
-export { faults } from "../nemeses/by_name.ts";
+export { faultCycles, faults } from "../nemeses/by_name.ts";
 export {
   describeStep,
   type FaultScript,
@@ -20,6 +20,7 @@ export {
   nodesOf,
   parseFaultScript,
 } from "../nemeses/fault_script.ts";
+export { type Victim } from "../nemeses/nemesis.ts";
 export { type ScriptReport } from "../nemeses/run_fault_script.ts";
 export { MAX_HOLD } from "../network/network.ts";
 export {
@@ -28,4 +29,8 @@ export {
   type Exploration,
   type ExplorationReport,
 } from "../run/schedule/explorer.ts";
-export { formatScheduleStep } from "../schedule_steps.ts";
+export {
+  formatScheduleStep,
+  parseScheduleStep,
+  type ScheduleStep,
+} from "../schedule_steps.ts";

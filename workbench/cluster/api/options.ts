@@ -10,6 +10,7 @@ export { numberedNodeIds } from "../flags/node_names.ts";
 export { parseRun, runOptions, simulatedRun } from "../flags/parse.ts";
 export {
   commandFor,
+  commandOnPage,
   simulateCommandFor,
   testCommandFor,
   wordsFor,

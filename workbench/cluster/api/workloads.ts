@@ -23,6 +23,11 @@ export {
   timeLimit,
 } from "../workloads/challenges.ts";
 export { workloadSpecs } from "../workloads/mod.ts";
-export { best, published } from "../workloads/published.ts";
+export {
+  best,
+  type Published,
+  published,
+  quote,
+} from "../workloads/published.ts";
 export { type Workload } from "../workloads/workload.ts";
 export { FIRST_PROBE_VALUE } from "../workloads/parts/probing.ts";

@@ -4,7 +4,7 @@ import fc from "@glomers/test-support/fast-check";
 import { type Disk, integer } from "@glomers/maelstrom";
 import { RaftLog } from "@glomers/maelstrom/raft-log";
 import { Random } from "@glomers/cluster";
-import { SimulatedDisk } from "@glomers/cluster/internals";
+import { SimulatedDisk } from "@glomers/cluster/components";
 import { assertMentions, loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { counter, linKv } from "@glomers/solutions";
 import { message, type Node, type Program } from "@glomers/maelstrom";
 import { UsageError } from "@glomers/flags";
-import { MAX_HOLD } from "@glomers/cluster/internals";
+import { MAX_HOLD } from "@glomers/cluster/faults";
 import { type Simulation } from "@glomers/cluster/simulation";
 import { parseSearchSpace } from "../../fuzz/fuzz_flags.ts";
 import { hasFixedSettings } from "../../fuzz/search_space.ts";

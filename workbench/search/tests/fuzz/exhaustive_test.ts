@@ -6,10 +6,11 @@ import { counter } from "@glomers/solutions";
 import { readThenWrite, tellAll, untilHeard } from "@glomers/lessons/programs";
 import { message, type Node, type Program } from "@glomers/maelstrom";
 import {
+  type Bounds,
+  formatScheduleStep,
   parseScheduleStep,
   type ScheduleStep,
-} from "@glomers/cluster/internals";
-import { type Bounds, formatScheduleStep } from "@glomers/cluster/faults";
+} from "@glomers/cluster/faults";
 import { ExhaustiveSearch } from "../../fuzz/exhaustive.ts";
 import { simulate } from "@glomers/cluster/run";
 import { type Simulation } from "@glomers/cluster/simulation";
