@@ -10,6 +10,7 @@
  * @module
  */
 import {
+  areUnchanged,
   type BundleKey,
   cacheFolders,
   findBundle,
@@ -53,7 +54,10 @@ export async function tryRunBundled(
   }
 }
 
-/** Imports a bundle, and builds it first unless it is cached. */
+/**
+ * Imports a bundle, and builds it first unless it is cached. Exits with 2 if an
+ * intact bundle fails to load, because 1 would mean "invalid".
+ */
 async function importBundle<Module>(
   key: BundleKey,
 ): Promise<Module | undefined> {
@@ -61,12 +65,22 @@ async function importBundle<Module>(
   if (folder === undefined || Deno.env.get(FROM_SOURCE)) return undefined;
   const root = folder.slice(0, -"workbench/cli/bundled".length);
   const folders = cacheFolders(root);
-  const { script } = findBundle(key, folders) ?? await build(key, folders) ??
-    {};
-  if (script === undefined) return undefined;
+  const manifest = findBundle(key, folders) ?? await build(key, folders);
+  if (manifest?.script === undefined) return undefined;
+  const { script, outputs } = manifest;
   const url = `file://${script.split("/").map(encodeURIComponent).join("/")}`;
-  // Another process may have deleted the bundle since the manifest was read.
-  return await import(url).catch(() => undefined);
+  try {
+    return await import(url);
+  } catch (error) {
+    // Another process may have deleted the bundle since the manifest was read.
+    if (!areUnchanged(outputs)) return undefined;
+    console.error(error);
+    console.error(
+      `glomers cannot start, because the bundle ${script} failed to load. ` +
+        `Set ${FROM_SOURCE}=1 to run the command from source.`,
+    );
+    Deno.exit(2);
+  }
 }
 
 async function build(
