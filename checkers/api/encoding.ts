@@ -6,7 +6,11 @@
  */
 export { CompactHistory } from "../compact/compact_history.ts";
 export { jsonLinesOf } from "../compact/json_lines.ts";
-export { parseEdn } from "../formats/edn.ts";
-export { EdnEvents } from "../formats/edn_history.ts";
-export { type Fields, HistoryError } from "../formats/format.ts";
-export { parseColumns, parseLogLine } from "../formats/jepsen_log.ts";
+export { EdnError, parseEdn } from "../formats/edn.ts";
+export { edn } from "../formats/edn_history.ts";
+export {
+  type Fields,
+  HistoryError,
+  type TextFormat,
+} from "../formats/format.ts";
+export { jepsenLog, jepsenText } from "../formats/jepsen_log.ts";

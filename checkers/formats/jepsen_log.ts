@@ -138,7 +138,7 @@ export { jepsenLog, jepsenText };
  * Extracts the columns of an event from a log line, with its timestamp in ms
  * since 1970. The timestamp is NaN if the line has none.
  */
-export function parseLogLine(
+function parseLogLine(
   line: string,
 ): { readonly columns: string; readonly time: number } | undefined {
   const logger = LOGGER.exec(line);
@@ -155,7 +155,7 @@ export function parseLogLine(
  * Parses the columns of an event, and throws a `HistoryError` if they are
  * malformed.
  */
-export function parseColumns(text: string, line: number): Fields {
+function parseColumns(text: string, line: number): Fields {
   const [, process, type, f, rest = "nil"] = COLUMNS.exec(text.trim()) ?? [];
   if (f === undefined) {
     throw new HistoryError(

@@ -1,19 +1,22 @@
 /**
- * Reads the history of a Maelstrom or Jepsen run. It prefers `history.edn`,
- * then `jepsen.log`, whose times have millisecond precision, and then
- * `history.txt`, which has no times.
+ * Prepares the history of a Maelstrom or Jepsen run for its report. It uses the
+ * same readers as `check`, but skips damaged lines instead of rejecting a file.
+ * It prefers `history.edn`, then `jepsen.log`, whose times have millisecond
+ * precision, and then `history.txt`, which has no times.
  *
  * https://github.com/jepsen-io/jepsen/blob/main/jepsen/src/jepsen/store.clj
  *
  * @module
  */
 import {
-  EdnEvents,
+  edn,
+  EdnError,
   type Fields,
   HistoryError,
-  parseColumns,
+  jepsenLog,
+  jepsenText,
   parseEdn,
-  parseLogLine,
+  type TextFormat,
 } from "@glomers/checkers/encoding";
 import { createReadStream, existsSync } from "node:fs";
 import { isObject } from "@glomers/maelstrom/basics";
@@ -48,14 +51,7 @@ interface FileEvents {
 
 interface Source {
   readonly name: string;
-  /** Reads the whole file. @default calls `parse` for each line */
-  readonly read?: (path: string, source: Source) => Promise<FileEvents>;
-  /** Parses a line, or returns undefined if it contains no event. */
-  parse(line: string, position: number): Event | undefined;
-  /** Whether every line must contain an event. */
-  readonly isWhole: boolean;
-  /** Whether times are in ms since 1970, instead of ns since the run began. */
-  readonly isDated?: boolean;
+  read(path: string): Promise<FileEvents>;
   readonly note?: string;
 }
 
@@ -73,18 +69,15 @@ interface Event {
 }
 
 const sources: readonly Source[] = [
-  { name: "history.edn", read: readEdn, parse: fromEdn, isWhole: true },
+  { name: "history.edn", read: readEdn },
   {
     name: "jepsen.log",
-    parse: fromLog,
-    isWhole: false,
-    isDated: true,
+    read: readLog,
     note: "There is no history.edn, so the history was read from jepsen.log.",
   },
   {
     name: "history.txt",
-    parse: fromText,
-    isWhole: true,
+    read: readText,
     note: "There is no history.edn, and history.txt has no times, so events " +
       "are shown in order, 1 ms apart.",
   },
@@ -99,20 +92,14 @@ export async function readJepsenHistory(
   threads: Threads,
 ): Promise<JepsenHistory> {
   const notes: string[] = [];
-  for (const source of sources) {
-    const { name, read = readLines, isDated, note } = source;
+  for (const { name, read, note } of sources) {
     const path = `${folder}/${name}`;
     if (!existsSync(path)) continue;
-    const { events, damage } = await read(path, source);
+    const { events, damage } = await read(path);
     if (damage !== undefined) notes.push(`${name} is damaged: ${damage}.`);
     if (events.length === 0) continue;
     if (note !== undefined) notes.push(note);
-    // Use relative times, because ns since 1970 exceed the safe integer range.
-    const [{ time: begin }] = events;
-    const timed = isDated
-      ? events.map((event) => ({ ...event, time: (event.time - begin) * ms }))
-      : events;
-    return { history: historyOf(timed, threads), notes };
+    return { history: historyOf(events, threads), notes };
   }
   notes.push(
     "There is no readable history, so the report shows no operations.",
@@ -120,17 +107,49 @@ export async function readJepsenHistory(
   return { history: [], notes };
 }
 
-async function readLines(
-  path: string,
-  { parse, isWhole }: Source,
-): Promise<FileEvents> {
+/** A function that returns the fields of a line's event, if it has one. */
+type LineParser = (line: string) => Fields | undefined;
+
+/** Passes single lines to a format's reader, so that an error loses only one. */
+function lineParserOf(format: TextFormat): LineParser {
+  const emitted: Fields[] = [];
+  const reader = format.reader((fields) => emitted.push(fields));
+  return (line) => {
+    reader.add(`${line}\n`);
+    return emitted.pop();
+  };
+}
+
+/** Reads a log, in which a line without an event is not a sign of damage. */
+async function readLog(path: string): Promise<FileEvents> {
+  const { events } = await readLines(path, lineParserOf(jepsenLog));
+  return { events };
+}
+
+const NS_PER_MS = 1e6;
+
+async function readText(path: string): Promise<FileEvents> {
+  const file = await readLines(path, lineParserOf(jepsenText));
+  const events = file.events.map((event, i) => ({
+    ...event,
+    time: i * NS_PER_MS,
+  }));
+  return { ...file, events };
+}
+
+async function readLines(path: string, parse: LineParser): Promise<FileEvents> {
   const events: Event[] = [];
   let damaged = 0;
   await eachLineIn(path, (line) => {
     if (line.trim() === "") return;
-    const event = tryParse(parse, line, events.length);
-    if (event !== undefined) events.push(event);
-    else if (isWhole) damaged++;
+    try {
+      const event = eventOf(parse(line) ?? {});
+      if (event !== undefined) events.push(event);
+      else damaged++;
+    } catch (error) {
+      if (error instanceof HistoryError || error instanceof EdnError) damaged++;
+      else throw error;
+    }
   });
   return damaged === 0 ? { events } : {
     events,
@@ -142,11 +161,11 @@ async function readLines(
  * Reads an EDN history, in which events may share a line, span lines, or be
  * inside a vector.
  */
-async function readEdn(path: string, source: Source): Promise<FileEvents> {
+async function readEdn(path: string): Promise<FileEvents> {
   const events: Event[] = [];
   let invalidCount = 0;
-  const reader = new EdnEvents((fields) => {
-    const event = fromFields(fields);
+  const reader = edn.reader((fields) => {
+    const event = eventOf(fields);
     if (event !== undefined) events.push(event);
     else invalidCount++;
   });
@@ -156,7 +175,7 @@ async function readEdn(path: string, source: Source): Promise<FileEvents> {
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     // Reading line by line may recover the events after the damage.
-    const lines = await readLines(path, source);
+    const lines = await readLines(path, (line) => mapOf(parseEdn(line)));
     return lines.events.length >= events.length ? lines : {
       events,
       damage: `${error.message}; the rest of the file was skipped`,
@@ -168,60 +187,20 @@ async function readEdn(path: string, source: Source): Promise<FileEvents> {
   };
 }
 
-function tryParse(
-  parse: Source["parse"],
-  line: string,
-  position: number,
-): Event | undefined {
-  try {
-    return parse(line, position);
-  } catch {
-    return undefined; // truncated, or not EDN
-  }
-}
-
-function fromEdn(line: string): Event | undefined {
-  return fromFields(mapOf(parseEdn(line)));
-}
-
-function fromFields(fields: Fields): Event | undefined {
+function eventOf(fields: Fields): Event | undefined {
   const { process, type, f, value, time, index, error, ...more } = fields;
-  return eventOf(process, type, f, {
+  const isProcess = typeof process === "number" || process === NEMESIS;
+  if (!isProcess || !isOpType(type) || typeof f !== "string") return undefined;
+  return {
+    process,
+    type,
+    f,
     value: plain(value),
     error: plain(error),
     time: numberOf(time) ?? NaN,
     index: numberOf(index),
     final: more["final?"] === true || more.final === true ? true : undefined,
-  });
-}
-
-const ms = 1e6;
-
-function fromText(line: string, position: number): Event | undefined {
-  const { process, type, f, value, error } = parseColumns(line, position);
-  const time = position * ms;
-  return eventOf(process, type, f, {
-    value: plain(value),
-    error: plain(error),
-    time,
-  });
-}
-
-function fromLog(line: string): Event | undefined {
-  const found = parseLogLine(line);
-  const event = found && fromText(found.columns, 0);
-  return event && { ...event, time: found.time };
-}
-
-function eventOf(
-  process: unknown,
-  type: unknown,
-  f: unknown,
-  more: Pick<Event, "value" | "error" | "time" | "index" | "final">,
-): Event | undefined {
-  const isProcess = typeof process === "number" || process === NEMESIS;
-  if (!isProcess || !isOpType(type) || typeof f !== "string") return undefined;
-  return { process, type, f, ...more };
+  };
 }
 
 /** Converts an EDN value to JSON. Records become plain objects. */

@@ -72,6 +72,20 @@ Deno.test("Jepsen's folder: without history.edn, the history is read from the lo
   wording.assert(t, run.notes.join("\n"));
 });
 
+Deno.test("Jepsen's folder: a colored log is read past a damaged line", async () => {
+  const log = [":invoke :read nil", ":ok :read [", ":ok :read 1"].map((
+    event,
+    i,
+  ) =>
+    `2024-01-06 09:00:00,00${i} INFO \x1b[36m jepsen.util\x1b[0m - 0 ${event}`
+  ).join("\n");
+  const run = await read({ "history.edn": undefined, "jepsen.log": log });
+  assert.deepEqual(
+    run.operations.map(({ type, start, end }) => [type, start, end]),
+    [["ok", 0, 2]],
+  );
+});
+
 Deno.test("Jepsen's folder: history.txt alone gives the order", async (t) => {
   const run = await read({ "history.edn": undefined, "jepsen.log": undefined });
   assert.deepEqual(run.operations.map(({ f, type }) => [f, type]), [
