@@ -41,28 +41,31 @@ export interface MessageBreakpoint extends Pick<Packet, "id" | "src" | "dest"> {
   readonly site?: PauseSite;
 }
 
-/** A request to run one seed. */
-export interface SeedJob {
+/** A request to run one seed, which a web worker can also perform. */
+export interface PortableJob {
   readonly run: SimulatedRun;
   /** A plan for faults that are chosen while the run is in progress. */
   readonly faultPlan?: FaultPlan;
   /** The rules for continuing the run's schedule in an exhaustive search. */
   readonly exploration?: Exploration;
   /**
-   * Extra output to produce: a readable trace of the messages, or a hash of the
-   * journal.
+   * The field to add to the verdict. Events are faster to record without the
+   * nodes' variables.
    */
-  readonly want?: "trace" | "hash";
-  /** Whether to record all events of the run. */
-  readonly wantsEvents?: true;
-  /** Whether those events omit the nodes' variables, which are slow to read. */
-  readonly omitsVariables?: true;
-  /** Whether to compute the run's performance figures. */
-  readonly wantsFigures?: true;
+  readonly want?:
+    | "trace"
+    | "hash"
+    | "figures"
+    | "events"
+    | "events-without-variables";
   /** The number of messages from nodes at which the run fails as a storm. */
   readonly maxMessages?: number;
   /** The real time after which a loop aborts the run with its line, in ms. */
   readonly loopLimit?: number;
+}
+
+/** A job with the options that require a worker process. */
+export interface SeedJob extends PortableJob {
   /** A folder in which to store the full results. */
   readonly storePath?: string;
   /** The ID of a message. The run is aborted where a node handles it. */

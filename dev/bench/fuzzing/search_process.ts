@@ -10,7 +10,7 @@
 import process from "node:process";
 import { searchSpaceOfTarget, type TargetName } from "../../tools/targets.ts";
 import { fuzz, isFailure } from "@glomers/search/fuzz";
-import { perform } from "@glomers/search/worker";
+import { SeedWorker } from "@glomers/search/worker";
 import { type SeedJob, type Verdict } from "@glomers/search";
 import { medianTime } from "./median_time.ts";
 
@@ -19,8 +19,10 @@ function cpuSeconds(): number {
   return (user + system) / 1e6;
 }
 
+const worker = new SeedWorker();
+
 async function run(job: SeedJob): Promise<Verdict> {
-  const verdict = await perform(job);
+  const verdict = await worker.perform(job);
   if ("unusable" in verdict) throw new Error(verdict.unusable);
   return verdict;
 }

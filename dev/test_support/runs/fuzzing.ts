@@ -25,8 +25,10 @@ export function sequentialRunner(
 ): SeedRunner {
   let previous: Promise<unknown> = Promise.resolve();
   const perform = async (job: SeedJob): Promise<Verdict> => {
-    const { run, faultPlan, exploration, wantsEvents } = job;
-    const recorder = wantsEvents ? new EventRecorder() : undefined;
+    const { run, faultPlan, exploration, want } = job;
+    const recorder = want?.startsWith("events")
+      ? new EventRecorder()
+      : undefined;
     const settings = { faultPlan, exploration, ...recorder?.settings };
     const simulation = await simulate(run, program, settings);
     const events = recorder?.finish(simulation.history);

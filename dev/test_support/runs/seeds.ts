@@ -6,7 +6,7 @@
  */
 import { parseJson, stringifyJson } from "@glomers/common";
 import { UnusableProgram } from "@glomers/search/pool";
-import { perform } from "@glomers/search/worker";
+import { SeedWorker } from "@glomers/search/worker";
 import {
   inOrder,
   type SeedJob,
@@ -16,9 +16,10 @@ import {
 
 export class InProcessSeeds implements SeedRunner, AsyncDisposable {
   readonly size = 1;
+  readonly #worker = new SeedWorker();
 
   async run(job: SeedJob): Promise<Verdict> {
-    const verdict = await perform(job);
+    const verdict = await this.#worker.perform(job);
     if ("unusable" in verdict) throw new UnusableProgram(verdict.unusable);
     // Pass the verdict through JSON, as a worker process would.
     return parseJson(stringifyJson(verdict)) as Verdict;

@@ -239,7 +239,7 @@ export async function measure<S extends Subject>(
   const rows = new Map<S, Measured>();
   for (const subject of subjects) {
     const series = settings.map((setting) =>
-      new Series({ run: runOf(subject, setting), wantsFigures: true }, base)
+      new Series({ run: runOf(subject, setting), want: "figures" }, base)
     );
     await sweep(series, pool, { seeds, ended });
     const measured = new Measured();

@@ -157,7 +157,7 @@ export function useLab(catalog: Catalog): Lab {
       const outcome = await runner.run({
         run: runOf(plan),
         source: sourceOf(plan),
-        want: "document",
+        wantsDocument: true,
         wantsVariables: true,
       }, { progressed: (time) => setProgress(time / 1000) });
       const { document } = outcome;

@@ -188,7 +188,7 @@ export class Runner {
     this.#current = undefined;
     this.run({
       ...job,
-      want: undefined,
+      wantsDocument: undefined,
       reportDeliveriesFrom: time,
       loopLimit: timeout / 2,
     }, options)

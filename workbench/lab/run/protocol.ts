@@ -7,9 +7,7 @@
 import { type RunDocument } from "@glomers/analysis";
 import { type Measured } from "@glomers/store/document";
 import { type Locals } from "@glomers/cluster";
-import { type FaultPlan } from "@glomers/cluster/faults";
-import { type SimulatedRun } from "@glomers/cluster/options";
-import { type SeedJob, type Verdict } from "@glomers/search";
+import { type PortableJob, type Verdict } from "@glomers/search";
 
 /** A program, as source files or as a compiled WebAssembly module. */
 export interface ProgramSource {
@@ -25,23 +23,10 @@ export interface ProgramSource {
 }
 
 /** A run for a worker to perform. */
-export interface Job {
-  readonly run: SimulatedRun;
-  /** A plan for faults that are chosen while the run is in progress. */
-  readonly faultPlan?: FaultPlan;
+export interface Job extends PortableJob {
   readonly source: ProgramSource;
-  /**
-   * The output to return in addition to the verdict: the data that the page
-   * needs to display the run (`document`), a hash of the message journal, or a
-   * human-readable trace.
-   */
-  readonly want?: "document" | "hash" | "trace";
-  /** Whether to add the run's events and variables to the verdict. */
-  readonly wantsEvents?: true;
-  /** Whether those events omit the variables, which are slow to read. */
-  readonly omitsVariables?: true;
-  /** Whether to add the run's performance figures to the verdict. */
-  readonly wantsFigures?: true;
+  /** Whether to return the data that the page needs to display the run. */
+  readonly wantsDocument?: true;
   /**
    * Whether to find the source line of each message, and the node and time of
    * each unhandled rejection. This is slow, but it does not change the run.
@@ -52,12 +37,8 @@ export interface Job {
    * document.
    */
   readonly wantsVariables?: true;
-  /** The virtual times at which to record local variables. It requires `wantsEvents`. */
+  /** The virtual times at which to record local variables. It requires the events. */
   readonly localsAt?: readonly number[];
-  /** The real time after which a loop fails the job with its line, in ms. */
-  readonly loopLimit?: number;
-  /** The number of messages after which the worker abandons the run. */
-  readonly maxMessages?: number;
   /**
    * The virtual time, in ms, after which the worker reports each message just
    * before delivering it. If the program hangs, the last report identifies the
@@ -68,18 +49,10 @@ export interface Job {
 
 /** Returns the worker's job for a job of a search, without the search's own fields. */
 export function workerJob(
-  { run, faultPlan, want, wantsEvents, omitsVariables, wantsFigures }: SeedJob,
+  { run, faultPlan, want }: PortableJob,
   source: ProgramSource,
 ): Job {
-  return {
-    run,
-    faultPlan,
-    want,
-    wantsEvents,
-    omitsVariables,
-    wantsFigures,
-    source,
-  };
+  return { run, faultPlan, want, source };
 }
 
 /** A message from the page to a worker. */

@@ -14,15 +14,8 @@ import {
   LiveDocument,
   measured,
   recordVariables,
-  trace,
 } from "@glomers/store/document";
-import {
-  EventRecorder,
-  figuresOfRun,
-  type Verdict,
-  verdictOf,
-} from "@glomers/search";
-import { StormDetector } from "@glomers/search/storms";
+import { runJob } from "@glomers/search/job";
 import {
   simulateLoaded,
   type Simulation,
@@ -76,7 +69,7 @@ export async function perform(
   job: Job,
   listener: Listener,
 ): Promise<JobResult> {
-  const isDisplayed = job.want === "document" || job.wantsOrigins;
+  const isDisplayed = job.wantsDocument || job.wantsOrigins;
   const log = new RunLog({ ignoresConsole: !isDisplayed });
   const outcome = await performOnce(job, listener, log);
   if (!job.wantsOrigins || !log.hasUncaught) return outcome;
@@ -93,12 +86,7 @@ async function performOnce(
   listener: Listener,
   log: RunLog,
 ): Promise<JobResult> {
-  const {
-    run,
-    source,
-    want,
-    reportDeliveriesFrom: reportDeliveriesFrom = Infinity,
-  } = job;
+  const { run, source, want, reportDeliveriesFrom = Infinity } = job;
   const workload = workloadOf(run);
   // The guard is never turned off again, because a program's callbacks can
   // still fire after its run has ended.
@@ -108,15 +96,9 @@ async function performOnce(
   const loops = job.loopLimit ? new LoopFinder(job.loopLimit) : undefined;
   const program = compiledIn(source) ??
     startup.watch(await loadSource(source, loops));
-  const document = want === "document" ? new LiveDocument() : undefined;
+  const document = job.wantsDocument ? new LiveDocument() : undefined;
   const sha = want === "hash" ? sha256.create() : undefined;
   const sendLines = job.wantsOrigins && new SendLines(source);
-  const recorder = job.wantsEvents && new EventRecorder(withProgramPaths);
-  const storm = new StormDetector(
-    job.maxMessages ?? Infinity,
-    source.main,
-    withProgramPaths,
-  );
   const encoder = new TextEncoder();
   const begun = clock();
   let lastReport = begun;
@@ -128,11 +110,8 @@ async function performOnce(
   };
   const onMessage: JournalSink = (event) => {
     document?.onMessage(event);
-    recorder?.settings.onMessage(event);
     sha?.update(encoder.encode(journalLine(event)));
     sendLines?.onMessage(event);
-    loops?.onMessage(event);
-    storm.onMessage(event);
     time = event.time;
     log.advance(time);
     const { type, packet } = event;
@@ -150,65 +129,31 @@ async function performOnce(
     log.addUncaught(text);
     if (uncaught.length < MAX_LOG) uncaught.push(text);
   });
-  let simulation: Simulation;
-  try {
-    simulation = await simulateLoaded(workload, run, program, {
-      ...recorder?.settings,
-      ...job.omitsVariables && { onStateStep: undefined },
-      faultPlan: job.faultPlan,
-      keepJournal: want === "trace",
-      onMessage,
-      onLogRecord: document?.onLogRecord,
-      onEnd: () => listener.checking(time),
-      onEvent() {
-        loops?.check();
-        storm.check();
-      },
-      onNodeRun(node, now) {
-        loops?.onNodeRun(node, now);
-        log.enter(node, now);
-      },
-      betweenEvents: log.betweenEvents,
-      log(node, text, now) {
-        log.add(node, text);
-        recorder?.settings.log(node, text, now);
-      },
-      mapPaths: withProgramPaths,
-      async uncaught() {
-        await afterUncaughtReports();
-        return uncaught;
-      },
-    });
-  } catch (error) {
+  const { simulation, verdict } = await runJob(job, {
+    simulate: async (settings) =>
+      withCaughtErrors(
+        await simulateLoaded(workload, run, program, settings),
+        log,
+      ),
+    main: source.main,
+    loops,
+    onMessage,
+    onLogRecord: document?.onLogRecord,
+    onEnd: () => listener.checking(time),
+    onNodeRun: (node, now) => log.enter(node, now),
+    betweenEvents: log.betweenEvents,
+    log: (node, text) => log.add(node, text),
+    mapPaths: withProgramPaths,
+    async uncaught() {
+      await afterUncaughtReports();
+      return uncaught;
+    },
+  }).catch((error) => {
     loops?.check();
     throw startup.locate(error);
-  } finally {
-    stopListening();
-  }
+  }).finally(stopListening);
   loops?.check();
-  if (simulation.valid !== true) {
-    const { explanation } = simulation;
-    const reportedTexts = [
-      ...explanation,
-      ...log.lines.map(({ text }) => text),
-    ];
-    simulation = {
-      ...simulation,
-      ...reported([...simulation.findings, ...guard.caught(reportedTexts)]),
-    };
-  }
   const took = clock() - begun;
-  const verdict: Verdict = {
-    ...verdictOf(simulation),
-    // The page can open any run, so it needs the steps of valid runs too.
-    adversary: simulation.adversary,
-    figures: job.wantsFigures && figuresOfRun(simulation),
-    events: recorder?.finish(simulation.history),
-    hash: sha && bytesToHex(sha.digest()),
-    trace: want === "trace"
-      ? trace(simulation.history, simulation.journal)
-      : undefined,
-  };
   const finished = document?.finish(run, simulation);
   const replay = async (settings: SimulationSettings): Promise<Simulation> => {
     // The first run has already logged the same output and errors.
@@ -236,7 +181,12 @@ async function performOnce(
   const locals = job.localsAt && verdict.events &&
     await recordLocals(verdict.events, job.localsAt, replay);
   return {
-    verdict,
+    verdict: {
+      ...verdict,
+      // The page can open any run, so it needs the steps of valid runs too.
+      adversary: simulation.adversary,
+      hash: sha && bytesToHex(sha.digest()),
+    },
     document: finished && variables ? { ...finished, variables } : finished,
     measured: measured(simulation),
     log: log.lines,
@@ -245,6 +195,13 @@ async function performOnce(
     thrown: thrownIn(simulation),
     took,
   };
+}
+
+/** Adds the guard's errors that the program caught to a failed run. */
+function withCaughtErrors(run: Simulation, log: RunLog): Simulation {
+  if (run.valid === true) return run;
+  const texts = [...run.explanation, ...log.lines.map(({ text }) => text)];
+  return { ...run, ...reported([...run.findings, ...guard.caught(texts)]) };
 }
 
 /**

@@ -13,6 +13,7 @@ export { type FailingRun } from "../shrink/failing_run.ts";
 export { Shrinker, UNKNOWN_IS_NOT_SHRUNK } from "../shrink/shrinker.ts";
 export {
   abortedVerdict,
+  type PortableJob,
   type SeedJob,
   shortHash,
   type Verdict,

@@ -4,4 +4,4 @@
  * @module
  */
 export { loadProgramFile } from "../program_file.ts";
-export { perform, work } from "../seed_worker.ts";
+export { SeedWorker, work } from "../seed_worker.ts";

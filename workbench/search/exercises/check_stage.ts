@@ -112,7 +112,7 @@ export function checkStage(
   stage: Stage,
   options: CheckOptions,
 ): Promise<StageResult> {
-  return new StageCheck(stage, options).run();
+  return new StageChecker(stage, options).run();
 }
 
 /** Returns the seeds `1`, `2`, and so on. */
@@ -121,7 +121,7 @@ function numberedSeeds(count: number): string[] {
 }
 
 /** One check of a program, from the first seed to the result. */
-class StageCheck {
+class StageChecker {
   readonly #isFlyIo: boolean;
   readonly #jobs: readonly SeedJob[];
   #result: StageResult;
@@ -213,7 +213,7 @@ class StageCheck {
       ...this.#jobFor(
         runWith(flags, this.options.program, `benchmark-${seed}`),
       ),
-      wantsFigures: true as const,
+      want: "figures" as const,
     }));
     const measured: RunFigures[] = [];
     for await (const [{ run }, verdict] of this.options.runner.all(jobs)) {
@@ -266,7 +266,7 @@ class StageCheck {
       : await isStricterThanFlyIo(stage, first.run, options.runner);
     if (!isStricter) return this.#update({ passesOnFlyIo: false });
     this.#update({ status: "comparing" });
-    const test = new StageCheck(stage, {
+    const test = new StageChecker(stage, {
       ...options,
       level: "fly.io",
       stopAtFirstFailure: true,

@@ -47,7 +47,7 @@ export async function explainFailure(
 ): Promise<FailingRun & { readonly explanation?: Explanation }> {
   const steps = failure.run.faultScript?.steps ?? [];
   const run = withSteps(failure.run, steps, "id");
-  const { events, ...verdict } = await record({ run, wantsEvents: true }) ??
+  const { events, ...verdict } = await record({ run, want: "events" }) ??
     failure.verdict;
   if (events === undefined || !showsSameFailure(failure.verdict, verdict)) {
     return { run, verdict: failure.verdict };
@@ -103,7 +103,7 @@ async function compareWithTwin(
   );
   const twin = await runOne(seeds, {
     run: withSteps(run, steps ?? [], "time"),
-    wantsEvents: true,
+    want: "events",
   });
   if (twin?.events === undefined || twin.valid === false) return undefined;
   const difference = firstDifference(events, twin.events);

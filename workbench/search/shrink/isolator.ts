@@ -375,8 +375,7 @@ export class Isolator {
     const { run } = this.#smallest;
     const { events } = await runOne(this.seeds, {
       run,
-      wantsEvents: true,
-      omitsVariables: true,
+      want: "events-without-variables",
     }) ??
       {};
     if (events === undefined) return;

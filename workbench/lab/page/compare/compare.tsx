@@ -63,7 +63,7 @@ export function Compare(props: Props) {
     runner.run({
       run: runOf(plan),
       source: sourceOf(plan),
-      want: "document",
+      wantsDocument: true,
     }).then(
       ({ document }) => document && setBaseline({ plan, run: document }),
       (error) => {

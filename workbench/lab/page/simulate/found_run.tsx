@@ -29,7 +29,7 @@ export function useRun(
   const runner = useMemo(() => new Runner(), []);
   useEffect(() => () => runner.close(), [runner]);
   useEffect(() => {
-    runner.run({ run, source, want: "document" }).then(
+    runner.run({ run, source, wantsDocument: true }).then(
       ({ document }) => setDone({ key, document }),
       (error) => {
         // The search has already reported the error.

@@ -226,9 +226,9 @@ export class StageCheck {
       const outcome = await this.workers.run({
         ...job,
         source,
-        want: "document",
+        wantsDocument: true,
         wantsOrigins: true,
-        wantsEvents: explanation && true,
+        want: explanation && "events",
         localsAt: explanation?.timeline.flatMap((
           { at, sentAt = at },
         ) => [at, sentAt]),

@@ -20,7 +20,7 @@ export function runnerOf(program: Program): Seeds {
     });
     return {
       ...verdictOf(simulation),
-      figures: job.wantsFigures && figuresOfRun(simulation),
+      figures: job.want === "figures" ? figuresOfRun(simulation) : undefined,
     };
   }
   return { all: (jobs) => inOrder(jobs, run, 1) };

@@ -1,0 +1,75 @@
+/**
+ * Runs one job, for both the worker processes and the lab's web workers.
+ *
+ * @module
+ */
+import type { LoopFinder } from "@glomers/cluster/loader";
+import type {
+  Simulation,
+  SimulationSettings,
+} from "@glomers/cluster/simulation";
+import { trace } from "@glomers/store/document";
+import { EventRecorder } from "./run_events.ts";
+import { figuresOfRun } from "./run_figures.ts";
+import { StormDetector } from "./storm_detector.ts";
+import { type PortableJob, type Verdict, verdictOf } from "./verdict.ts";
+
+/** A worker's own callbacks, and the program that it has loaded. */
+interface JobHost extends SimulationSettings {
+  simulate(settings: SimulationSettings): Promise<Simulation>;
+  /** The main module's path in stack traces, if it differs from the run's. */
+  readonly main?: string;
+  /** The loop finder with which the program was compiled. */
+  readonly loops?: LoopFinder;
+}
+
+/**
+ * Runs a job within its limits and adds the requested output to the verdict,
+ * except for the hash, which each worker computes with its own SHA-256.
+ *
+ * @throws {ProgramError} if the program exceeds a limit
+ */
+export async function runJob(
+  { run, faultPlan, exploration, want, maxMessages = Infinity }: PortableJob,
+  { simulate, main = run.program, loops, ...host }: JobHost,
+): Promise<{ simulation: Simulation; verdict: Verdict }> {
+  const recorder = want === "events" || want === "events-without-variables"
+    ? new EventRecorder(host.mapPaths)
+    : undefined;
+  const storm = new StormDetector(maxMessages, main, host.mapPaths);
+  const simulation = await simulate({
+    ...host,
+    ...recorder?.settings,
+    ...want === "events-without-variables" && { onStateStep: undefined },
+    faultPlan,
+    exploration,
+    keepJournal: want === "trace",
+    onMessage(event) {
+      recorder?.settings.onMessage(event);
+      loops?.onMessage(event);
+      storm.onMessage(event);
+      host.onMessage?.(event);
+    },
+    onEvent(time) {
+      host.onEvent?.(time);
+      loops?.check();
+      storm.check();
+    },
+    onNodeRun: loops === undefined ? host.onNodeRun : (node, time) => {
+      loops.onNodeRun(node, time);
+      host.onNodeRun?.(node, time);
+    },
+    log(node, text, time) {
+      host.log?.(node, text, time);
+      recorder?.settings.log(node, text, time);
+    },
+  });
+  const { history, journal } = simulation;
+  const verdict: Verdict = {
+    ...verdictOf(simulation),
+    ...recorder && { events: recorder.finish(history) },
+    ...want === "trace" && { trace: trace(history, journal) },
+    ...want === "figures" && { figures: figuresOfRun(simulation) },
+  };
+  return { simulation, verdict };
+}
