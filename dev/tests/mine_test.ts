@@ -23,7 +23,7 @@ const copied = [
   "dev/tools/lint_style.ts",
   ...config.workspace.map((folder) => `${folder}/deno.json`),
 ];
-const folders = ["lib", "beyond", "examples", "tests/lib"];
+const folders = ["lib", "beyond", "examples", "tests/lib/blocks"];
 const exported = [".", ...config.workspace].flatMap((folder) => {
   const { exports = {} } = JSON.parse(
     Deno.readTextFileSync(`${root}${folder}/deno.json`),

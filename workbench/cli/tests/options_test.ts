@@ -4,7 +4,6 @@ import { flagsWithoutEffect, parseTestOptions } from "../commands/test.ts";
 import { rejection, rejections } from "@glomers/test-support/system";
 import { assertSnapshot } from "@glomers/test-support";
 import { commandFor, parseRun } from "@glomers/cluster/options";
-import { wantsHelp } from "@glomers/flags/command";
 import { UsageError } from "@glomers/flags";
 import { parse as parseChallenges } from "../commands/challenges/options.ts";
 
@@ -211,11 +210,6 @@ Deno.test("options: a flag's value may follow an equals sign", () => {
 
 Deno.test("options: a repeated flag takes its last value", () => {
   assert.equal(parse("--rate 100 --rate 7").rate, 7);
-});
-
-Deno.test("options: --help after -- is for the node", () => {
-  assert.equal(wantsHelp(["test", "-h"]), true);
-  assert.equal(wantsHelp(["test", "--bin", "x", "--", "--help"]), false);
 });
 
 Deno.test("options: Jepsen's flags for remote machines change nothing", () => {

@@ -6,7 +6,7 @@ import { assertMentions, loadWording } from "@glomers/test-support";
 const wording = loadWording(import.meta.url);
 
 const script = fileURLToPath(
-  new URL("../../dev/test_support/nodes/durable_set.ts", import.meta.url),
+  new URL("../../../dev/test_support/nodes/durable_set.ts", import.meta.url),
 );
 const decoder = new TextDecoder();
 
@@ -174,7 +174,7 @@ Deno.test("file disk: a node with a full disk exits without acknowledging the wr
 for (const script of ["echo", "counter"]) {
   Deno.test(`file disk: ${script}.ts uses no disk and rejects --data-dir`, async (t) => {
     const { code, stderr } = await new Deno.Command(
-      fileURLToPath(new URL(`../../${script}.ts`, import.meta.url)),
+      fileURLToPath(new URL(`../../../${script}.ts`, import.meta.url)),
       { args: ["--data-dir", "data"], stdin: "null" },
     ).output();
     assert.equal(code, 1);

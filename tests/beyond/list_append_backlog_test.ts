@@ -1,6 +1,6 @@
 /** The cost of a backlog in `beyond/list_append.ts` is linear in its length. */
 import assert from "node:assert/strict";
-import listAppend from "../../../beyond/list_append.ts";
+import listAppend from "../../beyond/list_append.ts";
 import { TestCluster } from "@glomers/cluster/testing";
 
 async function start(model: string, latency = 1): Promise<TestCluster> {

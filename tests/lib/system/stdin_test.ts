@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 
-const echo = fileURLToPath(new URL("../../echo.ts", import.meta.url));
+const echo = fileURLToPath(new URL("../../../echo.ts", import.meta.url));
 
 Deno.test("lib: an error on stdin ends the process with status 1", async () => {
   // Reading a directory fails.

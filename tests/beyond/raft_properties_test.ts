@@ -4,7 +4,7 @@
  * as the clients' history.
  */
 import assert from "node:assert/strict";
-import linKv from "../../../beyond/lin_kv.ts";
+import linKv from "../../beyond/lin_kv.ts";
 import { runOf } from "@glomers/test-support/scenarios";
 import { tries } from "@glomers/test-support";
 

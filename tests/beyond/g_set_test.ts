@@ -1,6 +1,6 @@
 import fc from "@glomers/test-support/fast-check";
 import assert from "node:assert/strict";
-import gSet from "../../../beyond/g_set.ts";
+import gSet from "../../beyond/g_set.ts";
 import {
   array,
   json,

@@ -10,7 +10,6 @@ import {
   select,
   targetsOf,
 } from "@glomers/cluster/workloads";
-import { stageNamed } from "./runner.ts";
 
 const PROGRAM = "node.ts";
 const SEED = "1";
@@ -40,7 +39,7 @@ Deno.test("exercises: stages are found by ID and follow each other", () => {
 
 Deno.test("exercises: a stage has fly.io's cluster, faults and limits", () => {
   for (const id of flyStages) {
-    const { claims, benchmark } = stageNamed(id);
+    const { claims, benchmark } = findStage(id)!.stage;
     const fly = flyRun(id);
     const run = runOf(claims.split(" "));
     const measured = runOf(benchmark.flags.split(" "));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import listAppend from "../../../beyond/list_append.ts";
+import listAppend from "../../beyond/list_append.ts";
 import { type Answer, TestCluster } from "@glomers/cluster/testing";
 
 /**

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 
-const library = new URL("../../lib/maelstrom.ts", import.meta.url).href;
+const library = new URL("../../../lib/maelstrom.ts", import.meta.url).href;
 const input = [
   { type: "init", node_id: "n0", node_ids: ["n0", "n1"] },
   { type: "echo", echo: "hello" },

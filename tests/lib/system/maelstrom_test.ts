@@ -15,14 +15,14 @@ import { simulate } from "@glomers/cluster/run";
 import { TestCluster } from "@glomers/cluster/testing";
 import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 import { needs } from "@glomers/test-support/system";
-import { harness, INIT } from "../support/harness.ts";
+import { harness, INIT } from "../../support/harness.ts";
 
 // cspell:ignore ehco wiat żółw
 
 const wording = loadWording(import.meta.url);
 
 const path = (file: string) => fileURLToPath(new URL(file, import.meta.url));
-const PROBE = path("../../dev/test_support/nodes/probe.ts");
+const PROBE = path("../../../dev/test_support/nodes/probe.ts");
 
 interface Run {
   readonly code: number;
@@ -213,11 +213,11 @@ Deno.test("lib: an RpcError from another copy of the library is recognized", asy
   try {
     await Deno.mkdir(`${folder}/lib/blocks`, { recursive: true });
     const files = ["lib/", "lib/blocks/"].flatMap((directory) =>
-      [...Deno.readDirSync(path(`../../${directory}`))]
+      [...Deno.readDirSync(path(`../../../${directory}`))]
         .filter(({ isFile }) => isFile).map(({ name }) => directory + name)
     );
     for (const file of [...files, "counter.ts"]) {
-      await Deno.copyFile(path(`../../${file}`), `${folder}/${file}`);
+      await Deno.copyFile(path(`../../../${file}`), `${folder}/${file}`);
     }
     const import_ = (file: string) =>
       import(pathToFileURL(`${folder}/${file}`).href);
@@ -341,7 +341,7 @@ Deno.test({
         "--no-config",
         "--cached-only",
         "--allow-ffi",
-        path("../../dev/test_support/nodes/nonblocking.ts"),
+        path("../../../dev/test_support/nodes/nonblocking.ts"),
       ],
       stdin: "piped",
       stdout: "piped",
@@ -565,7 +565,7 @@ for (
         "run",
         "--no-config",
         "--cached-only",
-        path(`../../${script}`),
+        path(`../../../${script}`),
         ...line.split(" ").filter(Boolean),
       ],
       stdin: "null",

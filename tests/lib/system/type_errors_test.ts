@@ -107,7 +107,7 @@ const examples: readonly Example[] = [{
 
 function programOf({ code }: Example): string {
   return `import { array, integer, message, type Node }
-    from "${import.meta.resolve("../../lib/maelstrom.ts")}";
+    from "${import.meta.resolve("../../../lib/maelstrom.ts")}";
   const gossip = message("gossip", { values: array(integer) });
   const ask = message("ask", {}, { values: array(integer) });
   const frozen: readonly number[] = [];

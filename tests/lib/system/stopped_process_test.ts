@@ -5,7 +5,7 @@ import { linesOf } from "@glomers/common";
 import { assertMentions } from "@glomers/test-support";
 import { needs } from "@glomers/test-support/system";
 
-const ECHO = fileURLToPath(new URL("../../echo.ts", import.meta.url));
+const ECHO = fileURLToPath(new URL("../../../echo.ts", import.meta.url));
 
 Deno.test({
   name: "lib: a stopped process drops its backlog, then serves new requests",
