@@ -13,7 +13,7 @@ const read = (page: string): string =>
 const solutions = read("README.md").split("\n")
   .filter((line) => /^\| \d\. /.test(line))
   .map((line) => {
-    const [, , solution, , messages, lesson] = line.split(/ *\| */);
+    const [, , solution, messages, lesson] = line.split(/ *\| */);
     const target = (link: string): string => link.replace(/.*\((.*)\)/, "$1");
     return { script: target(solution), messages, lesson: target(lesson) };
   });
