@@ -161,10 +161,15 @@ class Store {
   #changes: Version[] = [];
   /** The number of the latest change. */
   lastChange = 0;
+  /** Whether the node has given up waiting for lin-tso, and has no reply yet. */
+  lacksTimestamp = false;
 
   constructor(private readonly node: Node) {
     // Lets the simulator check the stored versions.
-    node.reveal("txn", { changes: () => this.#changes });
+    node.reveal("txn", {
+      changes: () => this.#changes,
+      lacksTimestamp: () => this.lacksTimestamp,
+    });
   }
 
   get(key: string): Version | undefined {
@@ -538,6 +543,7 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
     // restart.
     const clockIsSet = node.timestamp().then((start) => {
       store.advanceClock(start * TICKS_PER_START);
+      store.lacksTimestamp = false;
       return true;
     });
     // Wait for every peer, because the last writes of this node's previous
@@ -554,6 +560,7 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
       ]);
     }
     if (await Promise.race([clockIsSet, node.sleep(TIMESTAMP_TIMEOUT)])) return;
+    store.lacksTimestamp = true;
     node.log(
       "lin-tso has not replied. Until it does, writes from before a restart " +
         "may override new ones.",

@@ -28,6 +28,8 @@ export interface Versions {
     readonly time: readonly [count: number, origin: string];
     readonly change: number;
   }[];
+  /** Returns whether the node serves although lin-tso has not replied in time. */
+  lacksTimestamp?(): boolean;
 }
 
 interface Copy {
@@ -51,7 +53,8 @@ const isOlder = (a: Write, b: Write) =>
  * - Each write that a node accepts from a client has a later timestamp than all
  *   writes that the node accepted earlier, including those before a restart.
  *   Otherwise, an old write that arrives from another node could overwrite the
- *   new write.
+ *   new write. As its guarantee states, `txn.ts` cannot ensure this across a
+ *   restart while it lacks a timestamp.
  */
 export class TxnInvariant implements Invariant<Versions> {
   readonly #copies = new Map<string, Copy>();
@@ -86,7 +89,7 @@ export class TxnInvariant implements Invariant<Versions> {
     const updates = changes.slice(first)
       .map(({ key, value, time }): Write => [key, value, ...time]);
     return this.#findRegression(id, copy, updates) ??
-      this.#accept(id, updates) ??
+      this.#accept(id, copy, updates) ??
       this.#findPartialTransaction(id, copy, updates);
   }
 
@@ -105,7 +108,7 @@ export class TxnInvariant implements Invariant<Versions> {
   }
 
   /** Records and checks the writes that clients made at this node. */
-  #accept(id: string, updates: readonly Write[]) {
+  #accept(id: string, { versions }: Copy, updates: readonly Write[]) {
     for (const write of updates) {
       const [, , time, origin] = write;
       const name = `${time} ${origin}`;
@@ -113,12 +116,12 @@ export class TxnInvariant implements Invariant<Versions> {
       // the node that accepted the transaction.
       if (this.#keys.has(name) || !origin.startsWith(`${id}.`)) continue;
       const last = this.#accepted.get(id) ?? 0;
-      if (time <= last) {
+      if (time <= last && !versions.lacksTimestamp?.()) {
         return `${id} accepted ${
           formatWrite(write)
         } after accepting a write at time ${last}`;
       }
-      this.#accepted.set(id, time);
+      this.#accepted.set(id, Math.max(last, time));
       const isSame = (other: Write) => other[2] === time && other[3] === origin;
       this.#keys.set(name, updates.filter(isSame).map(([key]) => key));
     }

@@ -14,10 +14,15 @@ type Write = [key: string, value: unknown, time: number, origin: string];
 function cluster() {
   const invariants = new Invariants(() => 0);
   const start = (id: string) => {
+    const state = { lacksTimestamp: false };
     const changes: unknown[] = [];
     const observer = invariants.observe(id);
-    observer.revealed("txn", { changes: () => changes });
+    observer.revealed("txn", {
+      changes: () => changes,
+      lacksTimestamp: () => state.lacksTimestamp,
+    });
     return {
+      state,
       has(...writes: Write[]) {
         for (const [key, value, ...time] of writes) {
           changes.push({ key, value, time, change: changes.length + 1 });
@@ -69,4 +74,17 @@ Deno.test("txn invariant: a node without peers may restart its clock", () => {
   assert.equal(dead.has(["x", 1, 5, "n0.a"]), undefined);
   dead.kill();
   assert.equal(start("n0").has(["x", 2, 1, "n0.b"]), undefined);
+});
+
+Deno.test("txn invariant: a clock may be behind only until lin-tso has replied", () => {
+  const { start } = cluster();
+  start("n1");
+  const dead = start("n0");
+  dead.has(["x", 1, 5, "n0.a"]);
+  dead.kill();
+  const n0 = start("n0");
+  n0.state.lacksTimestamp = true;
+  assert.equal(n0.has(["y", 1, 1, "n0.b"]), undefined);
+  n0.state.lacksTimestamp = false;
+  assert.match(n0.has(["y", 2, 2, "n0.b"]) ?? "", /at time 5/);
 });
