@@ -15,5 +15,5 @@ export {
   sizeOfFailure,
   TRACED_SHRINK_RUNS,
 } from "../reduce_failure.ts";
-export { describeStop, type StopReason } from "../shrink/stop_reason.ts";
+export { describeStop } from "../shrink/stop_reason.ts";
 export { explainAsItIs } from "../explain_as_it_is.ts";
