@@ -63,13 +63,18 @@ const fillStorage = (page: Page): Promise<void> =>
     }
   }`);
 
-/** Starts a reload, expects the browser to ask first, and stays on the page. */
-async function cancelReload(page: Page): Promise<void> {
-  await Promise.all([
-    page.waitForEvent("dialog").then((dialog) => dialog.dismiss()),
-    page.evaluate("location.reload()"),
-  ]);
-}
+/**
+ * Checks that the page would ask before a reload. A real dialog is unusable,
+ * because the other test threads that share the browser would accept it.
+ */
+const assertAsksBeforeReload = (page: Page): Promise<void> =>
+  until(
+    () =>
+      page.evaluate(
+        "!dispatchEvent(new Event('beforeunload', { cancelable: true }))",
+      ),
+    "the page objects to a reload",
+  );
 
 const hasFocus = (target: Locator): Promise<boolean> =>
   target.evaluate((element) => element.matches(":focus"));
@@ -123,7 +128,7 @@ test("two tabs on one stage keep each other's edits", async (page, t) => {
     await fillStorage(page);
     await write(page, "// too long for the storage");
     await warning(page, "is full").waitFor();
-    await cancelReload(page);
+    await assertAsksBeforeReload(page);
     await seeCode(page, "too long");
   });
 
@@ -161,7 +166,7 @@ test(
     await editor(page).waitFor({ state: "detached" });
     await warning(page, "blocks storage").waitFor();
     await page.goBack();
-    await cancelReload(page);
+    await assertAsksBeforeReload(page);
     const [file] = await Promise.all([
       page.waitForEvent("download"),
       button(page, "Download").click(),
