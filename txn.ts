@@ -12,9 +12,8 @@
  * every transaction is answered immediately, transactions are causally
  * consistent ("Cure", ICDCS 2016), and all copies converge. A killed node loses
  * the writes that it has not sent yet. A node restarts as a new incarnation,
- * and writes from before the kill never override later ones. That requires a
- * reply from lin-tso. If none arrives for eight seconds, the node logs a warning
- * and serves anyway.
+ * and writes from before the kill never override later ones. If lin-tso is
+ * silent for eight seconds, a node warns and serves without that guarantee.
  *
  * The function `transactions` follows a write through three steps:
  *

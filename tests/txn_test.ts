@@ -261,7 +261,7 @@ Deno.test("txn: a transaction reads its own write of any falsy value", async () 
   }
 });
 
-Deno.test("txn: a node waits eight seconds for lin-tso, and answers init within ten", async () => {
+Deno.test("txn: if lin-tso is silent for eight seconds, a node warns and serves without that guarantee", async () => {
   const cluster = new Cluster(txn, { nodes: 2, fault: { loss: 1 } });
   await cluster.pass(8000);
   assert.equal(cluster.isUp("n0"), false);

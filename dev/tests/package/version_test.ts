@@ -30,8 +30,11 @@ const FOLDERS = [
   "workbench/",
 ];
 
-/** Lock files list other packages, and the rest are pictures and archives. */
-const IGNORED = /\.(lock|sum|png|svg|tgz)$/;
+/**
+ * Lock files list other packages, and a measurement keeps the version at which
+ * it was made. The rest are pictures and archives.
+ */
+const IGNORED = /\.(lock|sum|png|svg|tgz)$|^docs\/data\//;
 
 Deno.test("version: only the changelog repeats it", () => {
   // The top level may also have compiled solutions, which have no extension.

@@ -83,7 +83,10 @@ export class ProgramVariables implements ProgramProbe {
     const { calls } = this;
     calls.delete(call);
     calls.set(call, [site, locals]);
-    if (calls.size > MAX_KEPT_CALLS) calls.delete(calls.keys().next().value);
+    if (calls.size > MAX_KEPT_CALLS) {
+      const [oldest] = calls.keys();
+      calls.delete(oldest);
+    }
     return result;
   }
 
