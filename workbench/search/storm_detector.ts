@@ -9,6 +9,7 @@ import { formatTime } from "@glomers/analysis/explanation";
 import { type JournalEvent } from "@glomers/cluster";
 import { ProgramError } from "@glomers/cluster/loader";
 import { type SimulatedRun } from "@glomers/cluster/options";
+import { lineIn, senderStack } from "./sender_stack.ts";
 
 /** The number of messages beyond the limit that the error describes. */
 const SAMPLE = 100;
@@ -21,9 +22,6 @@ const MIN_MESSAGE_LIMIT = 300_000;
  */
 const MESSAGES_PER_PAIR = 8;
 
-/** A stack depth that reaches from the journal to the program. */
-const STACK_DEPTH = 40;
-
 /** Returns the number of messages that the nodes may send in a stage's run. */
 export const messageLimit = (
   { nodeIds, rate, timeLimit }: SimulatedRun,
@@ -32,21 +30,6 @@ export const messageLimit = (
     MIN_MESSAGE_LIMIT,
     MESSAGES_PER_PAIR * nodeIds.length ** 2 * rate * timeLimit,
   );
-
-/** Returns the stack of the node whose message the journal is recording. */
-export function senderStack(): string {
-  const limit: unknown = Reflect.get(Error, "stackTraceLimit");
-  Reflect.set(Error, "stackTraceLimit", STACK_DEPTH);
-  const { stack = "" } = new Error();
-  Reflect.set(Error, "stackTraceLimit", limit);
-  return stack;
-}
-
-/** Returns the innermost line of a file in a stack trace. */
-export function lineIn(stack: string, file: string): number | undefined {
-  const [, position] = stack.split(`${file}:`);
-  return position === undefined ? undefined : parseInt(position);
-}
 
 /** The error that ends a run with too many messages. */
 export class MessageStorm extends ProgramError {}

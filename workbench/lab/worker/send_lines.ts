@@ -7,7 +7,7 @@ import { type Token, tokTypes } from "acorn";
 import { isClient } from "@glomers/checkers/history";
 import { lineOf, parseModule, stripTypes } from "@glomers/cluster/loader";
 import { type JournalEvent } from "@glomers/cluster";
-import { senderStack } from "@glomers/search/storms";
+import { senderStack } from "@glomers/search";
 import { type ProgramSource } from "../run/protocol.ts";
 import { placeIn } from "./program.ts";
 

@@ -9,6 +9,7 @@ export { type Moment } from "../explanation/moments.ts";
 export { EventRecorder, type RunEvents } from "../run_events.ts";
 export { figuresOfRun, type Times } from "../run_figures.ts";
 export { inOrder, type SeedRunner, type Seeds } from "../seeds.ts";
+export { senderStack } from "../sender_stack.ts";
 export { type FailingRun } from "../shrink/failing_run.ts";
 export { Shrinker, UNKNOWN_IS_NOT_SHRUNK } from "../shrink/shrinker.ts";
 export {
