@@ -52,7 +52,7 @@ export const wrong: readonly WrongAnswer[] = [
   { ...answer(["7b"], "no replication", localMap()), anomaly: nonlinearizable },
   {
     ...answer(["7b"], "forward to lin-kv", forwardToService),
-    anomaly: /unknown|never-ok|recover/,
+    anomaly: /unreadable/,
   },
   { ...await lesson(["7b"], "raft/1_fixed_leader"), anomaly: unavailable },
   { ...await lesson(["7b"], "raft/2_elections"), anomaly: nonlinearizable },
