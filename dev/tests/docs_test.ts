@@ -569,7 +569,7 @@ Deno.test("docs: the documented runs of the solutions are valid for two seconds"
         `${root}${script}`
       );
       const { valid, explanation } = await simulate(
-        { ...options, timeLimit: 2, seed: page },
+        { ...options, timeLimitSeconds: 2, seed: page },
         program,
       );
       const said = explanation.join("\n");

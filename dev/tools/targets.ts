@@ -19,7 +19,7 @@ export interface Claims {
    * The time after the last fault within which every node must serve clients
    * again, in seconds.
    */
-  readonly recoversWithin?: number;
+  readonly recoversWithinSeconds?: number;
   readonly nodeArguments?: readonly string[];
 }
 
@@ -60,7 +60,7 @@ const broadcast: Claims = {
   program: "broadcast.ts",
   flags: "-w broadcast --check-sessions --allow-loss-on-kill",
   faults: allFaults,
-  recoversWithin: LOCAL,
+  recoversWithinSeconds: LOCAL,
 };
 
 const broadcastWaiting = (ms: number): Target => ({
@@ -74,7 +74,7 @@ const counter = (workload: string, nodes: number): Target => ({
   program: "counter.ts",
   flags: `-w ${workload} --check-sessions --check-convergence`,
   faults: allFaults,
-  recoversWithin: COORDINATED,
+  recoversWithinSeconds: COORDINATED,
   soak: [row(workload, nodes, "--concurrency 4n --rate 50")],
 });
 
@@ -83,7 +83,7 @@ const txn = (models: string): Claims => ({
   flags:
     `-w txn-rw-register --check-convergence --consistency-models ${models}`,
   faults: allFaults,
-  recoversWithin: LOCAL,
+  recoversWithinSeconds: LOCAL,
 });
 
 /**
@@ -103,7 +103,7 @@ const raft = {
   program: "beyond/lin_kv.ts",
   flags: "-w lin-kv --disk",
   faults: [...allFaults, "membership"],
-  recoversWithin: COORDINATED,
+  recoversWithinSeconds: COORDINATED,
   fuzz: "--vary election-timeout=100..1000 --vary snapshot-every=1..100",
 } satisfies Target;
 
@@ -121,7 +121,7 @@ function ladder(
     flags:
       `-w txn-${workload} --consistency-models ${model} --check-convergence`,
     faults: isCoordinated ? allFaults : noKills,
-    recoversWithin: isCoordinated ? COORDINATED : LOCAL,
+    recoversWithinSeconds: isCoordinated ? COORDINATED : LOCAL,
     nodeArguments: ["--consistency", consistency],
   };
 }
@@ -133,14 +133,14 @@ const table = {
     // The workload requires a reply to every request, as it does in Maelstrom,
     // which rules out kills and pauses.
     faults: networkFaults,
-    recoversWithin: LOCAL,
+    recoversWithinSeconds: LOCAL,
     soak: [row("echo", 3, "--rate 50")],
   },
   "unique-ids": {
     program: "unique_ids.ts",
     flags: "-w unique-ids",
     faults: allFaults,
-    recoversWithin: LOCAL,
+    recoversWithinSeconds: LOCAL,
     soak: [row("unique ids", 3, "--rate 100")],
   },
   "broadcast": {
@@ -154,7 +154,7 @@ const table = {
   "broadcast-durable": {
     ...broadcast,
     flags: "-w broadcast --check-sessions",
-    recoversWithin: COORDINATED,
+    recoversWithinSeconds: COORDINATED,
     nodeArguments: ["--durable"],
     soak: [row("broadcast --durable", 5, "--rate 30")],
   },
@@ -164,7 +164,7 @@ const table = {
     program: "beyond/g_set.ts",
     flags: "-w g-set --check-sessions --allow-loss-on-kill",
     faults: allFaults,
-    recoversWithin: LOCAL,
+    recoversWithinSeconds: LOCAL,
     soak: [row("g-set", 5, "--rate 30")],
   },
   "g-counter": counter("g-counter", 3),
@@ -173,7 +173,7 @@ const table = {
     program: "kafka.ts",
     flags: "-w kafka --check-convergence",
     faults: allFaults,
-    recoversWithin: COORDINATED,
+    recoversWithinSeconds: COORDINATED,
     soak: [row("kafka", 3), {
       name: "kafka, 100,000 messages",
       size: "--node-count 3 --concurrency 20n --rate 2500 --latency 1 " +
@@ -212,7 +212,7 @@ const table = {
   "lin-kv-corruption": {
     ...raft,
     // A node with a corrupt disk may stop permanently.
-    recoversWithin: undefined,
+    recoversWithinSeconds: undefined,
     fuzz: `${raft.fuzz} --p-corrupt 0.3`,
     soak: [
       row(
@@ -269,12 +269,15 @@ export function argumentsOf(
   claims: Claims,
   settings: readonly string[],
 ): string[] {
-  const { program, flags, faults, recoversWithin, nodeArguments } = claims;
+  const { program, flags, faults, recoversWithinSeconds, nodeArguments } =
+    claims;
   return [
     `--program=${program}`,
     ...flags.split(" "),
     ...faults.length > 0 ? [`--nemesis=${faults.join()}`] : [],
-    ...recoversWithin ? [`--recovers-within=${recoversWithin}`] : [],
+    ...recoversWithinSeconds
+      ? [`--recovers-within=${recoversWithinSeconds}`]
+      : [],
     ...settings,
     ...nodeArguments ? ["--", ...nodeArguments] : [],
   ];

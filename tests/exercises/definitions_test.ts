@@ -52,7 +52,7 @@ Deno.test("exercises: a stage has fly.io's cluster, faults and limits", () => {
         "availability",
         "pLoss",
         "pDuplicate",
-        "clockSkew",
+        "clockSkewMs",
       ] as const
     ) {
       assert.deepEqual(

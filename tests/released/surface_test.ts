@@ -118,7 +118,13 @@ Deno.test("released: old lab URLs open the same screens, faults and code", async
   assert.equal(view, "simulate");
   assert.equal(runOf(withCode).seed, "a&b");
   assert.deepEqual(
-    [run.workload, run.nodeIds.length, run.latency, run.own.topology, run.args],
+    [
+      run.workload,
+      run.nodeIds.length,
+      run.latencyMs,
+      run.own.topology,
+      run.args,
+    ],
     ["broadcast", 5, 100, "line", ["--max-wait", "300"]],
   );
   assert.deepEqual(steps, [

@@ -1,6 +1,6 @@
 /**
  * The options that determine a run. They are plain data that can be serialized
- * as JSON.
+ * as JSON. Flags and files use other names for some: see `option_names.ts`.
  *
  * @module
  */
@@ -27,7 +27,7 @@ export interface RunOptions {
   /** Number of clients. */
   readonly concurrency: number;
   /** The time during which clients send requests, in seconds. */
-  readonly timeLimit: number;
+  readonly timeLimitSeconds: number;
   /** Operations per second, across all clients. */
   readonly rate: number;
   /**
@@ -36,7 +36,7 @@ export interface RunOptions {
    */
   readonly requestMix: "maelstrom" | "probing" | undefined;
   /** Mean latency in ms. */
-  readonly latency: number;
+  readonly latencyMs: number;
   /**
    * The name of a built-in latency distribution, or the absolute path of a
    * user's module that defines a custom distribution.
@@ -61,7 +61,7 @@ export interface RunOptions {
    */
   readonly nemesis: readonly string[];
   /** Mean seconds between faults. */
-  readonly nemesisInterval: number;
+  readonly nemesisIntervalSeconds: number;
   /**
    * The largest number of nodes that are down, or have not served a client
    * since their restart. @default unlimited
@@ -72,12 +72,12 @@ export interface RunOptions {
    * The number of seconds within which every node must serve clients again
    * after the last fault.
    */
-  readonly recoversWithin: number | undefined;
+  readonly recoversWithinSeconds: number | undefined;
   /**
    * The number of seconds within which a majority must serve clients after a
    * partition has separated it from the other nodes.
    */
-  readonly failoverWithin: number | undefined;
+  readonly failoverWithinSeconds: number | undefined;
   /** Whether to report the verdict that Maelstrom would give. */
   readonly asMaelstrom: boolean;
   readonly logStderr: boolean;
@@ -94,9 +94,9 @@ export interface RunOptions {
   /** Whether the services refuse every request. */
   readonly noServices: boolean | undefined;
   /** The largest jump of a simulated node's clock, in ms. 0 disables skew. */
-  readonly clockSkew: number;
+  readonly clockSkewMs: number;
   /** The mean duration of a sync on a simulated disk, in ms. */
-  readonly diskLatency: number;
+  readonly diskLatencyMs: number;
   /** The capacity of each simulated disk, in bytes. */
   readonly diskSize: number | "unbounded";
   /** The probability that a kill corrupts the node's simulated disk. */
@@ -172,16 +172,4 @@ export function nodeEnvironment(
     const separator = entry.indexOf("=");
     return [entry.slice(0, separator), entry.slice(separator + 1)];
   }));
-}
-
-/**
- * Returns options with the field names that all releases use in stored runs and
- * in the result files of shards.
- */
-export function withStoredNames(options: object): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(options).map((
-      [name, value],
-    ) => [name === "faultScript" ? "scriptOfFaults" : name, value]),
-  );
 }

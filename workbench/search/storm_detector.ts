@@ -24,11 +24,11 @@ const MESSAGES_PER_PAIR = 8;
 
 /** Returns the number of messages that the nodes may send in a stage's run. */
 export const messageLimit = (
-  { nodeIds, rate, timeLimit }: SimulatedRun,
+  { nodeIds, rate, timeLimitSeconds }: SimulatedRun,
 ): number =>
   Math.max(
     MIN_MESSAGE_LIMIT,
-    MESSAGES_PER_PAIR * nodeIds.length ** 2 * rate * timeLimit,
+    MESSAGES_PER_PAIR * nodeIds.length ** 2 * rate * timeLimitSeconds,
   );
 
 /** The error that ends a run with too many messages. */

@@ -193,7 +193,7 @@ function settingsIn(
     workload,
     nodeIds: nodes,
     rate: Number(flag("--rate", "5")),
-    latency: Number(flag("--latency", "0")),
+    latencyMs: Number(flag("--latency", "0")),
     nemesis: nemesis === "" ? [] : nemesis.split(","),
     own: { consistencyModels: flag("--consistency-models", "") },
     pLoss: 0,

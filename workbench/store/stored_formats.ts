@@ -15,7 +15,7 @@
  * @module
  */
 import { type History, NEMESIS } from "@glomers/checkers/history";
-import { type RunOptions } from "@glomers/cluster/options";
+import { fromStoredNames, type RunOptions } from "@glomers/cluster/options";
 
 /** The format that this version writes. */
 export const FORMAT = 3;
@@ -51,9 +51,9 @@ function withoutFormat({ format = 2, ...stored }: Stored): Stored {
  */
 export function storedOptions(stored: Stored): RunOptions {
   const options = withoutFormat(stored);
-  return ("own" in options
-    ? options
-    : upgradeFormat1(options)) as unknown as RunOptions;
+  return fromStoredNames(
+    "own" in options ? options : upgradeFormat1(options),
+  ) as unknown as RunOptions;
 }
 
 /** Upgrades format 1, in which every run had the flags of all workloads. */

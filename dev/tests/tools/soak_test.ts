@@ -53,7 +53,10 @@ Deno.test("soak: a program that never recovers fails only if recovery is require
     program: `${root}dev/test_support/nodes/tired.ts`,
     mixes: ["partition"],
   };
-  const { text, code } = await output({ ...tired, recoversWithin: 2 }, 1);
+  const { text, code } = await output(
+    { ...tired, recoversWithinSeconds: 2 },
+    1,
+  );
   assert.equal(code, 1, text);
   assertMentions(text, "stuck");
   assert.match(text, / --recovers-within 2 /);

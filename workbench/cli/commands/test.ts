@@ -187,9 +187,11 @@ export async function runWithProgress(
   signal: AbortSignal,
 ): Promise<TestResult> {
   let history: History | undefined;
-  const { timeLimit, logStderr, logNetSend, logNetRecv } = options;
+  const { timeLimitSeconds, logStderr, logNetSend, logNetRecv } = options;
   const isLogging = logStderr || logNetSend || logNetRecv;
-  const stop = isLogging ? undefined : showProgress(timeLimit, () => history);
+  const stop = isLogging
+    ? undefined
+    : showProgress(timeLimitSeconds, () => history);
   try {
     return await runTest(options, signal, (growing) => history = growing);
   } finally {

@@ -26,8 +26,8 @@ export class RunProgress {
   /** Recent samples of the operation count, for computing the rate. */
   #samples: { readonly time: number; readonly operations: number }[] = [];
 
-  /** @param timeLimit how long clients send requests, in seconds */
-  constructor(private readonly timeLimit: number) {}
+  /** @param timeLimitSeconds how long clients send requests, in seconds */
+  constructor(private readonly timeLimitSeconds: number) {}
 
   /**
    * Returns the text of the status line.
@@ -49,8 +49,8 @@ export class RunProgress {
     const faults = faultPeriods(this.#faults)
       .filter(({ end }) => end === undefined).map(describeFault).join(", ");
     return [
-      seconds < this.timeLimit
-        ? `${seconds} of ${this.timeLimit} s`
+      seconds < this.timeLimitSeconds
+        ? `${seconds} of ${this.timeLimitSeconds} s`
         : `${seconds} s, finishing`,
       `${this.#operations} operations (${this.#rate(time)}/s)`,
       `${this.#notOk} not ok`,
@@ -84,12 +84,12 @@ function describeFault(period: FaultPeriod): string {
  * @returns a function that stops the updates and erases the line
  */
 export function showProgress(
-  timeLimit: number,
+  timeLimitSeconds: number,
   history: () => History | undefined,
 ): () => void {
   const line = new StatusLine();
   if (!line.isVisible) return () => {};
-  const progress = new RunProgress(timeLimit);
+  const progress = new RunProgress(timeLimitSeconds);
   let began: number | undefined;
   const timer = setInterval(() => {
     if (history() !== undefined) began ??= performance.now();

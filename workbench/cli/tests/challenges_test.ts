@@ -63,7 +63,7 @@ Deno.test("challenges: a shortened run still has partitions", () => {
   const [partitioned] = select(["3c"]);
   const options = parseTestOptions(testArguments(partitioned, "short", "x"));
   assert.ok(options.nemesis.includes("partition"));
-  assert.ok(options.nemesisInterval < options.timeLimit / 2);
+  assert.ok(options.nemesisIntervalSeconds < options.timeLimitSeconds / 2);
 });
 
 Deno.test("challenges: every command parses and every solution is executable", () => {
@@ -321,7 +321,7 @@ Deno.test("challenges: a run's challenge is identified from its settings", () =>
   assert.deepEqual(challengesOf(settings("5b")), ["5b", "5c"]);
   assert.deepEqual(challengesOf(settings("6c")), ["6c"]);
   assert.deepEqual(challengesOf({ ...settings("3d"), pLoss: 0.01 }), []);
-  assert.deepEqual(challengesOf({ ...settings("3d"), latency: 10 }), []);
+  assert.deepEqual(challengesOf({ ...settings("3d"), latencyMs: 10 }), []);
   for (const { id } of challenges) {
     assert(challengesOf(settings(id)).includes(id), id);
   }

@@ -21,11 +21,11 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     env: undefined,
     nodeIds: ["n1", "n2", "n3", "n4", "n5"],
     concurrency: 5,
-    timeLimit: 60,
+    timeLimitSeconds: 60,
     wipe: false,
     quiet: false,
     rate: 5,
-    latency: 0,
+    latencyMs: 0,
     latencyDist: "constant",
     delivery: "maelstrom",
     downQueue: 10,
@@ -39,11 +39,11 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     pDuplicate: 0,
     orderedLinks: undefined,
     nemesis: [],
-    nemesisInterval: 10,
+    nemesisIntervalSeconds: 10,
     availability: undefined,
     maxFailed: undefined,
-    recoversWithin: undefined,
-    failoverWithin: undefined,
+    recoversWithinSeconds: undefined,
+    failoverWithinSeconds: undefined,
     asMaelstrom: false,
     own: {},
     noReport: false,
@@ -51,9 +51,9 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     logStderr: false,
     logNetSend: false,
     logNetRecv: false,
-    clockSkew: 0,
+    clockSkewMs: 0,
     disk: false,
-    diskLatency: 1,
+    diskLatencyMs: 1,
     diskSize: "unbounded",
     keepOps: undefined,
     keepFaults: undefined,
@@ -146,8 +146,12 @@ Deno.test("options: --save-counts is an alias of --results", () => {
 
 Deno.test("options: a number may be a ratio, as in Maelstrom", () => {
   const flags = "--nemesis-interval 1/2 --availability 9/10 --rate 10/4";
-  const { nemesisInterval, availability, rate } = parse(flags);
-  assert.deepEqual([nemesisInterval, availability, rate], [0.5, 0.9, 2.5]);
+  const { nemesisIntervalSeconds, availability, rate } = parse(flags);
+  assert.deepEqual([nemesisIntervalSeconds, availability, rate], [
+    0.5,
+    0.9,
+    2.5,
+  ]);
 });
 
 Deno.test("options: clients per node, faults and node arguments are parsed", () => {

@@ -82,7 +82,7 @@ export class Adversary {
 
   constructor(
     private readonly plan: FaultPlan,
-    private readonly options: Pick<RunOptions, "nodeIds" | "timeLimit">,
+    private readonly options: Pick<RunOptions, "nodeIds" | "timeLimitSeconds">,
     private readonly scheduler: Scheduler,
   ) {
     this.#random = new Random(plan.seed).fork("instants");
@@ -122,7 +122,7 @@ export class Adversary {
     }
     network.afterSend = (packet) => this.#onSend(packet, faults);
     const start = this.#start = scheduler.now() + idle;
-    const length = options.timeLimit * 1000;
+    const length = options.timeLimitSeconds * 1000;
     scheduler.at(injector.instantAfter(start + length), () => this.#end());
     if (plan.timeScale !== undefined) return this.#endPhaseAt(start);
     const silentFrom = injector.instantAfter(start + CALM_SHARE * length);

@@ -36,10 +36,16 @@ export {
   workloadOf,
 } from "../flags/workload_flags.ts";
 export {
+  fromFlagNames,
+  fromStoredNames,
+  optionNameOf,
+  withFlagNames,
+  withStoredNames,
+} from "../option_names.ts";
+export {
   DATA_FOLDER,
   minNodeCount,
   type RunOptions,
   type SimulatedRun,
-  withStoredNames,
 } from "../run_options.ts";
 export { isModulePath, objectsWith } from "../user_file.ts";

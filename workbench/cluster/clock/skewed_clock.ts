@@ -109,7 +109,7 @@ class SkewedClock implements Clock {
 /** The faults of a machine's clock. */
 export interface ClockOptions {
   /** The size of the largest random jump, in ms. @default 0 */
-  readonly clockSkew?: number;
+  readonly clockSkewMs?: number;
   /**
    * The clock jumps that the user scheduled in a fault script, in chronological
    * order. @default none
@@ -123,12 +123,12 @@ export interface ClockOptions {
  */
 export function createFaultyClock(
   random: Random,
-  { clockSkew = 0, jumps = [] }: ClockOptions,
+  { clockSkewMs = 0, jumps = [] }: ClockOptions,
 ): Clock | undefined {
-  const skewed = clockSkew > 0
+  const skewed = clockSkewMs > 0
     // The clock draws its jumps when it is read, so they must not depend on
     // the time of the draw.
-    ? new SkewedClock(new Random(random.name).fork("clock"), clockSkew)
+    ? new SkewedClock(new Random(random.name).fork("clock"), clockSkewMs)
     : undefined;
   return jumps.length > 0 ? new AdjustedClock(jumps, skewed) : skewed;
 }

@@ -6,6 +6,7 @@
 import { resolve } from "pathe";
 import { freshSeed } from "@glomers/common/random";
 import { checkNodes } from "../nemeses/fault_script.ts";
+import { fromFlagNames } from "../option_names.ts";
 import { type RunOptions, type SimulatedRun } from "../run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";
 import { Arguments } from "@glomers/flags/command";
@@ -105,7 +106,7 @@ export function runOptions(given: Arguments): RunOptions {
   if (known !== undefined) given.values(ignoredBy(known));
   const { clients, each } = concurrency;
   return {
-    ...settings,
+    ...fromFlagNames(settings),
     own: given.values(known?.flags ?? {}),
     args: given.nodeArguments,
     nodeIds,

@@ -4,6 +4,7 @@
  * @module
  */
 import { relative } from "pathe";
+import { withFlagNames } from "../option_names.ts";
 import { type RunOptions, type SimulatedRun } from "../run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";
 import {
@@ -101,7 +102,11 @@ function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
       ...maelstromRunFlags,
       ...workbenchRunFlags,
       ...virtualTimeFlags,
-    }, { ...run, orderedLinks: run.orderedLinks, maxFailed: run.maxFailed }),
+    }, {
+      ...withFlagNames(run),
+      orderedLinks: run.orderedLinks,
+      maxFailed: run.maxFailed,
+    }),
     ...argumentsFor(knownWorkload(run.workload)?.flags ?? {}, run.own),
     ...(args.length > 0 ? ["--", ...args] : []),
   ];

@@ -50,7 +50,7 @@ export function connectNode(
   const logged = (text: string) => runEvents.logged?.(mapPaths(text));
   const options: HostOptions = {
     random: environmentRandom(run, () => scheduler.now()).fork(id),
-    clockSkew: run.clockSkew,
+    clockSkewMs: run.clockSkewMs,
     jumps: jumpsOf(run.faultScript?.steps ?? [], id),
     log: (text) => {
       log?.(id, text, scheduler.now());
@@ -68,7 +68,12 @@ export function connectNode(
 export const diskOf = (
   run: RunOptions,
   { onSync }: HostOptions,
-): DiskOptions => ({ ...run, diskSize: boundOf(run.diskSize), onSync });
+): DiskOptions => ({
+  ...run,
+  diskLatency: run.diskLatencyMs,
+  diskSize: boundOf(run.diskSize),
+  onSync,
+});
 
 const MAX_IDLE = 1000;
 

@@ -28,7 +28,7 @@ export class FailureLimit {
   constructor(
     private readonly options: Pick<
       RunOptions,
-      "maxFailed" | "nodeIds" | "recoversWithin"
+      "maxFailed" | "nodeIds" | "recoversWithinSeconds"
     >,
     private readonly scheduler: Scheduler,
   ) {}
@@ -68,7 +68,7 @@ export class FailureLimit {
   /** Checks whether the times at which a node served show that it recovered. */
   #showRecovery(times: readonly number[]): boolean {
     if (times.length === 0) return false;
-    if (this.options.recoversWithin === undefined) return true;
+    if (this.options.recoversWithinSeconds === undefined) return true;
     const faults = faultPeriods(this.history).filter(({ f }) =>
       f !== "duplicate"
     );

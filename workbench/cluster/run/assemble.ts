@@ -53,7 +53,11 @@ export function assemble(
     scheduler,
     environment.fork("network"),
     journal,
-    { ...options, downQueue: boundOf(options.downQueue) },
+    {
+      ...options,
+      latency: options.latencyMs,
+      downQueue: boundOf(options.downQueue),
+    },
   );
   world.driver?.attach(network);
 

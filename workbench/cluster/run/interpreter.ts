@@ -34,7 +34,7 @@ export interface Pace {
    * The time after the start of the phase at which no more operations may
    * begin, in ms.
    */
-  readonly timeLimit: number;
+  readonly timeLimitMs: number;
   /** Whether to perform operation `n`, counting from 0. @default always */
   readonly performs?: (n: number) => boolean;
 }
@@ -181,7 +181,7 @@ export class Interpreter {
   phase(generator: Generator, pace: Pace): Promise<number> {
     return new Promise((resolve) => {
       const start = this.scheduler.now();
-      const end = start + pace.timeLimit;
+      const end = start + pace.timeLimitMs;
       let due = start;
       let timer: Timer | undefined;
       let wakeAt = NaN;
@@ -256,7 +256,7 @@ export class Interpreter {
     const threads = this.#threads;
     const { promise, resolve } = Promise.withResolvers<number>();
     const start = scheduler.now();
-    const end = start + pace.timeLimit;
+    const end = start + pace.timeLimitMs;
     const busy = new Set<Thread>();
     let count = 0;
     let isOver = false;

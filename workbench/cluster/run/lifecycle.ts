@@ -17,6 +17,7 @@ import { type FailureLimit } from "../nemeses/failure_limit.ts";
 import { type FaultCycle } from "../nemeses/nemesis.ts";
 import { RunError } from "@glomers/common";
 import { UnusableError } from "../errors.ts";
+import { withFlagNames } from "../option_names.ts";
 import { type RunOptions } from "../run_options.ts";
 import { Random } from "@glomers/common/random";
 import { RpcClient } from "../network/rpc_client.ts";
@@ -92,7 +93,7 @@ export async function executeRun(
   const { scheduler, launcher } = world;
   const random = new Random(options.seed);
   const spec = workload.create({
-    ...options,
+    ...withFlagNames(options),
     random: random.fork("generator"),
   });
   let fail: (error: unknown) => void = () => {};
@@ -143,7 +144,7 @@ export async function executeRun(
   try {
     await Promise.race([work(), failure]);
     // Without latency, a service replies long before Maelstrom removes a node.
-    if (options.latency > 0) {
+    if (options.latencyMs > 0) {
       serviceRequestsAtEnd = network.countInFlight(services.keys());
     }
   } catch (thrown) {

@@ -66,7 +66,8 @@ export async function load(
     let active = false;
     let isKept = true;
     const next = () => {
-      const gap = faultRandom.float() * 2 * options.nemesisInterval * 1000;
+      const gap = faultRandom.float() * 2 * options.nemesisIntervalSeconds *
+        1000;
       scheduler.after(gap, () => {
         if (over) return;
         const operation = active ? cycle.end() : cycle.begin();
@@ -101,12 +102,14 @@ export async function load(
   const sleep = (ms: number) =>
     new Promise<void>((resolve) => scheduler.after(ms, resolve));
   if (idle > 0) await sleep(idle);
-  let timeLimit = options.timeLimit * 1000;
-  const { recoversWithin, faultScript } = options;
-  if (recoversWithin !== undefined && (cycles.length > 0 || faultScript)) {
-    scheduler.after(timeLimit, endFaults);
+  let timeLimitMs = options.timeLimitSeconds * 1000;
+  const { recoversWithinSeconds, faultScript } = options;
+  if (
+    recoversWithinSeconds !== undefined && (cycles.length > 0 || faultScript)
+  ) {
+    scheduler.after(timeLimitMs, endFaults);
     // A client may need a full timeout before it sends its next request.
-    timeLimit += recoversWithin * 1000 + CLIENT_TIMEOUT;
+    timeLimitMs += recoversWithinSeconds * 1000 + CLIENT_TIMEOUT;
   }
   const keptOps = options.keepOps && new Set(options.keepOps);
   if (driver !== undefined) {
@@ -119,7 +122,7 @@ export async function load(
   } else if (options.rate > 0) {
     const pace: Pace = {
       gap: () => 1000 / options.rate,
-      timeLimit,
+      timeLimitMs,
       performs(n) {
         size.mainOperations = n + 1;
         if (n < MAX_STARTS) {
@@ -131,7 +134,7 @@ export async function load(
     if (isProbing(options)) await interpreter.openPhase(spec.generator, pace);
     else await interpreter.phase(spec.generator, pace);
   } else {
-    await sleep(timeLimit);
+    await sleep(timeLimitMs);
   }
   endFaults();
   let unanswered: readonly Invocation[] | undefined;
@@ -141,7 +144,7 @@ export async function load(
     scriptRunner.close(true);
     const pace = {
       gap: spec.finalGap ?? (() => 1),
-      timeLimit: spec.finalTimeLimit ?? RECOVERY * 1000,
+      timeLimitMs: spec.finalTimeLimit ?? RECOVERY * 1000,
     };
     await interpreter.phase(spec.finalGenerator, pace);
     const again = spec.lookAgain?.(interpreter.history);
@@ -153,12 +156,12 @@ export async function load(
     const reads = new RepeatedReads(spec.readBack(interpreter.history));
     await interpreter.phase(reads, {
       gap: reads.gap,
-      timeLimit: RECOVERY * 1000,
+      timeLimitMs: RECOVERY * 1000,
     });
     unanswered = reads.unanswered;
   }
-  if (recoversWithin !== undefined) {
-    await recheckData(interpreter, spec, recoversWithin, unanswered);
+  if (recoversWithinSeconds !== undefined) {
+    await recheckData(interpreter, spec, recoversWithinSeconds, unanswered);
   }
   interpreter.close();
 }

@@ -33,7 +33,7 @@ export async function recheckData(
   );
   await interpreter.phase(reads, {
     gap: reads.gap,
-    timeLimit: (refusalLimit(within) + MARGIN) * 1000,
+    timeLimitMs: (refusalLimit(within) + MARGIN) * 1000,
   });
 }
 

@@ -113,7 +113,7 @@ export async function loadCustomModules(
   options: RunOptions,
 ): Promise<Workload> {
   await loadChoice(latencies, options.latencyDist);
-  checkedLatency(options.latencyDist, options.latency);
+  checkedLatency(options.latencyDist, options.latencyMs);
   for (const nemesis of options.nemesis) await loadChoice(nemeses, nemesis);
   return await loadWorkload(options.workload);
 }

@@ -30,7 +30,7 @@ export type Settings = Pick<
   | "workload"
   | "nodeIds"
   | "rate"
-  | "latency"
+  | "latencyMs"
   | "nemesis"
   | "pLoss"
   | "pDuplicate"
@@ -406,7 +406,7 @@ export function challengesOf(run: Settings): string[] {
     return flagValue("-w") === run.workload &&
       flagValue("--node-count") === `${run.nodeIds.length}` &&
       flagValue("--rate", "5") === `${run.rate}` &&
-      flagValue("--latency", "0") === `${run.latency}` &&
+      flagValue("--latency", "0") === `${run.latencyMs}` &&
       flagValue("--nemesis") === run.nemesis.join() &&
       (models === "" || models === `${own.consistencyModels}`);
   }).flatMap(variants);

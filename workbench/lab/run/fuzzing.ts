@@ -23,8 +23,8 @@ function searchSpaceOf(run: SimulatedRun): SearchSpace {
     keepOps: undefined,
     keepFaults: undefined,
     // These requirements are tied to the faults of the original settings.
-    recoversWithin: undefined,
-    failoverWithin: undefined,
+    recoversWithinSeconds: undefined,
+    failoverWithinSeconds: undefined,
     availability: run.availability === "total" ? "total" : undefined,
   };
   // A lesson's program may be written for one cluster size or topology.

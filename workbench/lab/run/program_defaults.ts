@@ -61,12 +61,15 @@ export function withFaults(
   run: SimulatedRun,
   nemesis: SimulatedRun["nemesis"],
 ): SimulatedRun {
-  const { nemesisInterval, timeLimit } = run;
-  const mayMiss = nemesis.length > 0 && 2 * nemesisInterval > timeLimit;
+  const { nemesisIntervalSeconds, timeLimitSeconds } = run;
+  const mayMiss = nemesis.length > 0 &&
+    2 * nemesisIntervalSeconds > timeLimitSeconds;
   return {
     ...run,
     nemesis,
-    nemesisInterval: mayMiss ? timeLimit / 4 : nemesisInterval,
+    nemesisIntervalSeconds: mayMiss
+      ? timeLimitSeconds / 4
+      : nemesisIntervalSeconds,
   };
 }
 

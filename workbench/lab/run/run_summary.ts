@@ -39,11 +39,11 @@ export const describeLoad = ({ nodeIds, rate }: SimulatedRun): string =>
 
 /** Describes the latency, such as `20 ms latency`. */
 export const describeLatency = (
-  { latency, latencyDist }: SimulatedRun,
+  { latencyMs, latencyDist }: SimulatedRun,
 ): string =>
-  latency === 0
+  latencyMs === 0
     ? "no latency"
-    : `${latency} ms ${latencyDist === "constant" ? "" : "mean "}latency`;
+    : `${latencyMs} ms ${latencyDist === "constant" ? "" : "mean "}latency`;
 
 const faults: Readonly<Record<string, string>> = {
   partition: "network partitions",

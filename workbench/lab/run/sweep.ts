@@ -53,7 +53,7 @@ export const sweepSettings: readonly SweepSetting[] = [
   {
     name: "latency (ms)",
     values: "0, 20, 50, 100, 200, 400",
-    turn: (run, latency) => ({ ...run, latency }),
+    turn: (run, latencyMs) => ({ ...run, latencyMs }),
   },
   {
     name: "requests per second",

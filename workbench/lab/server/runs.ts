@@ -224,7 +224,7 @@ async function readWorkbenchRun(folder: string): Promise<RunSummary> {
     mishaps: describeConstantFaults({
       pLoss: numberOf(options.pLoss),
       pDuplicate: numberOf(options.pDuplicate),
-      clockSkew: numberOf(options.clockSkew),
+      clockSkewMs: numberOf(options.clockSkew),
     }),
     forgiven: excusedLossesIn(workload),
     seed: text(seed),

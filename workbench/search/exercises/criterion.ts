@@ -8,12 +8,12 @@ import { MAX_HOLD, runWith, stageJob } from "./stage_jobs.ts";
 
 /** Describes the runs of a stage's search in one paragraph. */
 export function describeSearch(stage: Stage): string {
-  const { rate, latency } = runWith(stage.claims, "-", "-");
+  const { rate, latencyMs } = runWith(stage.claims, "-", "-");
   const requirement = stageJob(stage, "-", 1).run.availability === "total"
     ? "every request must succeed"
     : "each type of request must succeed at least once";
-  const delays = latency > 0
-    ? ` Messages take up to ${latency} ms on average, and may overtake each other. Some take up to ${MAX_HOLD} ms longer.`
+  const delays = latencyMs > 0
+    ? ` Messages take up to ${latencyMs} ms on average, and may overtake each other. Some take up to ${MAX_HOLD} ms longer.`
     : "";
   return `The first run has a light load and no faults, and ${requirement}. ` +
     `The others have up to ${rate} requests per second from several clients ` +
@@ -26,12 +26,12 @@ export const FLY_IO_CREDIT =
 
 /** States in one sentence what fly.io's test of a stage does not check. */
 export function describeStrictness(stage: Stage): string {
-  const { nemesis, timeLimit } = runWith(stage.claims, "-", "-");
+  const { nemesis, timeLimitSeconds } = runWith(stage.claims, "-", "-");
   if (stage.stricter === undefined) {
     return "fly.io's test does not vary the load and the timing as our runs do.";
   }
   const faults = nemesis.includes("partition")
-    ? `, and it has no partition of ${timeLimit} s`
+    ? `, and it has no partition of ${timeLimitSeconds} s`
     : "";
   return `fly.io's test does not check that ${stage.stricter}${faults}.`;
 }

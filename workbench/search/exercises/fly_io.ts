@@ -56,12 +56,12 @@ export function flyIoRuns(
   if (flags === undefined) {
     throw new RangeError(`fly.io has no test for stage ${stage.id}`);
   }
-  const { rate, timeLimit, latency } = runWith(flags, program, "-");
+  const { rate, timeLimitSeconds, latencyMs } = runWith(flags, program, "-");
   const limit = isExecutable ? MAX_TRACED_REQUESTS : MAX_REQUESTS;
-  const length = rate * timeLimit > limit ? 1 : RUNS;
+  const length = rate * timeLimitSeconds > limit ? 1 : RUNS;
   return Array.from({ length }, (_, index) => ({
     ...runWith(flags, program, `fly-${index + 1}`),
-    latency: Math.max(latency, MIN_LATENCY),
+    latencyMs: Math.max(latencyMs, MIN_LATENCY),
   }));
 }
 
@@ -76,12 +76,12 @@ export async function isStricterThanFlyIo(
 ): Promise<boolean> {
   const flags = flyIoFlags(stage);
   if (flags === undefined) return false;
-  const { own, availability, timeLimit } = runWith(
+  const { own, availability, timeLimitSeconds } = runWith(
     flags,
     run.program,
     run.seed,
   );
-  if (run.timeLimit > timeLimit) return true;
+  if (run.timeLimitSeconds > timeLimitSeconds) return true;
   // The varied flags shape the requests, and the others select the checks.
   const varied = Object.keys(knownWorkload(run.workload)?.variations ?? {})
     .map((name) => [name, run.own[name]]);

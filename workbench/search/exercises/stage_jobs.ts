@@ -57,10 +57,14 @@ export function runWith(
 
 /** Returns the flags of a stage's first runs, which need no adversary. */
 export function extremeFlags({ claims, calm }: Stage): string[] {
-  const { timeLimit, failoverWithin, own } = runWith(claims, "-", "-");
-  const rate = failoverWithin
+  const { timeLimitSeconds, failoverWithinSeconds, own } = runWith(
+    claims,
+    "-",
+    "-",
+  );
+  const rate = failoverWithinSeconds
     ? FAILOVER_RATE
-    : Math.ceil(LIGHT_LOAD / timeLimit);
+    : Math.ceil(LIGHT_LOAD / timeLimitSeconds);
   const faultless = `${claims} --nemesis=`;
   return [
     calm ?? `${faultless} ${CALM}`,
@@ -90,21 +94,22 @@ export function stageJob(
   const random = new Random(seed).fork("stage");
   // Races need a high load and late messages, and recovery needs a long run.
   // A cluster that must elect a leader does nothing in a short run.
-  const isShort = number % 3 !== 0 && claimed.failoverWithin === undefined;
+  const isShort = number % 3 !== 0 &&
+    claimed.failoverWithinSeconds === undefined;
   const settings = isShort ? shortRun(claimed) : longRun(claimed, random);
   const base: SimulatedRun = {
     ...claimed,
     ...settings,
     requestMix: random.pick(["maelstrom", "probing", "probing"]),
     // The adversary's partitions may leave no majority.
-    failoverWithin: undefined,
+    failoverWithinSeconds: undefined,
   };
   const fixed = Object.keys(settings) as ChosenSetting[];
   const { run, faultPlan } = drawJob(
     { ...defaultSearchSpace(base), fixed: ["nodeIds", ...fixed] },
     seed,
     number,
-    [1000 * base.timeLimit / SCALES_PER_RUN],
+    [1000 * base.timeLimitSeconds / SCALES_PER_RUN],
     // A stage sets the load and the delays that a focus would change.
     { mayFocus: false },
   );
@@ -121,20 +126,20 @@ export function stageJob(
 
 type Settings = Partial<Pick<SimulatedRun, ChosenSetting>>;
 
-function shortRun({ rate, latency, nodeIds }: SimulatedRun): Settings {
+function shortRun({ rate, latencyMs, nodeIds }: SimulatedRun): Settings {
   const concurrency = MAX_CLIENTS * nodeIds.length;
-  return { timeLimit: SHORT_RUN, rate, latency, concurrency };
+  return { timeLimitSeconds: SHORT_RUN, rate, latencyMs, concurrency };
 }
 
 function longRun(
-  { timeLimit, latency }: SimulatedRun,
+  { timeLimitSeconds, latencyMs }: SimulatedRun,
   random: Random,
 ): Settings {
   const rounded = (value: number) => Number(value.toPrecision(2));
-  const duration = timeLimit * random.logUniform(1 / 8, 1);
+  const duration = timeLimitSeconds * random.logUniform(1 / 8, 1);
   return {
-    timeLimit: rounded(duration),
+    timeLimitSeconds: rounded(duration),
     rate: rounded(random.logUniform(MIN_REQUESTS, MAX_REQUESTS) / duration),
-    latency: rounded(latency * random.logUniform(1 / 10, 1)),
+    latencyMs: rounded(latencyMs * random.logUniform(1 / 10, 1)),
   };
 }

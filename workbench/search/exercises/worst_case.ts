@@ -22,15 +22,15 @@ const RECONNECTION = 2000;
  * isolates each node in turn, and any other run isolates all nodes at once.
  */
 export function withWorstCase<Run extends RunOptions>(run: Run): Run {
-  const { nemesis, nodeIds, timeLimit, failoverWithin } = run;
+  const { nemesis, nodeIds, timeLimitSeconds, failoverWithinSeconds } = run;
   if (!nemesis.includes("partition")) return run;
-  const steps = failoverWithin === undefined
+  const steps = failoverWithinSeconds === undefined
     ? isolateAll(nodeIds)
-    : isolateInTurn(nodeIds, timeLimit * 1000);
+    : isolateInTurn(nodeIds, timeLimitSeconds * 1000);
   return {
     ...run,
     nemesis: nemesis.filter((name) => name !== "partition"),
-    timeLimit: WARM_UP / 1000 + timeLimit,
+    timeLimitSeconds: WARM_UP / 1000 + timeLimitSeconds,
     faultScript: { file: "faults.jsonl", steps },
   };
 }

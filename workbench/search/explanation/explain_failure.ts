@@ -53,8 +53,11 @@ export async function explainFailure(
     return { run, verdict: failure.verdict };
   }
   // A sync takes up to one and a half times the mean.
-  const waitingTime = (run.disk ? 1.5 * run.diskLatency : 0) + 1;
-  const index = new MessageIndex(events, { latency: run.latency, waitingTime });
+  const waitingTime = (run.disk ? 1.5 * run.diskLatencyMs : 0) + 1;
+  const index = new MessageIndex(events, {
+    latencyMs: run.latencyMs,
+    waitingTime,
+  });
   const flow = new DataFlow(index);
   const deviations = deviationsOf(steps, run, index, flow);
   const symptom = symptomOf(verdict.findings[0], index);

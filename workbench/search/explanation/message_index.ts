@@ -31,7 +31,7 @@ export const isSetup = ({ message }: Moment): boolean =>
 
 /** The normal delays of a run, in ms. */
 interface Delays {
-  readonly latency: number;
+  readonly latencyMs: number;
   /** The time for which a handler may wait for its disk. */
   readonly waitingTime: number;
 }
@@ -142,7 +142,7 @@ export class MessageIndex {
   /** Returns whether a moment's message took longer than usual. */
   isLate({ message, time }: Moment): boolean {
     return message !== undefined &&
-      time - this.sentAt(message) > 1.01 * this.delays.latency + 0.01;
+      time - this.sentAt(message) > 1.01 * this.delays.latencyMs + 0.01;
   }
 
   /**

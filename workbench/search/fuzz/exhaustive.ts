@@ -5,7 +5,7 @@
  * @module
  */
 import { Random } from "@glomers/cluster";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import { type SimulatedRun, withFlagNames } from "@glomers/cluster/options";
 import {
   type Bounds,
   type Branch,
@@ -64,7 +64,7 @@ const SAMPLES = 200;
 /** Returns the types of operation that each client of a run can perform. */
 function operationsOf({ workload, run }: ExhaustiveOptions): string[][] {
   const { generator } = workload.create({
-    ...run,
+    ...withFlagNames(run),
     random: new Random(run.seed),
   });
   return Array.from({ length: run.concurrency }, (_, thread) => {

@@ -62,7 +62,7 @@ export function loadOf(focus: Focus): FocusedLoad {
 }
 
 /** The mean latencies of the network and the disks, in ms. */
-type Latencies = Pick<SimulatedRun, "latency" | "diskLatency">;
+type Latencies = Pick<SimulatedRun, "latencyMs" | "diskLatencyMs">;
 
 /**
  * Draws latencies under which requests overlap, if the focus requires that.
@@ -79,6 +79,6 @@ export function drawFocusedLatencies(
   const fast = slow * random.logUniform(1 / 50, 1);
   // With a slow disk, whole exchanges of messages fit into one sync.
   return focus === "unsynced"
-    ? { latency: fast, diskLatency: slow }
-    : { latency: slow / 2, diskLatency: fast / 2 };
+    ? { latencyMs: fast, diskLatencyMs: slow }
+    : { latencyMs: slow / 2, diskLatencyMs: fast / 2 };
 }

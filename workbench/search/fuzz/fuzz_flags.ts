@@ -10,6 +10,7 @@ import {
   maelstromRunFlags,
   minNodeCount,
   nodeFlags,
+  optionNameOf,
   program,
   type SimulatedRun,
   simulatedRun,
@@ -165,7 +166,9 @@ export function searchSpaceOf(
     .filter((name) => given.has(name) && !(name === "concurrency" && isPerNode))
     .filter((name) => name !== "node-count" || nodeCount.length === 1)
     .map((name) =>
-      name === "node-count" ? "nodeIds" : camel(name) as ChosenSetting
+      name === "node-count"
+        ? "nodeIds"
+        : optionNameOf(camel(name)) as ChosenSetting
     );
   const givenWorkloadFlags = Object.keys(
     knownWorkload(base.workload)?.flags ?? {},

@@ -79,7 +79,7 @@ class PlanShrinker {
       latencyDist: "constant",
       pLoss: 0,
       pDuplicate: 0,
-      clockSkew: 0,
+      clockSkewMs: 0,
     };
     await this.#reseed([this.#changed({ ...orderly, nemesis: [] })], 1 / 8);
   }
@@ -153,14 +153,16 @@ class PlanShrinker {
     const jobs = WINDOWS.filter((size) => 2 * size < numbers.length).map(
       (size) => {
         const first = numbers.length - size;
-        const length = 1000 * run.timeLimit -
-          (starts[first] ?? 1000 * run.timeLimit);
+        const length = 1000 * run.timeLimitSeconds -
+          (starts[first] ?? 1000 * run.timeLimitSeconds);
         const seconds = Number(
           ((length + TAIL * timeScale) / 1000).toPrecision(2),
         );
-        const isFixed = this.space.fixed.includes("timeLimit");
+        const isFixed = this.space.fixed.includes("timeLimitSeconds");
         return this.#changed(
-          isFixed ? {} : { timeLimit: Math.min(seconds, run.timeLimit) },
+          isFixed
+            ? {}
+            : { timeLimitSeconds: Math.min(seconds, run.timeLimitSeconds) },
           { phases: numbers.slice(first) },
         );
       },

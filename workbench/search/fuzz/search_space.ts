@@ -11,13 +11,13 @@ import { type Variation } from "./variations.ts";
 export type ChosenSetting =
   | "nodeIds"
   | "concurrency"
-  | "timeLimit"
+  | "timeLimitSeconds"
   | "rate"
-  | "latency"
+  | "latencyMs"
   | "latencyDist"
   | "delivery"
   | "downQueue"
-  | "diskLatency"
+  | "diskLatencyMs"
   | "pCrash";
 
 /** A program, the faults that it claims to tolerate, and any fixed settings. */

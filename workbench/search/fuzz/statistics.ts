@@ -24,13 +24,13 @@ const UNCHECKED_LIMIT = { SHARE: 0.4, MARGIN: 2 } as const;
  */
 const MAX_BEHAVIORS = 200_000;
 
-/** The settings whose ranges are reported. */
+/** The settings whose ranges are reported, by their names in `--json`. */
 const measures = {
   nodes: (run: SimulatedRun) => run.nodeIds.length,
   clients: (run: SimulatedRun) => run.concurrency,
-  timeLimit: (run: SimulatedRun) => run.timeLimit,
+  timeLimit: (run: SimulatedRun) => run.timeLimitSeconds,
   rate: (run: SimulatedRun) => run.rate,
-  latency: (run: SimulatedRun) => run.latency,
+  latency: (run: SimulatedRun) => run.latencyMs,
 };
 
 /** The lowest and the highest value of a setting. */
@@ -151,7 +151,9 @@ export class Statistics {
       sums.okCount += counts.okCount;
       if (!this.#firstWith.has(type)) this.#firstWith.set(type, result);
     }
-    if (run.recoversWithin !== undefined || run.availability !== undefined) {
+    if (
+      run.recoversWithinSeconds !== undefined || run.availability !== undefined
+    ) {
       totals.livenessRuns++;
     }
     totals.operations += verdict.operations;

@@ -191,13 +191,13 @@ class RunDraw {
     const focused = loadOf(this.focus);
     const length = timeScale * random.logUniform(MIN_LENGTH, MAX_LENGTH) *
       2 ** (doublings / 4) * focused.lengthFactor;
-    const timeLimit = unlessFixed(
+    const timeLimitSeconds = unlessFixed(
       this.space,
-      "timeLimit",
+      "timeLimitSeconds",
       rounded(length / 1000),
     );
     const requests = SMALLEST_RUN * 2 ** doublings * focused.requestFactor;
-    const rate = rounded(Math.min(maxRequests, requests) / timeLimit);
+    const rate = rounded(Math.min(maxRequests, requests) / timeLimitSeconds);
     const { nodeCounts, clientCounts } = clustersOf(this.#base, number);
     const nodeIds = unlessFixed(
       this.space,
@@ -215,15 +215,15 @@ class RunDraw {
         "concurrency",
         clientsPerNode * nodeIds.length,
       ),
-      timeLimit,
+      timeLimitSeconds,
       rate: unlessFixed(this.space, "rate", Math.min(rate, maxRate)),
     };
   }
 
   /** Decides whether a run checks recovery and availability. */
   checksLiveness(): boolean {
-    const { recoversWithin, availability } = this.#base;
-    const isClaimed = recoversWithin !== undefined ||
+    const { recoversWithinSeconds, availability } = this.#base;
+    const isClaimed = recoversWithinSeconds !== undefined ||
       availability !== undefined;
     return isClaimed && (this.focus === undefined || this.focus === "chain") &&
       this.random.chance(LIVENESS_SHARE);
@@ -246,20 +246,20 @@ class RunDraw {
   /** Draws the timing of the network and the disks. */
   timing(timeScale: number, rate: number, maxLatency: number) {
     const { random } = this;
-    const { disk, diskLatency, downQueue } = this.#base;
+    const { disk, diskLatencyMs, downQueue } = this.#base;
     const limited = (ms: number) => rounded(Math.min(maxLatency, ms));
     const drawLatency = (lowest: number, highest: number) =>
       limited(timeScale * random.logUniform(lowest, highest));
     const focused = drawFocusedLatencies(this.focus, 1000 / rate, random);
-    const latency = focused
-      ? limited(focused.latency)
+    const latencyMs = focused
+      ? limited(focused.latencyMs)
       : !this.#uses()
       ? drawLatency(1 / 400, 1 / 20)
       : random.chance(NO_LATENCY_SHARE)
       ? 0
       : drawLatency(1 / 20, 1 / 2);
     return {
-      latency: unlessFixed(this.space, "latency", latency),
+      latencyMs: unlessFixed(this.space, "latencyMs", latencyMs),
       latencyDist: unlessFixed(
         this.space,
         "latencyDist",
@@ -273,13 +273,13 @@ class RunDraw {
         "downQueue",
         random.pick([downQueue, "unbounded"]),
       ),
-      diskLatency: unlessFixed(
+      diskLatencyMs: unlessFixed(
         this.space,
-        "diskLatency",
+        "diskLatencyMs",
         !disk
-          ? diskLatency
+          ? diskLatencyMs
           : focused
-          ? limited(focused.diskLatency)
+          ? limited(focused.diskLatencyMs)
           : drawLatency(1 / 1000, this.#uses() ? 1 / 2 : 1 / 20),
       ),
     };
@@ -288,7 +288,7 @@ class RunDraw {
   /** Draws the faults that strike at random throughout a run. */
   randomFaults(checksLiveness: boolean) {
     const { random } = this;
-    const { pLoss, clockSkew, pDuplicate, pCorrupt, wipe } = this.#base;
+    const { pLoss, clockSkewMs, pDuplicate, pCorrupt, wipe } = this.#base;
     const drawUpTo = (limit: number) => {
       const less = Math.min(limit, rounded(limit / random.logUniform(1, 10)));
       return this.#uses() ? random.pick([less, limit]) : 0;
@@ -297,7 +297,7 @@ class RunDraw {
       // Loss and clock skew never end, so a run with them has no last fault
       // from which to measure recovery.
       pLoss: checksLiveness ? 0 : drawUpTo(pLoss),
-      clockSkew: checksLiveness ? 0 : drawUpTo(clockSkew),
+      clockSkewMs: checksLiveness ? 0 : drawUpTo(clockSkewMs),
       pDuplicate: drawUpTo(pDuplicate),
       pCorrupt: random.chance(3 / 4) ? pCorrupt : 0,
       wipe: wipe && random.chance(1 / 2),
@@ -357,16 +357,18 @@ export function drawJob(
     ...draw.timing(timeScale, load.rate, maxLatency),
     ...draw.randomFaults(checksLiveness),
     nemesis,
-    nemesisInterval: nemesis.length > 0
-      ? rounded(load.timeLimit / random.logUniform(2, 30))
-      : base.nemesisInterval,
-    recoversWithin: checksLiveness ? base.recoversWithin : undefined,
+    nemesisIntervalSeconds: nemesis.length > 0
+      ? rounded(load.timeLimitSeconds / random.logUniform(2, 30))
+      : base.nemesisIntervalSeconds,
+    recoversWithinSeconds: checksLiveness
+      ? base.recoversWithinSeconds
+      : undefined,
     availability: checksLiveness ? base.availability : undefined,
     args: draw.nodeArguments(),
     // The adversary's steps take the place of this script.
     faultScript: { file: "", steps: [] },
   };
-  const mayDelay = !fixed.includes("latency") && !checksLiveness;
+  const mayDelay = !fixed.includes("latencyMs") && !checksLiveness;
   // The adversary may use the part of each claim that random faults leave
   // unused.
   const maxShares = {
@@ -380,7 +382,7 @@ export function drawJob(
       maxShares,
       variety: draw.variety,
       ...focus && { focus },
-      ...focus === "quorums" && { maxHold: BRIEF_HOLD * run.latency },
+      ...focus === "quorums" && { maxHold: BRIEF_HOLD * run.latencyMs },
       pCrash: draw.crashShare(),
       ...base.isExecutable && { maxKills: MAX_TRACED_KILLS },
       seed: `${seed}/faults`,
@@ -405,16 +407,16 @@ export function measuringJob(space: SearchSpace, seed: string): FuzzJob {
         "concurrency",
         clientsPerNode * nodeIds.length,
       ),
-      timeLimit: unlessFixed(space, "timeLimit", 10),
+      timeLimitSeconds: unlessFixed(space, "timeLimitSeconds", 10),
       rate: unlessFixed(space, "rate", 10),
-      latency: unlessFixed(space, "latency", 1),
-      diskLatency: unlessFixed(space, "diskLatency", 1),
+      latencyMs: unlessFixed(space, "latencyMs", 1),
+      diskLatencyMs: unlessFixed(space, "diskLatencyMs", 1),
       pLoss: 0,
       pDuplicate: 0,
-      clockSkew: 0,
+      clockSkewMs: 0,
       nemesis: [],
-      nemesisInterval: base.nemesisInterval,
-      recoversWithin: undefined,
+      nemesisIntervalSeconds: base.nemesisIntervalSeconds,
+      recoversWithinSeconds: undefined,
       availability: undefined,
     },
     faultPlan: {
@@ -422,7 +424,7 @@ export function measuringJob(space: SearchSpace, seed: string): FuzzJob {
       kinds: permittedFaults(
         base.nemesis,
         maxShares,
-        !fixed.includes("latency"),
+        !fixed.includes("latencyMs"),
       ),
       maxShares,
       timeScale: undefined,

@@ -24,7 +24,7 @@ import { type WorkerSetup } from "./worker_setup.ts";
  */
 function consoleLimitOf({ run }: SeedJob): number {
   const isShared = run.logStderr || run.logNetSend || run.logNetRecv;
-  return isShared ? Infinity : logLimitAt(run.timeLimit * 1000);
+  return isShared ? Infinity : logLimitAt(run.timeLimitSeconds * 1000);
 }
 
 /** A worker process, which runs one seed at a time. */

@@ -38,7 +38,7 @@ interface Journey {
 }
 
 const hasJitter = (run: SimulatedRun): boolean =>
-  run.latencyDist !== "constant" && run.latency > 0;
+  run.latencyDist !== "constant" && run.latencyMs > 0;
 
 /**
  * Checks whether the network draws random numbers. Any fault then changes the
@@ -55,7 +55,7 @@ export function randomChoicesOf(run: SimulatedRun): string[] {
     ...run.pLoss > 0 ? ["random message loss"] : [],
     ...run.pDuplicate > 0 ? ["random duplication"] : [],
     ...run.nemesis.length > 0 ? ["faults of `--nemesis`"] : [],
-    ...run.clockSkew > 0 ? ["clock skew"] : [],
+    ...run.clockSkewMs > 0 ? ["clock skew"] : [],
     ...run.pCorrupt > 0 ? ["disk corruption"] : [],
     ...run.wipe ? ["wiped disks"] : [],
     ...run.schedule === undefined ? [] : ["the choices of `--schedule`"],
@@ -80,7 +80,7 @@ export function explicitRuns(
   const isConstant = run.latencyDist === "constant";
   const latencies = journeys
     .flatMap(({ sentAt, arrivals }) => arrivals.map((time) => time - sentAt));
-  const bases = isConstant || latencies.length === 0 ? [run.latency] : [
+  const bases = isConstant || latencies.length === 0 ? [run.latencyMs] : [
     Number(median(latencies).toPrecision(2)),
     Math.floor(1000 * latencies.reduce((a, b) => Math.min(a, b))) / 1000,
   ];
@@ -89,7 +89,7 @@ export function explicitRuns(
     ...convertsNemeses ? nemesisSteps(record.history, run.nodeIds) : [],
   ];
   const usesSeqKv = record.messages.some(({ dest }) => dest === "seq-kv");
-  const imitate = (latency: number, hasCuts: boolean): SimulatedRun => {
+  const imitate = (latencyMs: number, hasCuts: boolean): SimulatedRun => {
     // A fault that is reproduced loses the same messages by itself.
     const isImplied = (loss: Loss) =>
       hasCuts &&
@@ -98,12 +98,12 @@ export function explicitRuns(
     const steps = [
       ...faults.filter((step) => hasCuts || !("link" in step)),
       ...journeys.flatMap((journey) =>
-        messageSteps(journey, latency, isImplied)
+        messageSteps(journey, latencyMs, isImplied)
       ),
     ].toSorted((a, b) => a.at - b.at);
     return {
       ...run,
-      latency,
+      latencyMs,
       latencyDist: "constant",
       delivery: isConstant && hasCuts ? run.delivery : "independent",
       pLoss: 0,
@@ -111,7 +111,7 @@ export function explicitRuns(
       ...usesSeqKv && { freshReads: true },
       ...convertsNemeses && {
         nemesis: [],
-        nemesisInterval: maelstromRunFlags["nemesis-interval"].default,
+        nemesisIntervalSeconds: maelstromRunFlags["nemesis-interval"].default,
         keepFaults: undefined,
         pCrash: undefined,
       },
@@ -119,9 +119,14 @@ export function explicitRuns(
     };
   };
   const runs = [true, false]
-    .flatMap((hasCuts) => bases.map((latency) => imitate(latency, hasCuts)));
-  const timeLimit = run.timeLimit + EXTENSION;
-  return [...runs, ...runs.map((run) => ({ ...run, timeLimit, keepOps }))];
+    .flatMap((hasCuts) =>
+      bases.map((latencyMs) => imitate(latencyMs, hasCuts))
+    );
+  const timeLimitSeconds = run.timeLimitSeconds + EXTENSION;
+  return [
+    ...runs,
+    ...runs.map((run) => ({ ...run, timeLimitSeconds, keepOps })),
+  ];
 }
 
 function journeysOf({ messages, events }: RunEvents): Journey[] {
@@ -155,7 +160,7 @@ const TOLERANCE = 1e-3;
 
 function messageSteps(
   { message: { id, staleness }, sentAt, arrivals, loss }: Journey,
-  latency: number,
+  latencyMs: number,
   isImplied: (loss: Loss) => boolean,
 ): FaultStep[] {
   const common = { at: justBefore(sentAt), message: id };
@@ -165,7 +170,7 @@ function messageSteps(
   }
   const between = (from: number, to: number) => Number((to - from).toFixed(6));
   const steps: FaultStep[] = [];
-  const delay = between(sentAt + latency, first);
+  const delay = between(sentAt + latencyMs, first);
   if (delay > TOLERANCE) steps.push({ ...common, do: "delay", by: delay });
   if (second !== undefined) {
     const by = between(first, second);

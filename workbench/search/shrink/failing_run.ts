@@ -42,11 +42,12 @@ const MIN_TIME_LIMIT = 0.25;
 /** Returns runs that end earlier than a run, but begin in the same way. */
 function shorterRuns(run: SimulatedRun): SimulatedRun[] {
   return FRACTIONS
-    .map((fraction) => Number((fraction * run.timeLimit).toPrecision(2)))
-    .filter((timeLimit) =>
-      MIN_TIME_LIMIT <= timeLimit && timeLimit < run.timeLimit
+    .map((fraction) => Number((fraction * run.timeLimitSeconds).toPrecision(2)))
+    .filter((timeLimitSeconds) =>
+      MIN_TIME_LIMIT <= timeLimitSeconds &&
+      timeLimitSeconds < run.timeLimitSeconds
     )
-    .map((timeLimit) => ({ ...run, timeLimit }));
+    .map((timeLimitSeconds) => ({ ...run, timeLimitSeconds }));
 }
 
 /** The factor by which a run outlasts the estimated time of its finding. */
@@ -59,7 +60,9 @@ export function endingAfterFinding(
   if (citedOperations.length === 0) return undefined;
   const share = (Math.max(...citedOperations) + 1) / mainOperations;
   return shorterRuns(run)
-    .find(({ timeLimit }) => timeLimit >= MARGIN * share * run.timeLimit);
+    .find(({ timeLimitSeconds }) =>
+      timeLimitSeconds >= MARGIN * share * run.timeLimitSeconds
+    );
 }
 
 /**

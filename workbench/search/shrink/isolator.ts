@@ -47,7 +47,7 @@ const FEW_STEPS = 6;
 const SIMPLIFICATIONS: readonly Partial<SimulatedRun>[] = [
   { pLoss: 0 },
   { pDuplicate: 0 },
-  { clockSkew: 0 },
+  { clockSkewMs: 0 },
   { pCorrupt: 0 },
   { wipe: false },
   { latencyDist: "constant" },
@@ -79,7 +79,8 @@ export function withSteps(
       : { ...plain, anchor: { ...anchor, ordinal: undefined } };
   });
   // Even an empty script makes a run continue until the recovery deadline.
-  const needsScript = steps.length > 0 || run.recoversWithin !== undefined;
+  const needsScript = steps.length > 0 ||
+    run.recoversWithinSeconds !== undefined;
   const file = run.faultScript?.file ?? "";
   return {
     ...run,

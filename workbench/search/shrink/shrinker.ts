@@ -147,7 +147,7 @@ export class Shrinker {
     if (run.pDuplicate > 0) await tryChange({ pDuplicate: 0 });
     if (run.pLoss > 0) await tryChange({ pLoss: 0 });
     if (run.pCrash !== undefined) await tryChange({ pCrash: undefined });
-    if (run.clockSkew > 0) await tryChange({ clockSkew: 0 });
+    if (run.clockSkewMs > 0) await tryChange({ clockSkewMs: 0 });
     if (run.latencyDist !== "constant") {
       await tryChange({ latencyDist: "constant" });
     }
@@ -155,7 +155,7 @@ export class Shrinker {
       const { nemesis } = this.smallest.run;
       await tryChange({ nemesis: nemesis.filter((other) => other !== fault) });
     }
-    if (run.latency > 0) await tryChange({ latency: 0 });
+    if (run.latencyMs > 0) await tryChange({ latencyMs: 0 });
 
     await this.#takeWithSeeds(this.#smallerClusters());
     // Reduce the number of clients, then the duration, then the request rate.
@@ -165,8 +165,8 @@ export class Shrinker {
       [1, 2, 3, 4, 6].filter((n) => nodeIds.length <= n && n < concurrency)
         .map((n) => ({ concurrency: n })),
     );
-    for (let time = run.timeLimit / 2; time >= 0.25; time /= 2) {
-      if (!await tryChange({ timeLimit: time })) break;
+    for (let time = run.timeLimitSeconds / 2; time >= 0.25; time /= 2) {
+      if (!await tryChange({ timeLimitSeconds: time })) break;
     }
     for (let rate = run.rate / 2; rate >= 0.5; rate /= 2) {
       if (!await tryChange({ rate })) break;

@@ -69,7 +69,7 @@ function* bursts(steps: Steps, splits: number = MAX_SPLITS): Generator<Steps> {
  */
 export function* withPartitions(
   steps: Steps,
-  { nodeIds, latency }: SimulatedRun,
+  { nodeIds, latencyMs }: SimulatedRun,
 ): Generator<Steps> {
   const links = nodeIds.flatMap((a, i) =>
     nodeIds.slice(i + 1).map((b) => [a, b] as const)
@@ -84,8 +84,8 @@ export function* withPartitions(
       // A cut drops a message when it arrives.
       yield [
         ...steps.filter((step) => !replaced.has(step)),
-        { at: burst[0].at + latency, do: "cut", link },
-        { at: burst[burst.length - 1].at + latency + 1, do: "heal", link },
+        { at: burst[0].at + latencyMs, do: "cut", link },
+        { at: burst[burst.length - 1].at + latencyMs + 1, do: "heal", link },
       ];
     }
   }

@@ -262,7 +262,7 @@ export function describeConditions(
     ...describeConstantFaults({
       pLoss: Number(setting.get("p-loss")),
       pDuplicate: Number(setting.get("p-duplicate")),
-      clockSkew: Number(setting.get("clock-skew")),
+      clockSkewMs: Number(setting.get("clock-skew")),
     }),
   ].join(", ");
 }
@@ -271,17 +271,17 @@ export function describeConditions(
 interface ConstantFaults {
   readonly pLoss?: number;
   readonly pDuplicate?: number;
-  readonly clockSkew?: number;
+  readonly clockSkewMs?: number;
 }
 
 /** Names the faults that last for a whole run, such as `2% message loss`. */
 export function describeConstantFaults(
-  { pLoss = 0, pDuplicate = 0, clockSkew = 0 }: ConstantFaults,
+  { pLoss = 0, pDuplicate = 0, clockSkewMs = 0 }: ConstantFaults,
 ): string[] {
   return [
     ...pLoss > 0 ? [`${percent(pLoss)} message loss`] : [],
     ...pDuplicate > 0 ? [`${percent(pDuplicate)} message duplication`] : [],
-    ...clockSkew > 0 ? ["clock skew"] : [],
+    ...clockSkewMs > 0 ? ["clock skew"] : [],
   ];
 }
 

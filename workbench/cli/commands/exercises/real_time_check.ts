@@ -64,7 +64,9 @@ async function runFlyIoTest(
   if (flags === undefined) return undefined;
   const args = `${flags} --show-maelstrom-verdict --seed fly-1`.split(" ");
   const options = parseTestOptions([...args, "--bin", program]);
-  inform(`\nRunning fly.io's test in real time for ${options.timeLimit} s`);
+  inform(
+    `\nRunning fly.io's test in real time for ${options.timeLimitSeconds} s`,
+  );
   const result = await runWithProgress(options, settings.signal);
   settings.signal.throwIfAborted();
   if (result.asMaelstrom?.valid === true) {
@@ -97,7 +99,7 @@ async function runOnce(
   );
   const faults = options.faultScript ? "long partitions" : "no faults";
   inform(
-    `Running in real time for ${options.timeLimit} s, with ${options.rate} ` +
+    `Running in real time for ${options.timeLimitSeconds} s, with ${options.rate} ` +
       `requests per second and ${faults}`,
   );
   const result = await runWithProgress(options, settings.signal);

@@ -38,9 +38,9 @@ function runOf(
       ? base.concurrency
       : clientsPerNode * nodeIds.length,
     // A sync that takes time would use up a timer firing.
-    diskLatency: base.disk && !fixed.includes("diskLatency")
+    diskLatencyMs: base.disk && !fixed.includes("diskLatencyMs")
       ? 0
-      : base.diskLatency,
+      : base.diskLatencyMs,
     nemesis: [],
     pLoss: 0,
   };

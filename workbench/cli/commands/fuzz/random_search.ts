@@ -139,7 +139,9 @@ function summarize(
       "No node was killed, so durability was not tested. Add --nemesis kill.",
     );
   }
-  if (base.maxFailed !== undefined && base.recoversWithin === undefined) {
+  if (
+    base.maxFailed !== undefined && base.recoversWithinSeconds === undefined
+  ) {
     notes.push(
       "A node that never recovers prevents further kills under --max-failed. " +
         "Add --recovers-within to detect such a node.",
@@ -151,7 +153,7 @@ function summarize(
         "at its end. Raise --duration or --runs.",
     );
   }
-  const checksLiveness = base.recoversWithin !== undefined ||
+  const checksLiveness = base.recoversWithinSeconds !== undefined ||
     base.availability !== undefined;
   const lines = [
     ...formatTotals(totals, checksLiveness),

@@ -5,6 +5,7 @@
  */
 import { resolve } from "node:path";
 import {
+  fromFlagNames,
   type RunOptions,
   simulateCommandFor,
   testCommandFor,
@@ -50,7 +51,7 @@ export function suggestAlternatives(
 
 /** Returns the default values of the flags that require virtual time. */
 const virtualTimeDefaults = (): Partial<RunOptions> =>
-  new Arguments([], simulateSyntax).values(virtualTimeFlags);
+  fromFlagNames(new Arguments([], simulateSyntax).values(virtualTimeFlags));
 
 function testCommand(options: SimulateOptions, bin: string): string {
   return testCommandFor(
@@ -64,11 +65,11 @@ function testCommand(options: SimulateOptions, bin: string): string {
  * host, so the command omits the flags that refer to one particular run.
  */
 function tracedCommand(options: SimulateOptions, program: string): string {
-  const { clockSkew, faultScript, seeds } = options;
+  const { clockSkewMs, faultScript, seeds } = options;
   return simulateCommandFor({
     ...options,
     ...virtualTimeDefaults(),
-    clockSkew,
+    clockSkewMs,
     faultScript,
     program,
     isExecutable: true,

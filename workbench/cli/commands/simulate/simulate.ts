@@ -149,7 +149,7 @@ async function runSeeds(
     size: isReplay ? 1 : jobs,
     timeout: options.seedTimeout,
     inspect: debugging?.address,
-    savesMemory: options.rate * options.timeLimit > LONG_RUN_OPERATIONS,
+    savesMemory: options.rate * options.timeLimitSeconds > LONG_RUN_OPERATIONS,
     // A replay is for debugging, so it shows what the program logs.
     showLogs: isReplay || options.logStderr || options.logNetSend ||
       options.logNetRecv,

@@ -61,7 +61,7 @@ export interface MachineOptions
   readonly clock: VirtualClock;
   readonly random: Random;
   /** The mean duration of a disk sync, in ms. */
-  readonly diskLatency: number;
+  readonly diskLatencyMs: number;
   /** Called when a sync begins, with its duration in ms. */
   readonly onSync?: (ms: number) => void;
   nextVirtualPid(): number;
@@ -166,7 +166,7 @@ export class Machine implements System {
   }
 
   syncDuration(): number {
-    const ms = this.#random("disk").exponential(this.options.diskLatency);
+    const ms = this.#random("disk").exponential(this.options.diskLatencyMs);
     this.options.onSync?.(ms);
     return Math.round(ms * MILLISECOND);
   }

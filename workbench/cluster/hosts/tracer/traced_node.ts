@@ -31,7 +31,7 @@ export interface TracedOptions
   readonly bin: string;
   readonly command: Command;
   /** The mean duration of a disk sync, in ms. */
-  readonly diskLatency: number;
+  readonly diskLatencyMs: number;
   /** A folder to erase when the node is killed. @default none */
   readonly wiped?: string;
   nextVirtualPid(): number;

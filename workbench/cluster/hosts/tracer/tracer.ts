@@ -125,7 +125,7 @@ export class Tracer implements TracedProgram, Disposable {
     options: HostOptions,
     events: NodeEvents,
   ): NodeHost {
-    const { program, disk, diskLatency, wipe, pCorrupt } = this.run;
+    const { program, disk, diskLatencyMs, wipe, pCorrupt } = this.run;
     const command = this.#command;
     const data = join(command.cwd, DATA_FOLDER);
     const node = new TracedNode(id, scheduler, {
@@ -134,7 +134,7 @@ export class Tracer implements TracedProgram, Disposable {
       command,
       folders: this.#folders,
       provenLoops: this.#provenLoops,
-      diskLatency,
+      diskLatencyMs,
       disk: disk
         ? new MirroredDisk(data, options.random.fork("disk"), {
           wipe,

@@ -44,8 +44,8 @@ export function checkRun(
     availability: checkAvailability(history, options.availability, neverOk),
     workload: combineInvalidFirst(
       checked,
-      checkRecovery(history, options.recoversWithin, neverOk),
-      checkFailover(history, options.nodeIds, options.failoverWithin),
+      checkRecovery(history, options.recoversWithinSeconds, neverOk),
+      checkFailover(history, options.nodeIds, options.failoverWithinSeconds),
     ),
     latencies: latenciesOf(history),
     operations: countOperations(history),

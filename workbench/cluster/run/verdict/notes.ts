@@ -12,7 +12,7 @@ import { type Stop } from "../node_monitor.ts";
  * was injected.
  */
 export function noFaultNotes(
-  { nemesis, nemesisInterval, timeLimit, keepFaults }: RunOptions,
+  { nemesis, nemesisIntervalSeconds, timeLimitSeconds, keepFaults }: RunOptions,
   faultCounts: readonly string[],
   hasEndedEarly: boolean,
 ): string[] {
@@ -20,10 +20,10 @@ export function noFaultNotes(
   if (!isRequested || faultCounts.length > 0) return [];
   const reason = hasEndedEarly
     ? "the run ended early"
-    : `the time limit was ${timeLimit} s`;
+    : `the time limit was ${timeLimitSeconds} s`;
   return [
     `No fault happened despite --nemesis ${nemesis.join()}. Faults occur ` +
-    `about every ${nemesisInterval} s (--nemesis-interval), and ${reason}.`,
+    `about every ${nemesisIntervalSeconds} s (--nemesis-interval), and ${reason}.`,
   ];
 }
 

@@ -90,24 +90,24 @@ export function Controls({ run, text, change, replace }: Props) {
         <NumberSetting
           name="time-limit"
           label="Duration (s)"
-          value={run.timeLimit}
+          value={run.timeLimitSeconds}
           min={1}
           max={60}
           step={1}
           most={600}
-          turn={(timeLimit) => change({ timeLimit })}
+          turn={(timeLimitSeconds) => change({ timeLimitSeconds })}
         />
       </Group>
       <Group title="Network">
         <NumberSetting
           name="latency"
           label="Latency (ms)"
-          value={run.latency}
+          value={run.latencyMs}
           min={0}
           max={500}
           step={1}
           most={10_000}
-          turn={(latency) => change({ latency })}
+          turn={(latencyMs) => change({ latencyMs })}
         />
         <Choice
           name="latency-dist"
@@ -160,22 +160,22 @@ export function Controls({ run, text, change, replace }: Props) {
         <NumberSetting
           name="nemesis-interval"
           label="Fault interval (s)"
-          value={run.nemesisInterval}
+          value={run.nemesisIntervalSeconds}
           min={0.25}
           max={30}
           step={0.25}
           most={600}
-          turn={(nemesisInterval) => change({ nemesisInterval })}
+          turn={(nemesisIntervalSeconds) => change({ nemesisIntervalSeconds })}
         />
         <NumberSetting
           name="clock-skew"
           label="Clock skew (ms)"
-          value={run.clockSkew}
+          value={run.clockSkewMs}
           min={0}
           max={2000}
           step={50}
           most={1e6}
-          turn={(clockSkew) => change({ clockSkew })}
+          turn={(clockSkewMs) => change({ clockSkewMs })}
         />
       </Group>
       <Group title="Requirements">

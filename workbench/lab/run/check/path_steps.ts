@@ -49,12 +49,12 @@ export class PathSteps {
   constructor(
     events: RunEvents,
     private readonly sendLines: ReadonlyMap<number, number>,
-    private readonly run: Pick<SimulatedRun, "nodeIds" | "latency">,
+    private readonly run: Pick<SimulatedRun, "nodeIds" | "latencyMs">,
     private readonly main: string,
     private readonly locals?: RecordedLocals,
   ) {
     this.#index = new MessageIndex(events, {
-      latency: run.latency,
+      latencyMs: run.latencyMs,
       waitingTime: 0,
     });
   }

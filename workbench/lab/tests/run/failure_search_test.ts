@@ -238,7 +238,7 @@ Deno.test("failure search: recognizes its own runs and no others", async () => {
     { seed: "s/1.5" },
     { seed: "s/1/1" },
     { seed: "t/1" },
-    { latency: 7 },
+    { latencyMs: 7 },
     { faultScript: undefined },
   ];
   for (const other of others) {
@@ -270,7 +270,7 @@ Deno.test("failure search: shrinking reports each step and the hash of the small
   assert.ok(smallest);
   assert.deepEqual(smallest.run.keepOps, [1]);
   assert.equal(describeSize(smallest), "1 node, 1 request");
-  assert.ok(smallest.run.timeLimit < run.timeLimit);
+  assert.ok(smallest.run.timeLimitSeconds < run.timeLimitSeconds);
   const { shrinking } = failureSearch;
   assert.ok(shrinking?.isOver && fake.isClosed);
   assert.equal(shrinking.hash, "0123456789abcdef");

@@ -23,9 +23,9 @@ const plan = planOf(
 );
 
 const settings = fc.record({
-  timeLimit: fc.integer({ min: 1, max: 600 }),
+  timeLimitSeconds: fc.integer({ min: 1, max: 600 }),
   rate: fc.integer({ min: 0, max: 5000 }),
-  latency: fc.integer({ min: 0, max: 500 }),
+  latencyMs: fc.integer({ min: 0, max: 500 }),
   pLoss: fc.constantFrom(0, 0.01, 0.5),
   nemesis: fc.subarray(["partition", "kill", "pause"]),
   seed: fc.string({ minLength: 1 }).filter((text) => text.trim() === text),
@@ -94,7 +94,7 @@ Deno.test("plan: a lesson's link changes only the flags that it names", () => {
     withFlags(plan, new URLSearchParams("latency=200&nemesis=kill")).run;
   assert.deepEqual(
     run,
-    { ...plan.run, latency: 200, nemesis: ["kill"] },
+    { ...plan.run, latencyMs: 200, nemesis: ["kill"] },
   );
   const back = withFlags({ ...plan, run }, new URLSearchParams("nemesis=")).run;
   assert.deepEqual(back.nemesis, []);

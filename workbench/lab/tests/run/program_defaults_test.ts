@@ -64,7 +64,7 @@ Deno.test("program defaults: the fault interval is shortened so that a fault occ
     const { run } = planOf(
       `-w echo --program echo.ts ${flags}`.split(" "),
     );
-    return withFaults(run, ["partition"]).nemesisInterval;
+    return withFaults(run, ["partition"]).nemesisIntervalSeconds;
   };
   assert.equal(after("--time-limit 10"), 2.5);
   assert.equal(after("--time-limit 10 --nemesis-interval 3"), 3);

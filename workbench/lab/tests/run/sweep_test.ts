@@ -23,7 +23,7 @@ Deno.test("sweep: each setting changes only its own part of the run", (t) => {
   const [maxWait, latency, rate, nodes, loss] = sweepSettings.map((setting) =>
     setting.turn(run, 10)
   );
-  assert.deepEqual(latency, { ...run, latency: 10 });
+  assert.deepEqual(latency, { ...run, latencyMs: 10 });
   assert.deepEqual(loss, { ...run, pLoss: 0.1 });
   assert.deepEqual(rate, { ...run, rate: 10 });
   assert.equal(nodes.nodeIds.length, 10);
@@ -42,7 +42,7 @@ Deno.test("sweep: a point is the median of its seeds and is invalid if any seed 
   const measure = (run: SimulatedRun) => {
     const n = Number(run.seed.at(-1));
     return Promise.resolve({
-      verdict: run.latency === 5 && n === 2
+      verdict: run.latencyMs === 5 && n === 2
         ? abortedVerdict("it broke")
         : valid,
       measured: { msgsPerOp: n, latency: { median: 10 * n, max: 100 * n } },

@@ -6,7 +6,7 @@
  */
 import { basename } from "pathe";
 import { plain } from "@glomers/checkers/findings";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import { type SimulatedRun, withStoredNames } from "@glomers/cluster/options";
 import { type FailingRun } from "../../shrink/failing_run.ts";
 import { anchored } from "../../shrink/isolator.ts";
 import { type SeedJob } from "../../verdict.ts";
@@ -21,7 +21,7 @@ import {
 function settingsOf(run: SimulatedRun): SavedSettings {
   return {
     nodeCount: run.nodeIds.length,
-    ...readFields(run, plainSettings),
+    ...readFields(withStoredNames(run), plainSettings),
     latencyDist: basename(run.latencyDist),
     nemesis: run.nemesis.map((name) => basename(name)),
   };
@@ -47,7 +47,8 @@ export function captureFailure(
     claimedLoss: base.pLoss,
     claimedDuplication: base.pDuplicate,
     claimedNemeses: base.nemesis.map((name) => basename(name)),
-    checksLiveness: (run.recoversWithin ?? run.availability) !== undefined,
+    checksLiveness:
+      (run.recoversWithinSeconds ?? run.availability) !== undefined,
     workloadFlags: Object.fromEntries(
       Object.keys(workloadVariations).map((name) => [name, run.own[name]]),
     ),

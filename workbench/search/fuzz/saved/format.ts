@@ -54,7 +54,7 @@ const count = numberThat(
   (n) => Number.isInteger(n) && n >= 1 && n <= 100_000,
 );
 
-/** The options of a run that are stored as they are. */
+/** The options of a run that are stored as they are, by their stored names. */
 export const plainSettings = {
   seed: string,
   concurrency: count,

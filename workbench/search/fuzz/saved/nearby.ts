@@ -42,7 +42,10 @@ class NearbyDraw {
     return {
       run: {
         ...(random.chance(2 / 3) ? this.#reseeded(seed) : run),
-        timeLimit: this.#scaled("timeLimit", random.pick([1, 1.25])),
+        timeLimitSeconds: this.#scaled(
+          "timeLimitSeconds",
+          random.pick([1, 1.25]),
+        ),
       },
       faultPlan: {
         ...plan,
@@ -58,14 +61,19 @@ class NearbyDraw {
       ...random.chance(1 / 2) ? this.#reseeded(seed) : this.run,
       ...random.chance(1 / 4) && { keepOps: undefined },
       ...random.chance(1 / 2) &&
-        { timeLimit: this.#scaled("timeLimit", random.logUniform(1, 2)) },
+        {
+          timeLimitSeconds: this.#scaled(
+            "timeLimitSeconds",
+            random.logUniform(1, 2),
+          ),
+        },
     };
     const saved = run.faultScript?.steps ?? [];
     const drift = random.logUniform(MIN_DRIFT, MAX_DRIFT);
     const steps = random.chance(2 / 3) ? this.#moved(saved, drift) : saved;
     if (random.chance(1 / 5)) return { run: withSteps(run, steps, "ordinal") };
-    const mayDelay = !space.fixed.includes("latency") &&
-      (run.recoversWithin ?? run.availability) === undefined;
+    const mayDelay = !space.fixed.includes("latencyMs") &&
+      (run.recoversWithinSeconds ?? run.availability) === undefined;
     const early = steps.map((step) =>
       "message" in step ? { ...step, at: Math.max(0, step.at - drift) } : step
     );
@@ -82,7 +90,7 @@ class NearbyDraw {
     return this.random.logUniform(1 / this.#spread, this.#spread);
   }
 
-  #scaled(name: "timeLimit" | "rate", factor: number): number {
+  #scaled(name: "timeLimitSeconds" | "rate", factor: number): number {
     const value = this.run[name];
     return this.space.fixed.includes(name)
       ? value
@@ -92,8 +100,8 @@ class NearbyDraw {
   /** Draws other requests. More of them are more likely to expose the damage. */
   #reseeded(seed: string): SimulatedRun {
     const { run, space, random } = this;
-    const mayGrow = run.recoversWithin === undefined &&
-      4 * run.rate * run.timeLimit <= space.maxRequests;
+    const mayGrow = run.recoversWithinSeconds === undefined &&
+      4 * run.rate * run.timeLimitSeconds <= space.maxRequests;
     const rate = this.#scaled("rate", mayGrow && random.chance(1 / 2) ? 2 : 1);
     return { ...run, seed, rate, keepOps: undefined };
   }

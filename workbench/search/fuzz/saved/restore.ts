@@ -11,6 +11,7 @@ import {
   FOCUSES,
 } from "@glomers/cluster/faults";
 import {
+  fromStoredNames,
   latencies,
   numberedNodeIds,
   type SimulatedRun,
@@ -82,7 +83,7 @@ function runOf(
   );
   return {
     ...base,
-    ...settings,
+    ...fromStoredNames(settings),
     nodeIds: numberedNodeIds(nodeCount),
     latencyDist: pathOf(settings.latencyDist),
     nemesis: settings.nemesis.map(pathOf),
@@ -91,7 +92,9 @@ function runOf(
     fileSystem: base.fileSystem ?? (base.disk ? "posix" : undefined),
     own: { ...base.own, ...Object.fromEntries(chosen) },
     args: [...base.args, ...variedArguments],
-    recoversWithin: checksLiveness ? base.recoversWithin : undefined,
+    recoversWithinSeconds: checksLiveness
+      ? base.recoversWithinSeconds
+      : undefined,
     availability: checksLiveness ? base.availability : undefined,
     faultScript: { file: "", steps },
   };
@@ -127,15 +130,17 @@ function needsOf(
   limit("p-corrupt", base.pCorrupt, run.pCorrupt);
   limit(
     "clock-skew",
-    base.clockSkew,
-    run.clockSkew,
+    base.clockSkewMs,
+    run.clockSkewMs,
     ...steps.flatMap((step) => step.do === "skew" ? Math.abs(step.by) : []),
   );
-  if (!fixed.includes("latency")) limit("latency", MAX_LATENCY, run.latency);
-  if (!fixed.includes("diskLatency")) {
-    limit("disk-latency", MAX_LATENCY, run.diskLatency);
+  if (!fixed.includes("latencyMs")) {
+    limit("latency", MAX_LATENCY, run.latencyMs);
   }
-  if (kinds.delete("delay") && fixed.includes("latency")) {
+  if (!fixed.includes("diskLatencyMs")) {
+    limit("disk-latency", MAX_LATENCY, run.diskLatencyMs);
+  }
+  if (kinds.delete("delay") && fixed.includes("latencyMs")) {
     needs.push("a search without --latency");
   }
   const nemeses = kinds.difference(new Set(base.nemesis));
@@ -152,7 +157,7 @@ function needsOf(
   }
   if (
     saved.checksLiveness &&
-    (base.recoversWithin ?? base.availability) === undefined
+    (base.recoversWithinSeconds ?? base.availability) === undefined
   ) {
     needs.push("--recovers-within or --availability");
   }

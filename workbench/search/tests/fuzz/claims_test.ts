@@ -68,15 +68,18 @@ Deno.test("fuzz claims: random faults never exceed their limits", () => {
   for (const { run, faultPlan: { maxShares } } of jobsOf(flags, 300)) {
     assert.ok(run.pLoss + maxShares.drop <= 0.123 + Number.EPSILON);
     assert.ok(run.pDuplicate + maxShares.duplicate <= 0.2 + Number.EPSILON);
-    assert.ok(run.clockSkew <= 555 && run.pCorrupt <= 0.1 && !run.wipe);
+    assert.ok(run.clockSkewMs <= 555 && run.pCorrupt <= 0.1 && !run.wipe);
   }
   for (const { run } of jobsOf("--disk", 100)) {
-    assert.deepEqual([run.pLoss, run.pDuplicate, run.clockSkew, run.pCorrupt], [
-      0,
-      0,
-      0,
-      0,
-    ]);
+    assert.deepEqual(
+      [run.pLoss, run.pDuplicate, run.clockSkewMs, run.pCorrupt],
+      [
+        0,
+        0,
+        0,
+        0,
+      ],
+    );
   }
 });
 
@@ -115,11 +118,11 @@ Deno.test("fuzz claims: a deadline is checked only in runs without slow or lasti
     "--disk --recovers-within 5 --p-loss 0.1 --clock-skew 100",
     300,
   )
-    .filter(({ run }) => run.recoversWithin !== undefined);
+    .filter(({ run }) => run.recoversWithinSeconds !== undefined);
   assert.ok(jobs.length > 10);
   for (const { run, faultPlan } of jobs) {
-    assert.ok(run.latency <= 20 && run.diskLatency <= 20);
-    assert.deepEqual([run.pLoss, run.clockSkew], [0, 0]);
+    assert.ok(run.latencyMs <= 20 && run.diskLatencyMs <= 20);
+    assert.deepEqual([run.pLoss, run.clockSkewMs], [0, 0]);
     assert.ok(!faultPlan.kinds.includes("delay"));
   }
 });
@@ -138,7 +141,7 @@ Deno.test("fuzz claims: a setting that is given keeps its value, and the others 
     assert.ok(hasFixedSettings(spaceOf(flags), run));
   }
   assert.ok(!hasFixedSettings(spaceOf(flags), { ...runs[0], concurrency: 4 }));
-  assert.ok(new Set(runs.map(({ latency }) => latency)).size > 10);
+  assert.ok(new Set(runs.map(({ latencyMs }) => latencyMs)).size > 10);
   assert.equal(new Set(runs.map(({ own }) => own.maxWritesPerKey)).size, 3);
 });
 

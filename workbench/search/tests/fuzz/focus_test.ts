@@ -97,7 +97,7 @@ Deno.test("focus: a run needs the claim for its faults, and keeps fixed settings
   assert.deepEqual(jobsWith("unsynced", "--disk --nemesis pause"), []);
   assert.deepEqual(jobsWith("timers", "--nemesis kill"), []);
   const [{ run, faultPlan }] = jobsWith("quorums", "--latency 7");
-  assert.deepEqual([run.latency, run.rate, faultPlan.kinds], [7, 5, []]);
+  assert.deepEqual([run.latencyMs, run.rate, faultPlan.kinds], [7, 5, []]);
 });
 
 const recover = message("recover", { incarnation: string });

@@ -181,7 +181,7 @@ async function shrunkRace(runs: number) {
 Deno.test("fuzzer: a failure shrinks to necessary steps and keeps the fixed settings", async () => {
   const { run, runner, budget, explanation } = await shrunkRace(3000);
   assert.ok(!(budget.stoppedBy !== undefined));
-  assert.deepEqual([run.nodeIds.length, run.diskLatency], [2, 0.3]);
+  assert.deepEqual([run.nodeIds.length, run.diskLatencyMs], [2, 0.3]);
   assert.deepEqual((await runner.run({ run })).kinds, ["duplicated"]);
   const steps = run.faultScript?.steps ?? [];
   assert.ok(0 < steps.length && steps.length <= 4);
@@ -273,7 +273,9 @@ Deno.test("fuzzer: an executable mostly gets three nodes, but also other sizes",
 
 Deno.test("fuzzer: nodes that start slowly get more requests per run", () => {
   const [fast, slow] = [false, true].map((startsSlowly) =>
-    median(tracedRuns(startsSlowly).map((run) => run.rate * run.timeLimit))
+    median(
+      tracedRuns(startsSlowly).map((run) => run.rate * run.timeLimitSeconds),
+    )
   );
   assert(slow > 3 * fast, `${slow} requests against ${fast}`);
 });

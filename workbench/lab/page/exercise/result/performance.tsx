@@ -48,7 +48,7 @@ export function Performance({ stage, figures, exceeded }: {
   const { limits, reference } = stage.benchmark;
   const compared = figuresToCompare(stage, figures);
   if (compared.length === 0) return null;
-  const { nodeIds, latency } = benchmarkRun(stage);
+  const { nodeIds, latencyMs } = benchmarkRun(stage);
   return (
     <section class="performance" aria-label="Performance">
       <h3>
@@ -60,7 +60,7 @@ export function Performance({ stage, figures, exceeded }: {
           `Stage ${stage.id} has no performance limits. `}
         These figures were measured in a separate run without faults, with{" "}
         {counted(nodeIds.length, "node")} and{" "}
-        {latency === 0 ? "no" : `a ${latency} ms`} network delay.{" "}
+        {latencyMs === 0 ? "no" : `a ${latencyMs} ms`} network delay.{" "}
         {latencyDefinition(stage)}
       </p>
       {compared.map(({ key, name, format }) => {

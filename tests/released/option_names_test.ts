@@ -1,0 +1,55 @@
+/** Checks that stored runs keep the released names of their options. */
+import assert from "node:assert/strict";
+import { parseRun } from "@glomers/cluster/options";
+import { echo } from "@glomers/solutions";
+import { type Stored, storedOptions } from "@glomers/store";
+import { replay } from "@glomers/store/run";
+
+const readJson = (path: string | URL): Stored =>
+  JSON.parse(Deno.readTextFileSync(path));
+
+Deno.test("released: a new run stores its options by their released names, in order", async () => {
+  const flags = "--program - -w echo --time-limit 1 --latency 2 " +
+    "--nemesis-interval 3 --recovers-within 4 --failover-within 5 " +
+    "--clock-skew 6 --disk-latency 7 --seed a";
+  const faultScript = { file: "faults.jsonl", steps: [] };
+  const options = { ...parseRun(flags.split(" ")), faultScript };
+  const expected = {
+    timeLimit: 1,
+    latency: 2,
+    nemesisInterval: 3,
+    recoversWithin: 4,
+    failoverWithin: 5,
+    clockSkew: 6,
+    diskLatency: 7,
+    scriptOfFaults: faultScript,
+  };
+  const folder = Deno.makeTempDirSync();
+  try {
+    await replay(options, echo, folder, () => {});
+    const stored = readJson(`${folder}/test.json`);
+    assert.deepEqual(
+      Object.entries(stored).filter(([name]) =>
+        name in expected || /(Ms|Seconds)$/.test(name)
+      ),
+      Object.entries(expected),
+    );
+    assert.equal(
+      JSON.stringify(storedOptions(stored)),
+      JSON.stringify(options),
+    );
+  } finally {
+    Deno.removeSync(folder, { recursive: true });
+  }
+});
+
+Deno.test("released: the options of a stored run keep their values", () => {
+  const file = new URL("ba08fa6a/lin-kv/test.json", import.meta.url);
+  assert.partialDeepStrictEqual(storedOptions(readJson(file)), {
+    timeLimitSeconds: 3,
+    nemesisIntervalSeconds: 10,
+    latencyMs: 0,
+    clockSkewMs: 0,
+    diskLatencyMs: 1,
+  });
+});
