@@ -100,7 +100,11 @@ Deno.test(
   needs("linux"),
   async () => {
     using folder = folderWith({
-      "a_test.ts": `Deno.test("waits", async () => { ${WAITING} });`,
+      // The child may be stopped first, which must not let the test pass.
+      "a_test.ts": `Deno.test("waits", async () => {
+        ${WAITING}
+        await new Promise(() => setInterval(() => {}, 1000));
+      });`,
       "gate.ts": WAITING,
       "wrong.ts": 'export const count: number = "one";',
     });
