@@ -61,7 +61,7 @@ const SCRIPTS = [
 /** The modules that a bundler starts from, injects or substitutes. */
 const BUNDLED = [
   "dev/package/{entries/*,polyfills,quick_check}.ts",
-  "workbench/cli/bundled/{entry,builtins/*,simulation/*}.ts",
+  "workbench/cli/bundled/{entry,simulation/*}.ts",
   "workbench/lab/{language,worker}/worker.ts",
   "workbench/lab/page/{app.tsx,runs/runs.tsx,editor/text_editor.ts}",
   "workbench/lab/run/project/archive.ts",

@@ -181,19 +181,24 @@ export class MessageWriter {
   }
 
   #write(bytes: Uint8Array): void {
-    for (let done = 0; done < bytes.length && !this.#closed;) {
-      try {
-        done += this.#output.writeSync(
-          bytes.subarray(done, pieceEnd(bytes, done)),
-        );
-      } catch (error) {
-        if (error instanceof Deno.errors.WouldBlock) {
-          waitSync(FULL_PIPE_WAIT);
-          continue;
-        }
-        this.#closed = true;
-        this.#hooks.onClosed(error);
-      }
+    if (this.#closed) return;
+    try {
+      writeAllSync(this.#output, bytes);
+    } catch (error) {
+      this.#closed = true;
+      this.#hooks.onClosed(error);
+    }
+  }
+}
+
+/** Writes all bytes, and waits whenever a nonblocking pipe is full. */
+export function writeAllSync(output: Output, bytes: Uint8Array): void {
+  for (let done = 0; done < bytes.length;) {
+    try {
+      done += output.writeSync(bytes.subarray(done, pieceEnd(bytes, done)));
+    } catch (error) {
+      if (!(error instanceof Deno.errors.WouldBlock)) throw error;
+      waitSync(FULL_PIPE_WAIT);
     }
   }
 }

@@ -57,7 +57,7 @@ export class ReportQueue {
    * report, prints a warning and returns undefined.
    */
   enqueue(folder: string, command?: string): string | undefined {
-    const page = relative("", `${folder}/${REPORT}`);
+    const page = relative(Deno.cwd(), `${folder}/${REPORT}`);
     try {
       this.#space.reserve(folder);
     } catch (error) {
@@ -77,7 +77,7 @@ export class ReportQueue {
     if (!isLongAndValid(run) && run.operations <= MAX_REPORTED_OPERATIONS) {
       return { report: this.enqueue(folder, command) };
     }
-    const argument = quoted([pathArgument(relative("", folder))]);
+    const argument = quoted([pathArgument(relative(Deno.cwd(), folder))]);
     return { reportCommand: `${calledAs("report")} ${argument}` };
   }
 

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { statSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { stripVTControlCharacters } from "node:util";
+import { statIfExists } from "@glomers/common/files";
 import { RunError } from "@glomers/common";
 import { type Choices } from "./choices.ts";
 import { type ExportRequirements } from "./user_file.ts";
@@ -48,7 +48,7 @@ export async function loadUserModule<T>(
   limit: number = IMPORT_TIMEOUT,
 ): Promise<T> {
   const { flag, kind, example } = wanted;
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) {
+  if (!statIfExists(path)?.isFile) {
     throw new RunError(`--${flag}: there is no file ${path}`);
   }
   const { default: found } = await importInTime(path, limit);

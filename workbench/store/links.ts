@@ -5,8 +5,8 @@
  *
  * @module
  */
-import { existsSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
+import { errorCodeOf, exists } from "@glomers/common/files";
 import { foldersIn, runsIn } from "./run_folder.ts";
 
 /** The names of the links at the top of the store. */
@@ -30,28 +30,34 @@ const TOLERATED_ERRORS: ReadonlySet<unknown> = new Set([
 export function pointTo(path: string, link: string): void {
   removeLink(link);
   try {
-    symlinkSync(relative(resolve(link, ".."), path) || ".", link);
+    const target = relative(resolve(link, ".."), path) || ".";
+    Deno.symlinkSync(target, link, { type: "dir" });
   } catch (error) {
-    const code = error instanceof Error && "code" in error && error.code;
-    if (!TOLERATED_ERRORS.has(code)) throw error;
+    if (!TOLERATED_ERRORS.has(errorCodeOf(error))) throw error;
   }
 }
 
 /** Deletes a path if it is a symbolic link. */
 export function removeLink(link: string): void {
-  if (targetOf(link) !== undefined) rmSync(link, { force: true });
+  if (targetOf(link) === undefined) return;
+  try {
+    Deno.removeSync(link);
+  } catch (error) {
+    // A concurrent run may have deleted the link first.
+    if (!(error instanceof Deno.errors.NotFound)) throw error;
+  }
 }
 
 /** Returns the absolute target of a link, or undefined for any other path. */
 export function targetOf(link: string): string | undefined {
   try {
-    return resolve(link, "..", readlinkSync(link));
+    return resolve(link, "..", Deno.readLinkSync(link));
   } catch {
     return undefined;
   }
 }
 
-const isFinished = (run: string): boolean => existsSync(`${run}/results.json`);
+const isFinished = (run: string): boolean => exists(`${run}/results.json`);
 
 /** Points each dangling link to the newest run that fits it, or deletes it. */
 export function repairLinks(store: string): void {
@@ -62,7 +68,7 @@ export function repairLinks(store: string): void {
 }
 
 function repair(link: string, workloads: readonly string[]): void {
-  if (targetOf(link) === undefined || existsSync(link)) return;
+  if (targetOf(link) === undefined || exists(link)) return;
   const runs = runsIn(workloads);
   const run = basename(link) === "current" ? runs.at(0) : runs.find(isFinished);
   if (run === undefined) removeLink(link);
@@ -71,6 +77,6 @@ function repair(link: string, workloads: readonly string[]): void {
 
 /** Returns the path of the last finished run, even in a store without links. */
 export function latestRun(store = "store"): string | undefined {
-  if (existsSync(`${store}/latest`)) return `${store}/latest`;
+  if (exists(`${store}/latest`)) return `${store}/latest`;
   return runsIn(foldersIn(store)).find(isFinished);
 }

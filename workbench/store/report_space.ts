@@ -4,14 +4,7 @@
  *
  * @module
  */
-import {
-  closeSync,
-  existsSync,
-  openSync,
-  rmSync,
-  statSync,
-  writeSync,
-} from "node:fs";
+import { statIfExists } from "@glomers/common/files";
 import { REVEALED_LOGS, VARIABLES } from "./stored_formats.ts";
 
 const MEBIBYTE = 1 << 20;
@@ -35,9 +28,9 @@ const DATA_FILES = [
 
 /** Returns a generous estimate of the size of a run's report, in bytes. */
 function estimateReportSize(folder: string): number {
-  const stored = DATA_FILES.map((name) => `${folder}/${name}`)
-    .filter((path) => existsSync(path))
-    .reduce((sum, path) => sum + statSync(path).size, 0);
+  const stored = DATA_FILES
+    .map((name) => statIfExists(`${folder}/${name}`)?.size ?? 0)
+    .reduce((sum, size) => sum + size, 0);
   return PAGE_SIZE + Math.min(stored / COMPRESSION, MAX_DATA_SIZE);
 }
 
@@ -46,7 +39,7 @@ function estimateReportSize(folder: string): number {
  * the system frees it however the process ends.
  */
 export class ReportSpace {
-  #descriptor: number | undefined;
+  #file: Deno.FsFile | undefined;
 
   /**
    * Reserves additional space for the report of one run.
@@ -54,19 +47,19 @@ export class ReportSpace {
    * @throws {Error} if the disk is full or the folder is not writable
    */
   reserve(folder: string): void {
-    if (this.#descriptor === undefined) {
+    if (this.#file === undefined) {
       const path = `${folder}/.reserved`;
-      this.#descriptor = openSync(path, "w");
-      rmSync(path);
+      this.#file = Deno.openSync(path, { write: true, create: true });
+      Deno.removeSync(path);
     }
     const filler = new Uint8Array(1 << 16);
     let remaining = estimateReportSize(folder);
-    while (remaining > 0) remaining -= writeSync(this.#descriptor, filler);
+    while (remaining > 0) remaining -= this.#file.writeSync(filler);
   }
 
   /** Frees all reserved space. */
   release(): void {
-    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
-    this.#descriptor = undefined;
+    this.#file?.close();
+    this.#file = undefined;
   }
 }

@@ -4,9 +4,8 @@
  *
  * @module
  */
-import { readdirSync, statSync } from "node:fs";
-import { basename, relative } from "node:path";
-import process from "node:process";
+import { basename, join } from "node:path";
+import { statIfExists } from "@glomers/common/files";
 
 /**
  * Matches the name of a workbench run's folder, which consists of the start
@@ -89,10 +88,11 @@ function isCreatorRunning(folder: string): boolean {
   const pid = Number(RUN.exec(basename(folder))?.[5]);
   if (Number.isNaN(pid)) return false;
   try {
-    return process.kill(pid, 0);
+    Deno.kill(pid, 0);
+    return true;
   } catch (error) {
-    // EPERM means that the process exists but belongs to another user.
-    return error instanceof Error && "code" in error && error.code === "EPERM";
+    // The process may exist but belong to another user.
+    return error instanceof Deno.errors.PermissionDenied;
   }
 }
 
@@ -126,7 +126,7 @@ const characteristicFiles: readonly (readonly [Author, ReadonlySet<string>])[] =
  * run folder.
  */
 export function authorOf(folder: string): Author | undefined {
-  const names = readdirSync(folder);
+  const names = Array.from(Deno.readDirSync(folder), ({ name }) => name);
   return characteristicFiles.find(([, files]) =>
     names.some((name) => files.has(name))
   )?.[0];
@@ -134,18 +134,24 @@ export function authorOf(folder: string): Author | undefined {
 
 /** Lists the files in a run's folder, except the report, by relative path. */
 export function filesOf(folder: string): string[] {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => relative(folder, `${entry.parentPath}/${entry.name}`))
-    .filter((name) => name !== REPORT)
-    .toSorted();
+  return filesBelow(folder).filter((name) => name !== REPORT).toSorted();
+}
+
+/** Lists the files at any depth of a folder, without links, by relative path. */
+export function filesBelow(folder: string): string[] {
+  return [...Deno.readDirSync(folder)].flatMap(
+    ({ name, isFile, isDirectory }) => {
+      if (!isDirectory) return isFile ? [name] : [];
+      return filesBelow(`${folder}/${name}`).map((file) => join(name, file));
+    },
+  );
 }
 
 /** Lists the subfolders of a path, without links. A missing folder has none. */
 export function foldersIn(path: string): string[] {
-  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [];
-  return readdirSync(path, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
+  if (!statIfExists(path)?.isDirectory) return [];
+  return [...Deno.readDirSync(path)]
+    .filter((entry) => entry.isDirectory)
     .map(({ name }) => `${path}/${name}`);
 }
 

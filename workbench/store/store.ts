@@ -6,18 +6,8 @@
  *
  * @module
  */
-import {
-  closeSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-  writeSync,
-} from "node:fs";
 import { dirname, relative, resolve } from "node:path";
-import process from "node:process";
+import { exists } from "@glomers/common/files";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { CompactHistory, jsonLinesOf } from "@glomers/checkers/encoding";
 import { abridge } from "@glomers/checkers/findings";
@@ -58,7 +48,7 @@ const encoder = new TextEncoder();
  * The working directory. It is read at import time because access to it is
  * blocked during a simulation.
  */
-const workingDirectory = resolve("");
+const workingDirectory = Deno.cwd();
 
 /** Writes the files in a run's folder. */
 export class Store {
@@ -94,7 +84,7 @@ export class Store {
     this.path = path;
     if (path !== "") {
       try {
-        mkdirSync(path, { recursive: true });
+        Deno.mkdirSync(path, { recursive: true });
       } catch (error) {
         this.#warnOnce(relative(workingDirectory, path), error);
       }
@@ -107,20 +97,21 @@ export class Store {
    * marked as in progress until its results are written or the process exits.
    */
   static make(workload: string): Store {
-    const store = resolve("store");
+    const store = resolve(Deno.cwd(), "store");
     const time = new Date().toISOString().replaceAll(":", "");
-    const path = `${store}/${workload}/${time}-${process.pid}`;
+    const path = `${store}/${workload}/${time}-${Deno.pid}`;
     try {
-      const isNew = mkdirSync(store, { recursive: true }) !== undefined;
+      const isNew = !exists(store);
+      Deno.mkdirSync(store, { recursive: true });
       // Keep the store out of the user's Git repository.
-      if (isNew) writeFileSync(`${store}/.gitignore`, "*\n");
+      if (isNew) Deno.writeTextFileSync(`${store}/.gitignore`, "*\n");
       else {
         const note = noteOnSize(store, path, targetOf(`${store}/current`));
         if (note !== undefined) warn(note);
       }
       // A custom workload may have the name of a link.
       if (LINKS.includes(workload)) removeLink(`${store}/${workload}`);
-      mkdirSync(path, { recursive: true });
+      Deno.mkdirSync(path, { recursive: true });
       const made = new Store(path);
       made.#lock = lockRun(path);
       made.#link(`${store}/current`);
@@ -160,7 +151,7 @@ export class Store {
   log(id: string): StoredFile {
     if (this.path !== "") {
       try {
-        mkdirSync(`${this.path}/node-logs`, { recursive: true });
+        Deno.mkdirSync(`${this.path}/node-logs`, { recursive: true });
       } catch (error) {
         this.#warnOnce(
           `${relative(workingDirectory, this.path)}/node-logs`,
@@ -266,14 +257,14 @@ export class Store {
   discard(): void {
     if (this.path === "") return;
     this.#release();
-    rmSync(this.path, { recursive: true, force: true });
-    repairLinks(resolve("store"));
+    if (exists(this.path)) Deno.removeSync(this.path, { recursive: true });
+    repairLinks(resolve(Deno.cwd(), "store"));
   }
 }
 
 /** A buffered file that is created on the first write. */
 export class StoredFile {
-  #descriptor: number | undefined;
+  #file: Deno.FsFile | undefined;
   #buffer = "";
   #isClosed = false;
 
@@ -307,9 +298,9 @@ export class StoredFile {
     const { path } = this;
     if (this.#isClosed || path === undefined) return;
     try {
-      this.#descriptor ??= openSync(path, "a");
+      this.#file ??= Deno.openSync(path, { append: true, create: true });
       while (bytes.length > 0) {
-        bytes = bytes.subarray(writeSync(this.#descriptor, bytes));
+        bytes = bytes.subarray(this.#file.writeSync(bytes));
       }
     } catch (error) {
       this.#isClosed = true;
@@ -325,8 +316,8 @@ export class StoredFile {
     this.#write(encoder.encode(this.#buffer));
     this.#buffer = "";
     this.#isClosed = true;
-    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
-    this.#descriptor = undefined;
+    this.#file?.close();
+    this.#file = undefined;
   }
 }
 
@@ -336,11 +327,11 @@ export class StoredFile {
  */
 export function removeRuns(paths: readonly string[], store: string): void {
   try {
-    for (const path of paths) rmSync(path, { recursive: true });
+    for (const path of paths) Deno.removeSync(path, { recursive: true });
   } finally {
     repairLinks(store);
   }
   for (const folder of new Set(paths.map((path) => dirname(path)))) {
-    if (readdirSync(folder).length === 0) rmdirSync(folder);
+    if ([...Deno.readDirSync(folder)].length === 0) Deno.removeSync(folder);
   }
 }

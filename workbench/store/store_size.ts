@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { readdirSync, statSync } from "node:fs";
 import { basename } from "node:path";
+import { statIfExists } from "@glomers/common/files";
 import { calledAs } from "@glomers/flags/command";
 import { messageOf } from "@glomers/maelstrom/basics";
-import { foldersIn, runsIn } from "./run_folder.ts";
+import { filesBelow, foldersIn, runsIn } from "./run_folder.ts";
 
 /** The size above which a store is large, in GB. */
 const LARGE_STORE = 1;
@@ -43,21 +43,11 @@ export function noteOnSize(
 function isLarge(store: string): boolean {
   let bytes = 0;
   for (const run of runsIn(foldersIn(store))) {
-    bytes += sizeOf(run);
+    for (const file of filesBelow(run)) {
+      // A concurrent run may have deleted a temporary file.
+      bytes += statIfExists(`${run}/${file}`)?.size ?? 0;
+    }
     if (bytes > LARGE_STORE * 1e9) return true;
   }
   return false;
-}
-
-function sizeOf(folder: string): number {
-  let bytes = 0;
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = `${folder}/${entry.name}`;
-    if (entry.isDirectory()) bytes += sizeOf(path);
-    else if (entry.isFile()) {
-      // A concurrent run may have deleted a temporary file.
-      bytes += statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-    }
-  }
-  return bytes;
 }

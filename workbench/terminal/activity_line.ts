@@ -8,9 +8,12 @@
  *
  * @module
  */
-import process from "node:process";
 import { escapeControls } from "./print.ts";
-import { setOutputGuard, writeTrusted } from "./standard_streams.ts";
+import {
+  setOutputGuard,
+  terminalColumns,
+  writeTrusted,
+} from "./standard_streams.ts";
 
 /** When the line is drawn, in ms. */
 export interface Timing {
@@ -26,9 +29,6 @@ const CELLS = { lock: 0, isStopped: 1, isShown: 2, textLength: 3 } as const;
 
 /** The maximum length of the description, in bytes. */
 const MAX_TEXT = 1024;
-
-/** The width of a terminal that does not report its width. */
-const DEFAULT_COLUMNS = 80;
 
 const ERASE = "\r\x1b[K";
 
@@ -58,7 +58,7 @@ export function showActivity(description: string): void {
 export function startActivityLine(
   { json, quiet }: { readonly json: boolean; readonly quiet: boolean },
 ): ActivityLine | undefined {
-  const isWanted = !json && !quiet && process.stderr.isTTY === true;
+  const isWanted = !json && !quiet && Deno.stderr.isTerminal();
   return isWanted ? new ActivityLine() : undefined;
 }
 
@@ -78,7 +78,7 @@ export class ActivityLine implements Disposable {
       positions: CELLS,
       text: this.#text,
       start: Date.now(),
-      columns: process.stderr.columns || DEFAULT_COLUMNS,
+      columns: terminalColumns(),
       erase: ERASE,
     });
     current = this;
@@ -135,12 +135,10 @@ export class ActivityLine implements Disposable {
  */
 function startThread(shared: Shared): void {
   if (globalThis.Worker === undefined) {
-    const threads = process.getBuiltinModule?.("node:worker_threads");
-    // Node.js before 20.16 lacks `getBuiltinModule`, and shows no progress.
-    if (threads === undefined) return;
+    const threads = globalThis.process.getBuiltinModule("node:worker_threads");
     const code = `(${drawUntilStopped})(
-      process.getBuiltinModule("node:worker_threads").workerData,
-      (bytes) => process.getBuiltinModule("node:fs").writeSync(2, bytes))`;
+      require("node:worker_threads").workerData,
+      (bytes) => require("node:fs").writeSync(2, bytes))`;
     new threads.Worker(code, { eval: true, workerData: shared }).unref();
     return;
   }

@@ -7,10 +7,9 @@
  *
  * @module
  */
-import { writeSync } from "node:fs";
-import process from "node:process";
-import { format } from "node:util";
+import { errorCodeOf } from "@glomers/common/files";
 import { messageOf } from "@glomers/maelstrom/basics";
+import { writeAllSync } from "@glomers/maelstrom/lines";
 import { print, setPrinter, type Stream } from "./print.ts";
 
 /** The exit code that a shell reports after SIGPIPE: 128 + 13. */
@@ -21,17 +20,12 @@ const EXIT_WRITE_ERROR = 2;
 /** Error codes that mean the reader of a pipe, socket or terminal is gone. */
 const CLOSED: readonly unknown[] = ["EPIPE", "ECONNRESET", "EIO"];
 
-const DESCRIPTORS: Readonly<Record<Stream, number>> = { stdout: 1, stderr: 2 };
-
-/** The maximum size of an atomic write to a pipe on Linux, in bytes. */
-const PIPE_BUF = 4096;
-/** Delay before a write to a full non-blocking pipe is retried, in ms. */
-const RETRY_DELAY = 1;
+const DEFAULT_COLUMNS = 80;
 
 const encoder = new TextEncoder();
 
 let hasFailed = false;
-let onFailure: (exitCode: number) => void = (code) => process.exit(code);
+let onFailure: (exitCode: number) => void = (code) => Deno.exit(code);
 
 /**
  * Sets the handler that is called when a write first fails. The handler must
@@ -63,8 +57,11 @@ export function guardOutput(): void {
     if (outputGuard === undefined) write();
     else outputGuard(write);
   });
-  const printTo = (stream: Stream) => (...values: unknown[]): void =>
+  const printTo = (stream: Stream) => (...values: unknown[]): void => {
+    // Loaded on demand, because `check` usually does not need this slow module.
+    const { format } = globalThis.process.getBuiltinModule("node:util");
     print(stream, format(...values));
+  };
   console.log = console.info = console.debug = printTo("stdout");
   console.error = console.warn = printTo("stderr");
 }
@@ -76,9 +73,12 @@ export function guardOutput(): void {
 export function writeTrusted(stream: Stream, text: string): void {
   if (hasFailed) return;
   try {
-    writeAll(DESCRIPTORS[stream], encoder.encode(text));
+    writeAllSync(
+      stream === "stdout" ? Deno.stdout : Deno.stderr,
+      encoder.encode(text),
+    );
   } catch (error) {
-    const isClosed = CLOSED.includes(codeOf(error));
+    const isClosed = CLOSED.includes(errorCodeOf(error));
     if (!isClosed && stream === "stdout") {
       writeTrusted("stderr", `Cannot write to stdout: ${messageOf(error)}\n`);
     }
@@ -87,24 +87,6 @@ export function writeTrusted(stream: Stream, text: string): void {
   }
 }
 
-function writeAll(descriptor: number, bytes: Uint8Array): void {
-  let written = 0;
-  while (written < bytes.length) {
-    try {
-      const piece = bytes.subarray(written, written + PIPE_BUF);
-      written += writeSync(descriptor, piece);
-    } catch (error) {
-      if (codeOf(error) !== "EAGAIN") throw error;
-      sleep(RETRY_DELAY);
-    }
-  }
-}
-
-/** Blocks this thread. */
-function sleep(ms: number): void {
-  const cell = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
-  Atomics.wait(new Int32Array(cell), 0, 0, ms);
-}
-
-const codeOf = (error: unknown): unknown =>
-  error instanceof Error && "code" in error ? error.code : undefined;
+/** Returns the width of the terminal on stderr, in characters. */
+export const terminalColumns = (): number =>
+  Deno.stderr.isTerminal() && Deno.consoleSize().columns || DEFAULT_COLUMNS;

@@ -8,9 +8,8 @@
  *
  * @module
  */
-import process from "node:process";
 import { escapeControls } from "./print.ts";
-import { writeTrusted } from "./standard_streams.ts";
+import { terminalColumns, writeTrusted } from "./standard_streams.ts";
 
 /** The terminal on which the line is drawn. */
 export interface Terminal {
@@ -25,9 +24,11 @@ export interface Terminal {
  * line and other output appear in the order in which they were written.
  */
 const stderr: Terminal = {
-  isTTY: process.stderr.isTTY === true,
+  get isTTY() {
+    return Deno.stderr.isTerminal();
+  },
   get columns() {
-    return process.stderr.columns || 80;
+    return terminalColumns();
   },
   write(text) {
     writeTrusted("stderr", text);

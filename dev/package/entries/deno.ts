@@ -14,13 +14,20 @@ import {
   createReadStream,
   fdatasync,
   fsyncSync,
+  lstatSync,
   mkdirSync,
   openSync,
   read,
+  readdirSync,
   readFileSync,
+  readlinkSync,
   readSync,
   realpathSync,
+  rmdirSync,
+  rmSync,
   statSync,
+  symlinkSync,
+  unlinkSync,
   writeFileSync,
   writeSync,
 } from "node:fs";
@@ -50,7 +57,8 @@ const errorOf: Readonly<Record<string, new (message: string) => Error>> = {
 function translated(error: unknown): unknown {
   if (!(error instanceof Error) || !("code" in error)) return error;
   const type = errorOf[`${error.code}`];
-  return type === undefined ? error : new type(error.message);
+  if (type === undefined) return error;
+  return Object.assign(new type(error.message), { code: error.code });
 }
 
 /** Wraps a function so that it throws Deno's error classes. */
@@ -153,7 +161,25 @@ const open = withErrors((
 
 const facts = withErrors((path: string) => {
   const found = statSync(path);
-  return { isFile: found.isFile(), isDirectory: found.isDirectory() };
+  return {
+    isFile: found.isFile(),
+    isDirectory: found.isDirectory(),
+    size: found.size,
+  };
+});
+
+const readFolder = withErrors((path: string) =>
+  readdirSync(path, { withFileTypes: true }).map((entry) => ({
+    name: entry.name,
+    isFile: entry.isFile(),
+    isDirectory: entry.isDirectory(),
+  }))
+);
+
+const remove = withErrors((path: string, options?: Deno.RemoveOptions) => {
+  if (!lstatSync(path).isDirectory()) unlinkSync(path);
+  else if (options?.recursive) rmSync(path, options);
+  else rmdirSync(path);
 });
 
 // ------------------------------------------------------------------ processes
@@ -291,9 +317,13 @@ const made = {
     writeSync: withErrors((bytes: Uint8Array) => writeSync(1, bytes)),
     isTerminal: () => process.stdout.isTTY === true,
   },
-  stderr: { writeSync: withErrors((bytes: Uint8Array) => writeSync(2, bytes)) },
+  stderr: {
+    writeSync: withErrors((bytes: Uint8Array) => writeSync(2, bytes)),
+    isTerminal: () => process.stderr.isTTY === true,
+  },
+  consoleSize: () => ({ columns: process.stderr.columns }),
   Command,
-  kill: withErrors((pid: number, signal: Signal) => {
+  kill: withErrors((pid: number, signal: Signal | 0) => {
     process.kill(pid, signal);
   }),
   addSignalListener: (signal: Signal, listener: () => void) => {
@@ -315,6 +345,17 @@ const made = {
     mkdirSync(path, options);
   }),
   statSync: facts,
+  readDirSync: readFolder,
+  removeSync: remove,
+  readLinkSync: withErrors((path: string) => readlinkSync(path)),
+  symlinkSync: withErrors((
+    target: string,
+    link: string,
+    options?: Deno.SymlinkOptions,
+  ) => symlinkSync(target, link, options?.type)),
+  writeTextFileSync: withErrors((path: string, text: string) =>
+    writeFileSync(path, text)
+  ),
   realPathSync: withErrors((path: string) => realpathSync(path)),
   readTextFileSync: withErrors((path: string | URL) =>
     readFileSync(path, "utf8")

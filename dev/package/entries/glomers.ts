@@ -1,4 +1,8 @@
+import { createRequire } from "node:module";
 import process from "node:process";
+
+// Node.js has this function since version 20.16.
+process.getBuiltinModule ??= createRequire(import.meta.url);
 
 const args = process.argv.slice(2);
 try {

@@ -13,23 +13,9 @@ import { CHECK_BUNDLE, SIMULATION_BUNDLE } from "./key.ts";
 /** The time limit of each step, including the bundler's download, in ms. */
 const TIMEOUT = 30_000;
 
-const urlOf = (path: string) => new URL(path, import.meta.url).href;
-
 const INSTALLATION_MODULE = "@glomers/bundles/installation";
 const CONFIG = `${INSTALLATION}deno.json`;
 const LOCK = `${INSTALLATION}deno.lock`;
-
-/** The replacements of slow modules; see `builtins/on_demand.ts`. */
-const QUICK_BUILT_INS = {
-  "node:fs": urlOf("builtins/fs.ts"),
-  "node:path": urlOf("builtins/path.ts"),
-  "node:process": urlOf("builtins/process.ts"),
-  "node:child_process": urlOf("builtins/rarely_used.ts"),
-  "node:crypto": urlOf("builtins/rarely_used.ts"),
-  "node:fs/promises": urlOf("builtins/rarely_used.ts"),
-  "node:url": urlOf("builtins/rarely_used.ts"),
-  "node:util": urlOf("builtins/rarely_used.ts"),
-};
 
 /**
  * A replacement of `installation.ts`. The bundle may be outside the clone, so
@@ -44,8 +30,7 @@ const FIXED_INSTALLATION = `export const INSTALLATION = ${
 export const checkRecipe = (timeout: number = TIMEOUT): Recipe =>
   recipeOf(CHECK_BUNDLE, timeout, {
     // For Deno, the bundler would add an import of `node:module`.
-    flags: ["--platform=browser", "--minify"],
-    replacements: QUICK_BUILT_INS,
+    flags: ["--platform=browser", "--external=node:*", "--minify"],
   });
 
 /** @param timeout the time limit of each step, in ms */
@@ -65,14 +50,12 @@ export const simulationRecipe = (timeout: number = TIMEOUT): Recipe =>
 interface Variant extends Pick<Recipe, "otherEntries"> {
   /** The flags of the bundler. */
   readonly flags: readonly string[];
-  /** The URLs of the modules that replace some imports. */
-  readonly replacements?: Readonly<Record<string, string>>;
 }
 
 function recipeOf(
   key: BundleKey,
   timeout: number,
-  { flags, otherEntries = [], replacements = {} }: Variant,
+  { flags, otherEntries = [] }: Variant,
 ): Recipe {
   return {
     ...key,
@@ -81,7 +64,7 @@ function recipeOf(
     settings: [LOCK, fileURLToPath(import.meta.url)],
     isOptional: true,
     timeout,
-    configure: (folder) => configure(folder, replacements),
+    configure,
     write(folder, resolution) {
       // The entry points must share no file. V8 caches a file's code for one
       // set of its flags, so the worker and the command would evict each other.
@@ -100,14 +83,10 @@ function recipeOf(
   };
 }
 
-function configure(
-  folder: string,
-  replacements: Readonly<Record<string, string>>,
-): string[] {
+function configure(folder: string): string[] {
   Deno.writeTextFileSync(`${folder}/installation.js`, FIXED_INSTALLATION);
   const imports = {
     ...npmImports(),
-    ...replacements,
     // Other packages import the module by name, and its own package by path.
     [INSTALLATION_MODULE]: "./installation.js",
     [import.meta.resolve(INSTALLATION_MODULE)]: "./installation.js",

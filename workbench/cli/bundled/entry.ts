@@ -1,6 +1,10 @@
 /**
  * The entry point of the bundle of `check`.
  *
+ * Loading `node:fs`, `node:process`, `node:url` and `node:util` would make a
+ * small check take half as long again. The modules that this one imports
+ * statically therefore use Deno's own API, and `bundle_test.ts` verifies that.
+ *
  * @module
  */
 import { UsageError } from "@glomers/flags";
@@ -12,7 +16,6 @@ import {
   type CheckOptions,
   parseCheckOptions,
 } from "../commands/check/options.ts";
-import { statSync } from "node:fs";
 
 /**
  * Runs `check` and ends the process. Returns without any effect if the command
@@ -52,7 +55,7 @@ async function optionsForBundle(
     );
     const { names, convert } = options;
     const isSupported = (convert === undefined || IMPORTS_TYPESCRIPT) &&
-      names.every((name) => name === "-" || statSync(name).isFile());
+      names.every((name) => name === "-" || Deno.statSync(name).isFile);
     return isSupported ? options : undefined;
   } catch (error) {
     // A custom workload is an unknown name here, because it has not been

@@ -96,5 +96,13 @@ async function build(
   const recipe = key === CHECK_BUNDLE
     ? recipes.checkRecipe()
     : recipes.simulationRecipe();
-  return cachedBundle(recipe, folders);
+  const manifest = cachedBundle(recipe, folders);
+  // Only the speed is affected, so output that programs read stays the same.
+  if (manifest?.failure !== undefined && Deno.stderr.isTerminal()) {
+    console.error(
+      "Note: This command starts more slowly, because its code could not be " +
+        `bundled: ${manifest.failure}`,
+    );
+  }
+  return manifest;
 }

@@ -3,9 +3,7 @@
  *
  * @module
  */
-import { statSync } from "node:fs";
 import { basename, join, resolve, sep } from "node:path";
-import process from "node:process";
 import { quoted } from "@glomers/flags";
 import { calledAs } from "@glomers/flags/command";
 import { INSTALLATION, IS_PACKAGE } from "@glomers/bundles/installation";
@@ -31,7 +29,7 @@ export function invocation(): string {
   if (IS_PACKAGE && Deno.env.get("npm_command") === "exec") {
     return "npx glomers";
   }
-  const path = IS_PACKAGE ? process.argv[1] : runShPath();
+  const path = IS_PACKAGE ? globalThis.process.argv[1] : runShPath();
   if (path !== undefined) {
     const name = basename(path);
     return findOnPath(name)[0] === path ? quoted([name]) : asCommandWord(path);
@@ -63,7 +61,7 @@ export function startsGlomers(file: string): boolean {
 
 /** Returns the text of a file, or nothing if it is too large to be a script. */
 function scriptText(file: string): string {
-  return statSync(file).size > MAX_SCRIPT_SIZE
+  return Deno.statSync(file).size > MAX_SCRIPT_SIZE
     ? ""
     : Deno.readTextFileSync(file);
 }

@@ -5,7 +5,6 @@
  * @module
  */
 import { type Finding, formatFindings } from "@glomers/checkers/findings";
-import process from "node:process";
 import { toggle } from "@glomers/flags";
 import { stringifyJson } from "@glomers/common";
 import { type Validity } from "@glomers/checkers/history";
@@ -87,7 +86,7 @@ export function printResult(
     if (summary.valid !== true) divert("stdout");
     if (text !== "") inform(text);
   }
-  if (summary.valid === true || !process.env.GITHUB_ACTIONS) return;
+  if (summary.valid === true || !Deno.env.get("GITHUB_ACTIONS")) return;
   const level = summary.valid === false ? "error" : "warning";
   const [finding = "see the log"] = [
     ...formatFindings(findings.slice(0, 1)),

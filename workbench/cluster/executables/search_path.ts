@@ -3,13 +3,12 @@
  *
  * @module
  */
-import { statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 
 /** Checks whether a path is an accessible file. */
 export function isFile(path: string): boolean {
   try {
-    return statSync(path).isFile();
+    return Deno.statSync(path).isFile;
   } catch {
     return false; // missing or inaccessible
   }

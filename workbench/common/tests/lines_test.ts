@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { Lines, linesOf } from "../lines.ts";
-import { eachLineIn } from "@glomers/store";
 
 // cspell:ignore dreizehn eins nzwölf zwölf
 
@@ -27,18 +26,6 @@ Deno.test("lines: an incomplete line is buffered and available as rest", () => {
   assert.deepEqual([lines.rest, lines.restLength], ["bcd", 3]);
   assert.deepEqual(lines.add(bytes("\n")), ["bcd"]);
   assert.deepEqual([lines.rest, lines.restLength], ["", 0]);
-});
-
-Deno.test("lines: only LF and CRLF end a line in a file", async () => {
-  const path = Deno.makeTempFileSync();
-  try {
-    Deno.writeTextFileSync(path, '"\u2028\u2029\x85"\r\n\r\na\rb\nlast\r');
-    const lines: string[] = [];
-    await eachLineIn(path, (line) => lines.push(line));
-    assert.deepEqual(lines, ['"\u2028\u2029\x85"', "", "a\rb", "last"]);
-  } finally {
-    Deno.removeSync(path);
-  }
 });
 
 Deno.test("lines: no module uses another line splitter, which might split at U+2028", () => {

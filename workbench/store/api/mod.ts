@@ -4,7 +4,6 @@
  * @module
  */
 export { toEdn } from "../edn.ts";
-export { eachLineIn } from "../file_lines.ts";
 export { isLongAndValid, type RunExtent } from "../long_runs.ts";
 export { ReportSpace } from "../report_space.ts";
 export {

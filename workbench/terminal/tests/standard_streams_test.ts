@@ -197,3 +197,37 @@ Deno.test(
     assert.match(out, /\b256 MiB/);
   },
 );
+
+Deno.test(
+  "output: a full nonblocking pipe neither loses nor duplicates text",
+  needs("python3"),
+  async () => {
+    const text = Array.from({ length: 3000 }, (_, i) => `${i}`.repeat(i % 50))
+      .join("\n") + "\n";
+    using desk = new CheckFolder().write(
+      "print.js",
+      `import { writeTrusted } from "${
+        import.meta.resolve("../standard_streams.ts")
+      }";`,
+      `writeTrusted("stdout", ${JSON.stringify(text)});`,
+    ).write(
+      "slow_reader.py",
+      "import os, subprocess, sys, time",
+      "source, sink = os.pipe()",
+      "os.set_blocking(sink, False)",
+      "subprocess.Popen(sys.argv[1:], stdout=sink)",
+      "os.close(sink)",
+      "while data := os.read(source, 4096):",
+      "    sys.stdout.buffer.write(data)",
+      "    time.sleep(0.005)",
+    );
+    const { out, err } = await shell(
+      desk,
+      `python3 slow_reader.py "$DENO" run -A --quiet --config "${
+        pathOf("deno.json")
+      }" print.js`,
+    );
+    assert.equal(err, "");
+    assert.ok(out === text, `${out.length} characters, not ${text.length}`);
+  },
+);

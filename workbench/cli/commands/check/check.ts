@@ -267,7 +267,7 @@ function storeChecked(
     );
   }
   if (store.path === "") return {};
-  const folder = relative("", store.path);
+  const folder = relative(Deno.cwd(), store.path);
   if (noReport) return { folder };
   const { checked, failed, indeterminate } = verdict.outcomes;
   const operations = checked + failed + indeterminate;

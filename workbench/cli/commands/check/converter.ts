@@ -4,7 +4,6 @@
  * @module
  */
 import { resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import { type Converter } from "@glomers/checkers/files";
 
 /**
@@ -14,6 +13,7 @@ import { type Converter } from "@glomers/checkers/files";
  */
 export async function loadConverter(file: string): Promise<Converter> {
   const { loadUserModule } = await import("@glomers/cluster/user-modules");
+  const { pathToFileURL } = await import("node:url");
   const path = resolve(file);
   const convert = await loadUserModule(path, {
     flag: "convert",

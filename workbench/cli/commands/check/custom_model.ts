@@ -5,7 +5,6 @@
  *
  * @module
  */
-import { pathToFileURL } from "node:url";
 import { type Checker, checkerOfModel } from "@glomers/checkers/pipeline";
 import { type Model } from "@glomers/checkers/workloads";
 import { RunError } from "@glomers/common";
@@ -53,6 +52,7 @@ function linearizabilityCheck(model: Model<unknown>, path: string): Checker {
 function formatModelError(error: unknown, path: string): string {
   if (!(error instanceof Error)) return `${error}`;
   const lines = error.stack?.split("\n") ?? [];
+  const { pathToFileURL } = globalThis.process.getBuiltinModule("node:url");
   const file = pathToFileURL(path).href;
   const last = lines.findLastIndex((line) => line.includes(file));
   return last < 0 ? `${error}` : lines.slice(0, last + 1).join("\n");

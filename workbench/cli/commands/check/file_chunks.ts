@@ -3,13 +3,6 @@
  *
  * @module
  */
-import {
-  closeSync,
-  createReadStream,
-  openSync,
-  readSync,
-  statSync,
-} from "node:fs";
 
 const CHUNK_SIZE = 1 << 16;
 
@@ -19,18 +12,15 @@ const CHUNK_SIZE = 1 << 16;
  * files, such as pipes, may have to wait for their writer.
  */
 export async function* fileChunks(path: string): AsyncGenerator<Uint8Array> {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) {
+  if (!Deno.statSync(path).isFile) {
+    const { createReadStream } = await import("node:fs");
     return yield* createReadStream(path);
   }
-  const descriptor = openSync(path, "r");
-  try {
-    for (;;) {
-      const chunk = new Uint8Array(CHUNK_SIZE);
-      const length = readSync(descriptor, chunk);
-      if (length === 0) return;
-      yield chunk.subarray(0, length);
-    }
-  } finally {
-    closeSync(descriptor);
+  using file = Deno.openSync(path);
+  for (;;) {
+    const chunk = new Uint8Array(CHUNK_SIZE);
+    const length = file.readSync(chunk);
+    if (length === null) return;
+    yield chunk.subarray(0, length);
   }
 }

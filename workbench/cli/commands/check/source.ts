@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import process from "node:process";
+import { exists, statIfExists } from "@glomers/common/files";
 import { messageOf } from "@glomers/maelstrom/basics";
 import { type TestResult } from "@glomers/cluster";
 import { counted, parseJson, RunError } from "@glomers/common";
@@ -101,11 +100,11 @@ export async function readSource(
 ): Promise<[Source, Contents]> {
   const [name] = paths;
   const isFolder = paths.length === 1 && name !== STDIN &&
-    statSync(name, { throwIfNoEntry: false })?.isDirectory();
+    statIfExists(name)?.isDirectory;
   if (!isFolder) return await readFiles(paths, reading);
   const author = authorOf(name);
   if (author === "workbench") {
-    if (!existsSync(`${name}/test.json`)) {
+    if (!exists(`${name}/test.json`)) {
       throw new RunError(
         `${name} is not a run folder, because it has no test.json. Pass the ` +
           `history file instead: ${join(name, "history.jsonl")}`,
@@ -116,7 +115,7 @@ export async function readSource(
       isVerbatim: true,
     });
     const options = readJson(`${name}/test.json`, storedOptions);
-    const result = existsSync(`${name}/results.json`)
+    const result = exists(`${name}/results.json`)
       ? readJson(
         `${name}/results.json`,
         storedResults<Partial<TestResult>>,
@@ -131,7 +130,7 @@ export async function readSource(
     return [{ ...source, name, run }, contents];
   }
   const file = ["history.edn", "jepsen.log", "history.txt"]
-    .map((file) => `${name}/${file}`).find((path) => existsSync(path));
+    .map((file) => `${name}/${file}`).find((path) => exists(path));
   if (author === undefined || file === undefined) {
     throw new RunError(
       `${name} is not a run folder, because it has no history.jsonl, ` +
@@ -187,11 +186,13 @@ export async function parsing<T>(
   path: string,
   parse: (chunks: Chunks) => Promise<T>,
 ): Promise<T> {
-  if (path !== STDIN && !existsSync(path)) {
+  if (path !== STDIN && !exists(path)) {
     throw new RunError(`${path}: there is no such file or folder`);
   }
   try {
-    return await parse(path === STDIN ? process.stdin : fileChunks(path));
+    return await parse(
+      path === STDIN ? globalThis.process.stdin : fileChunks(path),
+    );
   } catch (error) {
     const isInputError = error instanceof HistoryError ||
       error instanceof Error && "code" in error;
@@ -231,7 +232,7 @@ function explainerOf(
 
 function readJson<T>(path: string, read: (stored: Stored) => T): T {
   try {
-    return read(parseJson(readFileSync(path, "utf8")) as Stored);
+    return read(parseJson(Deno.readTextFileSync(path)) as Stored);
   } catch (error) {
     throw new RunError(`${path}: ${messageOf(error)}`);
   }

@@ -5,8 +5,6 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { cachedBundle } from "@glomers/bundles";
 import { checkRecipe, simulationRecipe } from "../../bundled/build.ts";
-import * as quickFs from "../../bundled/builtins/fs.ts";
-import * as quickPath from "../../bundled/builtins/path.ts";
 import { CheckFolder } from "@glomers/test-support/system";
 import { TRIES_ALL } from "@glomers/test-support";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
@@ -80,15 +78,22 @@ Deno.test("the bundle of check behaves like the sources", async (test) => {
     );
   });
 
-  await test.step("a valid history loads no slow node: module", async () => {
+  await test.step("a valid history loads only node:path", async () => {
     folder.write(
       "watched.js",
-      `import { tryCheck } from ${JSON.stringify(script)};`,
-      "const load = process.getBuiltinModule;",
-      "process.getBuiltinModule = (name) => {",
-      "  console.log(name);",
-      "  return load(name);",
-      "};",
+      'import { registerHooks } from "node:module";',
+      "const loaded = new Set();",
+      "registerHooks({",
+      "  resolve: (name, context, next) => (loaded.add(name), next(name, context)),",
+      "});",
+      "// Deno loads node:process on the first access to this global.",
+      "const real = process;",
+      'Object.defineProperty(globalThis, "process", {',
+      '  get: () => (loaded.add("node:process"), real),',
+      "});",
+      "const exit = Deno.exit;",
+      "Deno.exit = (code) => (console.log([...loaded].join(' ')), exit(code));",
+      `const { tryCheck } = await import(String(${JSON.stringify(script)}));`,
       "await tryCheck(Deno.args);",
     ).write(
       "valid.jsonl",
@@ -100,7 +105,7 @@ Deno.test("the bundle of check behaves like the sources", async (test) => {
     const args = ["valid.jsonl", "--model", "register", "--no-report"];
     const { code, text } = await outcomeOf(folder.path, "watched.js", args);
     assert.equal(code, 0, text);
-    assert.doesNotMatch(text, /^node:/m);
+    assert.deepEqual(text.match(/node:\w+/g), ["node:path"]);
   });
 });
 
@@ -141,39 +146,4 @@ Deno.test("a build that times out leaves a record but no bundle", () => {
     "check.json",
     "check.json.lock",
   ]);
-});
-
-Deno.test("the replacement of node:path agrees with the original", () => {
-  const paths = ["", ".", "..", "/", "a", "a/", "/a//b/../c", "a\\b", "c:/d"];
-  for (const from of paths) {
-    assert.equal(quickPath.basename(from), path.basename(from));
-    for (const to of paths) {
-      assert.equal(quickPath.resolve(from, to), path.resolve(from, to));
-      assert.equal(quickPath.relative(from, to), path.relative(from, to));
-    }
-  }
-});
-
-Deno.test("the replacement of node:fs throws the errors of the original", () => {
-  using folder = new CheckFolder().write("file");
-  const below = `${folder.path}/file/below`;
-  const actions: ((files: typeof quickFs | typeof fs) => unknown)[] = [
-    (files) => files.openSync(below, "a"),
-    (files) => files.readdirSync(below, { withFileTypes: true }),
-    (files) => files.mkdirSync(below, { recursive: true }),
-    (files) => files.writeFileSync(below, ""),
-    (files) => files.symlinkSync("target", `${folder.path}/file`),
-    (files) => files.rmSync(folder.path, { force: true }),
-  ];
-  for (const action of actions) {
-    const [actual, expected] = [quickFs, fs].map((files) => {
-      try {
-        return action(files);
-      } catch (error) {
-        return `${error}`;
-      }
-    });
-    assert.ok(`${expected}`.includes(folder.path));
-    assert.equal(actual, expected);
-  }
 });
