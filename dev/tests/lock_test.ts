@@ -9,6 +9,7 @@ import { INSTALLATION } from "@glomers/bundles/installation";
 import { ENVIRONMENT } from "@glomers/test-support/system";
 import config from "../../deno.json" with { type: "json" };
 import { ProjectCopy } from "../tools/mutants/planting.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 Deno.test("lock file: every task that loads the tools uses it", () => {
   const commands = Object.values(config.tasks)
@@ -20,7 +21,9 @@ Deno.test("lock file: every task that loads the tools uses it", () => {
   }
 });
 
-Deno.test("lock file: run.sh refuses to start the tools if it is out of date", async () => {
+Deno.test("lock file: run.sh refuses to start the tools if it is out of date", {
+  ignore: !TRIES_ALL,
+}, async () => {
   await using project = await ProjectCopy.create();
   const script = `${project.folder}/run.sh`;
   copyFileSync(`${INSTALLATION}run.sh`, script);

@@ -71,7 +71,9 @@ async function withProject(
   }
 }
 
-Deno.test("mine/: a file is checked and tested when it is named explicitly", () =>
+Deno.test("mine/: a file is checked and tested when it is named explicitly", {
+  ignore: !TRIES_ALL,
+}, () =>
   withProject(async (deno) => {
     const tested = await deno("test", "--no-check", "mine/right_test.ts");
     assert.ok(tested.success, tested.text);

@@ -5,6 +5,7 @@ import { simulate } from "@glomers/cluster/run";
 import { challenges, runArguments } from "@glomers/cluster/workloads";
 import { type Program } from "@glomers/maelstrom";
 import { measured, MESSAGES } from "./measured.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = new URL("../../", import.meta.url);
 const read = (page: string): string =>
@@ -66,7 +67,9 @@ Deno.test("README: the text has the size, latency and limits of stage 3d", () =>
 
 for (const { script, lesson } of solutions) {
   if (!lesson.endsWith(".ts")) continue;
-  Deno.test(`README: ${lesson} passes fly.io's tests`, async () => {
+  Deno.test(`README: ${lesson} passes fly.io's tests`, {
+    ignore: !TRIES_ALL,
+  }, async () => {
     const program: Program = (await import(`${root}${lesson}`)).default;
     for (const challenge of challenges) {
       if (challenge.script !== script || challenge.onlyNamed) continue;

@@ -98,7 +98,9 @@ const runSh = (
   env?: Record<string, string>,
 ) => output(command(machine, join(ROOT, "run.sh"), args, env));
 
-Deno.test("run.sh: an unknown argument prints one sentence and exits with 2", () =>
+Deno.test("run.sh: an unknown argument prints one sentence and exits with 2", {
+  ignore: !TRIES_ALL,
+}, () =>
   withMachine(async (machine) => {
     const messages: string[] = [];
     for (
@@ -135,28 +137,38 @@ Deno.test("run.sh: help --all lists every command", () =>
     }
   }));
 
-Deno.test("run.sh: suggested commands use the path by which the script was called", () =>
-  withMachine(async (machine) => {
-    const run = quoted([join(ROOT, "run.sh")]);
-    const program = join(ROOT, "dev/test_support/nodes/forgetful.ts");
-    const flags = "-w broadcast --node-count 3 --rate 20 --time-limit 5 " +
-      `--p-loss 0.1 --program ${program} --seeds 50`;
-    const { code, out, err } = await runSh(machine, [
-      "workbench",
-      "simulate",
-      ...splitArguments(flags),
-    ]);
-    assert.equal(code, 1, out + err);
-    assert.ok(out.includes(` ${run} simulate -w `), out);
-    const wrong = await runSh(machine, ["workbench", "test", "--nodes-cuont"]);
-    assert.ok(
-      wrong.err.includes(` ${run} test --help`),
-    );
-    const clean = await runSh(machine, ["workbench", "clean", "--help"]);
-    assert.ok(
-      clean.out.startsWith(`Usage: ${run} clean [--keep N]\n`),
-    );
-  }));
+Deno.test(
+  "run.sh: suggested commands use the path by which the script was called",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () =>
+    withMachine(async (machine) => {
+      const run = quoted([join(ROOT, "run.sh")]);
+      const program = join(ROOT, "dev/test_support/nodes/forgetful.ts");
+      const flags = "-w broadcast --node-count 3 --rate 20 --time-limit 5 " +
+        `--p-loss 0.1 --program ${program} --seeds 50`;
+      const { code, out, err } = await runSh(machine, [
+        "workbench",
+        "simulate",
+        ...splitArguments(flags),
+      ]);
+      assert.equal(code, 1, out + err);
+      assert.ok(out.includes(` ${run} simulate -w `), out);
+      const wrong = await runSh(machine, [
+        "workbench",
+        "test",
+        "--nodes-cuont",
+      ]);
+      assert.ok(
+        wrong.err.includes(` ${run} test --help`),
+      );
+      const clean = await runSh(machine, ["workbench", "clean", "--help"]);
+      assert.ok(
+        clean.out.startsWith(`Usage: ${run} clean [--keep N]\n`),
+      );
+    }),
+);
 
 Deno.test("run.sh: a valid challenge runs as real processes and exits with 0", () =>
   withMachine(async (machine) => {
@@ -166,7 +178,9 @@ Deno.test("run.sh: a valid challenge runs as real processes and exits with 0", (
     assert.ok(!out.includes("\x1b"), "color is for terminals only");
   }));
 
-Deno.test("run.sh: --bin tests another program and explains its failure", () =>
+Deno.test("run.sh: --bin tests another program and explains its failure", {
+  ignore: !TRIES_ALL,
+}, () =>
   withMachine(async (machine) => {
     const bin = await machine.script("mute", "#!/bin/sh\nexit 7\n");
     const args = ["1", "--bin", bin, "--time-limit", "1"];
@@ -192,7 +206,9 @@ Deno.test("run.sh: a missing temporary folder is not blamed on the node", () =>
   }));
 
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
-  Deno.test(`run.sh: ${signal} leaves no process behind`, () =>
+  Deno.test(`run.sh: ${signal} leaves no process behind`, {
+    ignore: !TRIES_ALL,
+  }, () =>
     withMachine(async (machine) => {
       const pidFile = join(machine.folder, "pid");
       const bin = join(ROOT, "dev/test_support/nodes/stubborn.sh");
@@ -250,7 +266,9 @@ Deno.test("run.sh: an invalid verdict from Maelstrom is shown and exits with 1",
     assert.match(out, /lost: \[9\]/);
   }));
 
-Deno.test("run.sh: Maelstrom's output is shown if it writes no results", () =>
+Deno.test("run.sh: Maelstrom's output is shown if it writes no results", {
+  ignore: !TRIES_ALL,
+}, () =>
   withMachine(async (machine) => {
     const text = "#!/bin/sh\necho 'java: not found' >&2\nexit 127\n";
     const path = await machine.script("maelstrom", text);
@@ -259,7 +277,9 @@ Deno.test("run.sh: Maelstrom's output is shown if it writes no results", () =>
     assert.match(out, /status 127.*\n.*java: not found/);
   }));
 
-Deno.test("run.sh: --maelstrom does not mistake glomers for Maelstrom", () =>
+Deno.test("run.sh: --maelstrom does not mistake glomers for Maelstrom", {
+  ignore: !TRIES_ALL,
+}, () =>
   withMachine(async (machine) => {
     const { folder } = machine;
     await Deno.symlink(join(ROOT, "run.sh"), join(folder, "bin/maelstrom"));
@@ -447,7 +467,9 @@ ln -s "${Deno.execPath()}" node_modules/@deno/any/deno
     assert.match(nowhere.err, /XDG_CACHE_HOME/);
   }));
 
-Deno.test("run.sh: a package that cannot be downloaded gives exit code 2", () =>
+Deno.test("run.sh: a package that cannot be downloaded gives exit code 2", {
+  ignore: !TRIES_ALL,
+}, () =>
   withMachine(async (machine) => {
     await using registry = Deno.serve({
       hostname: "127.0.0.1",

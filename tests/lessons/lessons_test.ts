@@ -18,7 +18,7 @@ import { formatFaultScript } from "@glomers/cluster/faults";
 import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
 import { kindsOf, type TestResult } from "@glomers/cluster";
 import { simulate } from "@glomers/cluster/run";
-import { tries } from "@glomers/test-support";
+import { triedOf, tries } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const read = (path: string) => readFileSync(root + path, "utf8");
@@ -79,7 +79,7 @@ function checkValid({ valid, seed, explanation }: TestResult): void {
 
 for (const [{ id }, step] of steps) {
   Deno.test(`lessons: ${id}/${step.id} behaves as its claims state`, async () => {
-    for (const claim of step.claims) {
+    for (const claim of triedOf(step.claims)) {
       await verifyClaim(step, claim).catch((error) => {
         throw new Error(`${claim.title}: ${error.message}`);
       });

@@ -8,7 +8,7 @@ import { findCycles, Rel, type RelName } from "../../dependencies/cycles.ts";
 import { Anomalies } from "../../findings/anomalies.ts";
 import { verdict } from "../../txn/result.ts";
 import { components, EdgeList, Graph } from "../../dependencies/graph.ts";
-import { trials } from "@glomers/test-support";
+import { trials, TRIES_ALL } from "@glomers/test-support";
 
 type Edge = readonly [from: number, to: number, rel: RelName];
 
@@ -135,32 +135,38 @@ Deno.test("cycles: a path of 100,000 transactions does not overflow the stack", 
   assert.equal(cycles[0].steps.length, size);
 });
 
-Deno.test("cycles: an abandoned search makes the verdict unknown only for models that depend on it", () => {
-  // The search must follow the chain from every `b` to learn that it reaches no
-  // `a`.
-  const length = 8000;
-  const edges: Edge[] = [];
-  const a = (i: number) => i;
-  const b = (i: number) => length + i;
-  const between = 2 * length;
-  for (let i = 0; i < length - 1; i++) {
-    edges.push([a(i), a(i + 1), "ww"], [b(i), b(i + 1), "ww"]);
-  }
-  for (let i = 0; i < length; i++) edges.push([a(i), b(i), "rw"]);
-  edges.push([b(length - 1), between, "rw"], [between, a(0), "rw"]);
-  const { cycles, isIncomplete } = findCycles(graphOf(between + 1, edges));
-  assert.deepEqual(cycles.map(({ type }) => type), ["G2-item"]);
-  assert.equal(isIncomplete, true);
+Deno.test(
+  "cycles: an abandoned search makes the verdict unknown only for models that depend on it",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () => {
+    // The search must follow the chain from every `b` to learn that it reaches no
+    // `a`.
+    const length = 8000;
+    const edges: Edge[] = [];
+    const a = (i: number) => i;
+    const b = (i: number) => length + i;
+    const between = 2 * length;
+    for (let i = 0; i < length - 1; i++) {
+      edges.push([a(i), a(i + 1), "ww"], [b(i), b(i + 1), "ww"]);
+    }
+    for (let i = 0; i < length; i++) edges.push([a(i), b(i), "rw"]);
+    edges.push([b(length - 1), between, "rw"], [between, a(0), "rw"]);
+    const { cycles, isIncomplete } = findCycles(graphOf(between + 1, edges));
+    assert.deepEqual(cycles.map(({ type }) => type), ["G2-item"]);
+    assert.equal(isIncomplete, true);
 
-  const validUnder = (model: string) =>
-    verdict(new Anomalies([]), {
-      history: [],
-      options: { consistencyModels: [model] },
-    }, {
-      isEmpty: false,
-      isIncomplete,
-    }).valid;
-  assert.equal(validUnder("consistent-view"), "unknown");
-  assert.equal(validUnder("snapshot-isolation"), true);
-  assert.equal(validUnder("read-committed"), true);
-});
+    const validUnder = (model: string) =>
+      verdict(new Anomalies([]), {
+        history: [],
+        options: { consistencyModels: [model] },
+      }, {
+        isEmpty: false,
+        isIncomplete,
+      }).valid;
+    assert.equal(validUnder("consistent-view"), "unknown");
+    assert.equal(validUnder("snapshot-isolation"), true);
+    assert.equal(validUnder("read-committed"), true);
+  },
+);

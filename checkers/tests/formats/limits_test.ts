@@ -4,7 +4,7 @@ import { abridge } from "../../findings/abridge.ts";
 import { refuseDeepRecords } from "../../formats/nesting.ts";
 import { readErrorOf, readText } from "@glomers/test-support/histories";
 import { HistoryError } from "../../mod.ts";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -69,7 +69,9 @@ Deno.test("limits: a record that contains itself is refused", () => {
   assert.throws(() => refuseDeepRecords([{}, { value }]), { line: 2 });
 });
 
-Deno.test("limits: a huge Python string is read", async () => {
+Deno.test("limits: a huge Python string is read", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const value = "a".repeat(10_000_000);
   const { history } = await readText(csvWith(`'${value}'`));
   assert.ok(history[0].value === value);

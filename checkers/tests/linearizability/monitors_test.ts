@@ -108,7 +108,9 @@ function testMonitor<State, Operation>(
     assert.ok(explained > 0.1 * EXPLAINED_HISTORIES);
   });
 
-  Deno.test(`monitors: ${name} decides a history of 50 clients`, () => {
+  Deno.test(`monitors: ${name} decides a history of 50 clients`, {
+    ignore: !TRIES_ALL,
+  }, () => {
     const operations = name === "linearizable-set" ? 60 : 1000;
     const check = (firstFault: number) => {
       const events = execute(name, {

@@ -25,7 +25,7 @@ const program = (reportPath: string) => `
 Deno.test({
   name:
     "shared browser: the browser exits with its parent, even if the parent is killed",
-  ...needs("chromium", "linux"),
+  ...needs("chromium", "linux", "TRIES=all"),
   async fn() {
     const folder = Deno.makeTempDirSync();
     try {

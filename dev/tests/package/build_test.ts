@@ -12,6 +12,7 @@ import { Installed } from "./npm.ts";
 import { show, testPage } from "@glomers/test-support/browser";
 import { trial } from "./trial.js";
 import { runDatabase } from "@glomers/checkers/oracles";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = new URL("../../../", import.meta.url);
 
@@ -98,32 +99,40 @@ function testPackage(name: string, perform: () => Promise<void>): void {
   Deno.test(name, needs("npm", "TRIES=all"), perform);
 }
 
-Deno.test("package: the trial covers valid and invalid histories of each model", async () => {
-  const lines = await inDeno();
-  const verdict = (name: string, model?: string) =>
-    lines.map((line): unknown[] => JSON.parse(line)).find((
-      [entryName, options],
-    ) =>
-      entryName === name &&
-      (model === undefined || JSON.stringify(options)?.includes(`["${model}"]`))
-    )?.[2];
-  const isValid = (name: string, model?: string) => {
-    const result = verdict(name, model);
-    return typeof result === "object" && result !== null && "valid" in result &&
-      result.valid;
-  };
-  assert.equal(isValid("lists.jsonl"), true);
-  assert.equal(isValid("lists.edn"), true);
-  assert.equal(isValid("stale_lists.jsonl"), false);
-  assert.equal(isValid("stale_lists.edn", "snapshot-isolation"), true);
-  assert.equal(isValid("stale_lists.edn", "serializable"), false);
-  assert.equal(isValid("registers.jsonl", "strict-serializable"), true);
-  assert.equal(isValid("skewed_registers.jsonl", "snapshot-isolation"), true);
-  assert.equal(isValid("skewed_registers.jsonl", "serializable"), false);
-  assert.equal(isValid("register.edn"), true);
-  assert.equal(isValid("stale_register.jsonl"), false);
-  assert.equal(isValid("large.jsonl"), false);
-});
+Deno.test(
+  "package: the trial covers valid and invalid histories of each model",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const lines = await inDeno();
+    const verdict = (name: string, model?: string) =>
+      lines.map((line): unknown[] => JSON.parse(line)).find((
+        [entryName, options],
+      ) =>
+        entryName === name &&
+        (model === undefined ||
+          JSON.stringify(options)?.includes(`["${model}"]`))
+      )?.[2];
+    const isValid = (name: string, model?: string) => {
+      const result = verdict(name, model);
+      return typeof result === "object" && result !== null &&
+        "valid" in result &&
+        result.valid;
+    };
+    assert.equal(isValid("lists.jsonl"), true);
+    assert.equal(isValid("lists.edn"), true);
+    assert.equal(isValid("stale_lists.jsonl"), false);
+    assert.equal(isValid("stale_lists.edn", "snapshot-isolation"), true);
+    assert.equal(isValid("stale_lists.edn", "serializable"), false);
+    assert.equal(isValid("registers.jsonl", "strict-serializable"), true);
+    assert.equal(isValid("skewed_registers.jsonl", "snapshot-isolation"), true);
+    assert.equal(isValid("skewed_registers.jsonl", "serializable"), false);
+    assert.equal(isValid("register.edn"), true);
+    assert.equal(isValid("stale_register.jsonl"), false);
+    assert.equal(isValid("large.jsonl"), false);
+  },
+);
 
 testPackage(
   "package: Node.js gives the same results as Deno",

@@ -190,7 +190,9 @@ Deno.test("examples: a symbol without an example is detected", () => {
   );
 });
 
-Deno.test("examples: each example is formatted, compiles and runs", async () => {
+Deno.test("examples: each example is formatted, compiles and runs", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const examples = examplesOf(await documentation());
   for (const page of ["library", "histories", "extending"]) {
     const name = `docs/${page}.md`;

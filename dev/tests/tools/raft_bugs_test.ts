@@ -13,6 +13,7 @@ import { mutate } from "../../tools/mutants/planting.ts";
 import { subtleRaftBugs } from "../../tools/mutants/subtle_raft.ts";
 import { play, runOf } from "@glomers/test-support/scenarios";
 import { kindsOf } from "@glomers/cluster";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -265,12 +266,16 @@ async function detect(
 }
 
 for (const bug of subtleRaftBugs) {
-  Deno.test(`raft: a bug is detected when ${bug.bug}`, async () => {
+  Deno.test(`raft: a bug is detected when ${bug.bug}`, {
+    ignore: !TRIES_ALL,
+  }, async () => {
     assert.notEqual(await detect(detectors[bug.name], bug), undefined);
   });
 }
 
-Deno.test("raft: the detectors report nothing for the correct implementation", async () => {
+Deno.test("raft: the detectors report nothing for the correct implementation", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const scenarios = [
     askedTwice,
     changedEarly,

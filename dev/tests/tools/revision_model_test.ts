@@ -6,6 +6,7 @@ import {
 } from "../../bench/peers/inputs/revisions.ts";
 import revisions from "../../bench/peers/revision_model.ts";
 import { checkLinearizability } from "@glomers/checkers/workloads";
+import { TRIES_ALL } from "@glomers/test-support";
 
 /** Checks a history, and counts the calls of the model's `step`. */
 function check(input: Input) {
@@ -25,15 +26,23 @@ function check(input: Input) {
 const history = (indeterminate: number, seed: string) =>
   revisionHistory({ operations: 1144, clients: 8, indeterminate, seed });
 
-Deno.test("custom models: unfinished writes need few steps in a valid history", () => {
-  for (const seed of ["x", "y", "z"]) {
-    const { valid, steps } = check(history(0.085, seed));
-    assert.equal(valid, true, seed);
-    assert.ok(steps < 100_000, `${seed}: ${steps} steps`);
-  }
-});
+Deno.test(
+  "custom models: unfinished writes need few steps in a valid history",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () => {
+    for (const seed of ["x", "y", "z"]) {
+      const { valid, steps } = check(history(0.085, seed));
+      assert.equal(valid, true, seed);
+      assert.ok(steps < 100_000, `${seed}: ${steps} steps`);
+    }
+  },
+);
 
-Deno.test("custom models: a violation is found and explained in few steps", () => {
+Deno.test("custom models: a violation is found and explained in few steps", {
+  ignore: !TRIES_ALL,
+}, () => {
   const { valid, steps } = check(withStaleRange(history(0, "x"), 1000));
   assert.equal(valid, false);
   assert.ok(steps < 50_000, `${steps} steps`);

@@ -11,7 +11,7 @@ import {
   rejection,
   splitArguments,
 } from "@glomers/test-support/system";
-import { assertSnapshot } from "@glomers/test-support";
+import { assertSnapshot, TRIES_ALL } from "@glomers/test-support";
 import {
   parseSoakOptions,
   soak,
@@ -59,7 +59,9 @@ function soakAll(options: Partial<SoakOptions>) {
   return printed(() => soak({ ...defaults, ...options }, new InProcessSeeds()));
 }
 
-Deno.test("merge: four shards of a soak print the same as an unsharded soak", () =>
+Deno.test("merge: four shards of a soak print the same as an unsharded soak", {
+  ignore: !TRIES_ALL,
+}, () =>
   withFolder(async (folder) => {
     const whole = await soakAll({});
     assert.equal(whole.code, 1);

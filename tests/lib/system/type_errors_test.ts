@@ -3,6 +3,7 @@
  * the right line, and that it accepts harmless code.
  */
 import assert from "node:assert/strict";
+import { TRIES_ALL } from "@glomers/test-support";
 
 /** The size of a message, without the source excerpt that follows it. */
 interface Size {
@@ -157,7 +158,9 @@ function checkExamples(): Diagnostic[] {
   }
 }
 
-Deno.test("type errors are short and on the right line", async (t) => {
+Deno.test("type errors are short and on the right line", {
+  ignore: !TRIES_ALL,
+}, async (t) => {
   const diagnostics = checkExamples();
   for (const example of examples) {
     await t.step(example.name, () => {

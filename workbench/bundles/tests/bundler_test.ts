@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { bundle, type Entry } from "../bundle.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 for (
   const [entry, packages] of [
@@ -23,7 +24,9 @@ for (
   });
 }
 
-Deno.test("bundler: concurrent builds both succeed, and share one build", async () => {
+Deno.test("bundler: concurrent builds both succeed, and share one build", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const cacheFolder = Deno.makeTempDirSync();
   const entry: Entry = "editor";
   try {

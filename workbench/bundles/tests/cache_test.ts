@@ -4,6 +4,7 @@ import { MIN_AGE, type Recipe, runDeno } from "../build.ts";
 import { cachedBundle, OLD_BUILDS } from "../cache.ts";
 import { findBundle, type Manifest } from "../manifest.ts";
 import { folderWith } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 /** A small project with a cache. */
 class Project implements Disposable {
@@ -78,7 +79,9 @@ const damages: Readonly<Record<string, Change>> = {
   "an upgrade of Deno": (project) => project.editManifest({ deno: "2.0.0" }),
 };
 
-Deno.test("the cache returns only current bundles", async (test) => {
+Deno.test("the cache returns only current bundles", {
+  ignore: !TRIES_ALL,
+}, async (test) => {
   using stack = new DisposableStack();
   const changes = Object.entries({ ...edits, ...damages }).map((
     [name, change],

@@ -1,6 +1,6 @@
 /** Tests `test` with nodes that declare an external server. */
 import assert from "node:assert/strict";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 import { RUN_SH, withStore } from "@glomers/test-support/system";
 
 const LIBRARY = import.meta.resolve("../../../lib/maelstrom.ts");
@@ -51,11 +51,17 @@ async function outputOf(flags: string, expected: number): Promise<string> {
   return output;
 }
 
-Deno.test("external server: idle partitions are noted, and simulation is not suggested", async () => {
-  const output = await outputOf("-w echo --nemesis partition", 0);
-  assertMentions(output, "affected no message");
-  assert.doesNotMatch(output, /simulate/);
-});
+Deno.test(
+  "external server: idle partitions are noted, and simulation is not suggested",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const output = await outputOf("-w echo --nemesis partition", 0);
+    assertMentions(output, "affected no message");
+    assert.doesNotMatch(output, /simulate/);
+  },
+);
 
 Deno.test("external server: a failure shows the levels and the nearby faults", async () => {
   const output = await outputOf(
@@ -65,7 +71,9 @@ Deno.test("external server: a failure shows the levels and the nearby faults", a
   assertMentions(output, "isolation level", "Fault event", "-storm");
 });
 
-Deno.test("external server: a fault that throws gives no verdict", async () => {
+Deno.test("external server: a fault that throws gives no verdict", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const output = await outputOf("-w echo --nemesis ./throws.ts", 2);
   assertMentions(output, "throws.ts", "no such container");
 });

@@ -47,7 +47,7 @@ for (
 ) {
   Deno.test({
     name: `file names: a .${extension} file builds under any name`,
-    ...needs(tool),
+    ...needs(tool, "TRIES=all"),
   }, () => {
     for (const name of names) {
       const file = `${name}.${extension}`;
@@ -83,7 +83,7 @@ Deno.test({
 
 Deno.test({
   name: "file names: a crate builds in any folder",
-  ...needs("cargo", "rustc-wasi"),
+  ...needs("cargo", "rustc-wasi", "TRIES=all"),
 }, () => {
   for (const folder of ["-my 100%", "a:b"]) {
     assertBuilds({

@@ -48,11 +48,10 @@ async function interrupt(folder: string, command: string, trigger?: RegExp) {
 }
 
 for (
-  const [i, command] of ["fuzz --keep-going", "fuzz", "simulate --shrink"]
-    .entries()
+  const command of ["fuzz --keep-going", "fuzz", "simulate --shrink"]
 ) {
   Deno.test(`Ctrl-C: ${command} prints and stores its best run`, {
-    ignore: i > 0 && !TRIES_ALL,
+    ignore: !TRIES_ALL,
   }, () =>
     withStore(files, async (folder) => {
       const { code, matched, json } = await interrupt(
@@ -92,7 +91,9 @@ for (
     }));
 }
 
-Deno.test("fuzz: --shrink-time ends shrinking, and the run is still reported", () =>
+Deno.test("fuzz: --shrink-time ends shrinking, and the run is still reported", {
+  ignore: !TRIES_ALL,
+}, () =>
   withStore(files, async (folder) => {
     const { code, json } = await interrupt(
       folder,

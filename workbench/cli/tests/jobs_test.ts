@@ -5,6 +5,7 @@ import { type SeedPoolOptions } from "@glomers/search/pool";
 import { InProcessSeeds, printed } from "@glomers/test-support/runs";
 import { folderWith, shell } from "@glomers/test-support/system";
 import { simulateCommand } from "../commands/simulate/simulate.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const ECHO = fileURLToPath(import.meta.resolve("../../../echo.ts"));
 
@@ -29,7 +30,9 @@ Deno.test("jobs: simulate sizes its pool, and saves counts that merge with other
   assert.deepEqual(counts[0], counts[1]);
 });
 
-Deno.test("jobs: fuzz performs the same runs with any number of workers", async () => {
+Deno.test("jobs: fuzz performs the same runs with any number of workers", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using folder = folderWith({});
   const messages: number[] = [];
   for (const jobs of [1, 3]) {

@@ -116,7 +116,9 @@ Deno.test("simulate: an unknown node flag is a usage error, not a failed seed", 
   }
 });
 
-Deno.test("simulate: a nondeterministic program is reported", async () => {
+Deno.test("simulate: a nondeterministic program is reported", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
     await Deno.writeTextFile(
@@ -379,41 +381,49 @@ Deno.test("simulate: a program has no permissions, and the error names the denie
   }
 });
 
-Deno.test("simulate: a program may import its own files and cached npm packages", async () => {
-  const folder = await Deno.makeTempDir();
-  try {
-    await Deno.mkdir(`${folder}/a, b`);
-    await Deno.writeTextFile(`${folder}/text.ts`, "export const type = 'x';");
-    const program = `${folder}/a, b/program.ts`;
-    const text = `import fc from "npm:fast-check@4.10.2";
+Deno.test(
+  "simulate: a program may import its own files and cached npm packages",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const folder = await Deno.makeTempDir();
+    try {
+      await Deno.mkdir(`${folder}/a, b`);
+      await Deno.writeTextFile(`${folder}/text.ts`, "export const type = 'x';");
+      const program = `${folder}/a, b/program.ts`;
+      const text = `import fc from "npm:fast-check@4.10.2";
       import { type } from "../text.ts";
       export default (node) => node.serve("echo", {
         echo: ({ echo }) => ({ type: fc.assert ? "echo_ok" : type, echo }),
       });`;
-    await Deno.writeTextFile(program, text);
-    const args = ["-w", "echo", "--program", program, "--seed", "x"];
-    {
+      await Deno.writeTextFile(program, text);
+      const args = ["-w", "echo", "--program", program, "--seed", "x"];
+      {
+        await using pool = new SeedPool({ programs: [program], timeout: 60 });
+        const { valid, explanation } = await pool.run({
+          run: parseRun(args),
+        });
+        assert.equal(valid, true, explanation.join());
+      }
+      await Deno.writeTextFile(
+        program,
+        text.replace("npm:fast-check@4.10.2", "npm:no-such-package-anywhere"),
+      );
       await using pool = new SeedPool({ programs: [program], timeout: 60 });
-      const { valid, explanation } = await pool.run({
-        run: parseRun(args),
-      });
-      assert.equal(valid, true, explanation.join());
+      await assert.rejects(
+        pool.run({ run: parseRun(args) }),
+        /no-such-package-anywhere/,
+      );
+    } finally {
+      await Deno.remove(folder, { recursive: true });
     }
-    await Deno.writeTextFile(
-      program,
-      text.replace("npm:fast-check@4.10.2", "npm:no-such-package-anywhere"),
-    );
-    await using pool = new SeedPool({ programs: [program], timeout: 60 });
-    await assert.rejects(
-      pool.run({ run: parseRun(args) }),
-      /no-such-package-anywhere/,
-    );
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+  },
+);
 
-Deno.test("simulate: a program that never ends fails its seed", async () => {
+Deno.test("simulate: a program that never ends fails its seed", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
     await Deno.writeTextFile(

@@ -13,7 +13,7 @@ import { NEMESIS } from "@glomers/checkers/history";
 import { SeedPool } from "@glomers/search/pool";
 import { codeOf } from "@glomers/test-support/system";
 import { simulate } from "../run/run.ts";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -76,27 +76,33 @@ Deno.test("user faults: the documented slow node and bimodal latency work as des
     assert.deepEqual(again, run);
   }));
 
-Deno.test("user faults: worker processes can load the modules, and a seed is reproducible", () =>
-  withExamples(async (slowNode, bimodal) => {
-    const run = parse(
-      `--latency 20 --latency-dist ${bimodal} --nemesis kill,${slowNode} ` +
-        "--forgive-victims",
-    );
-    await using pool = new SeedPool({
-      programs: [run.program, slowNode, bimodal],
-      timeout: 60,
-    });
-    const hashes = new Set<string | undefined>();
-    for (let i = 0; i < 3; i++) {
-      const { valid, hash, explanation } = await pool.run({
-        run,
-        want: "hash",
+Deno.test(
+  "user faults: worker processes can load the modules, and a seed is reproducible",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () =>
+    withExamples(async (slowNode, bimodal) => {
+      const run = parse(
+        `--latency 20 --latency-dist ${bimodal} --nemesis kill,${slowNode} ` +
+          "--forgive-victims",
+      );
+      await using pool = new SeedPool({
+        programs: [run.program, slowNode, bimodal],
+        timeout: 60,
       });
-      assert.equal(valid, true, explanation.join("\n"));
-      hashes.add(hash);
-    }
-    assert.equal(hashes.size, 1);
-  }));
+      const hashes = new Set<string | undefined>();
+      for (let i = 0; i < 3; i++) {
+        const { valid, hash, explanation } = await pool.run({
+          run,
+          want: "hash",
+        });
+        assert.equal(valid, true, explanation.join("\n"));
+        hashes.add(hash);
+      }
+      assert.equal(hashes.size, 1);
+    }),
+);
 
 Deno.test("user faults: a one-way cut drops messages in only that direction", () =>
   withExamples(async (_, __, folder) => {

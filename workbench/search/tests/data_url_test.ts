@@ -1,8 +1,11 @@
 /** Tests the modules that a simulated program imports from `data:` URLs. */
 import assert from "node:assert/strict";
 import { places, runProgram } from "@glomers/test-support/guarded-program";
+import { TRIES_ALL } from "@glomers/test-support";
 
-Deno.test("data URLs: each node evaluates the module for itself", async () => {
+Deno.test("data URLs: each node evaluates the module for itself", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const counter = "let n = 0; export default () => n % 1 ? 0 : ++n;";
   const typed = btoa(`import "node:path"; type T = number; ${counter}`);
   const { valid, explanation } = await runProgram(

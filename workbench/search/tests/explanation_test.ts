@@ -3,7 +3,7 @@ import { type Explanation, shownEntries } from "@glomers/analysis/explanation";
 import { tellingLines } from "@glomers/cluster";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 import { folderWith } from "@glomers/test-support/system";
 import { explainFailure } from "../explanation/explain_failure.ts";
 import { SeedPool } from "../pool/seed_pool.ts";
@@ -35,7 +35,9 @@ const linesOf = (explanation: Explanation): string[] =>
     { text, details = [] },
   ) => [text, ...details]);
 
-Deno.test("explanation: the path has the damaging step", async (t) => {
+Deno.test("explanation: the path has the damaging step", {
+  ignore: !TRIES_ALL,
+}, async (t) => {
   await using pool = new SeedPool({
     programs: [program],
     size: 1,

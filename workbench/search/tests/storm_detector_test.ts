@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { checkStage } from "../exercises/check_stage.ts";
 import { SeedPool } from "../pool/seed_pool.ts";
 import { stageNamed } from "./exercises/runner.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const SOURCE = `export default function (node) {
   const ping = () => node.peers.forEach((to) => node.send(to, { type: "ping" }));
@@ -10,7 +11,9 @@ const SOURCE = `export default function (node) {
   node.on("topology", { test: () => true }, ping);
 }`;
 
-Deno.test("a stage stops a message storm, and names the line that sends", async () => {
+Deno.test("a stage stops a message storm, and names the line that sends", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const folder = await Deno.makeTempDir();
   try {
     const program = join(folder, "storm.ts");

@@ -6,7 +6,7 @@ import { pointTo } from "../links.ts";
 import { StoredFile } from "../store.ts";
 import { noteOnSize } from "../store_size.ts";
 import { needs, until } from "@glomers/test-support/system";
-import { assertMentions, loadWording } from "@glomers/test-support";
+import { assertMentions, loadWording, TRIES_ALL } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
 
@@ -50,7 +50,9 @@ const commands = {
 };
 
 for (const [name, command] of Object.entries(commands)) {
-  Deno.test(`store: ${name} still gives a verdict if the disk is full`, () =>
+  Deno.test(`store: ${name} still gives a verdict if the disk is full`, {
+    ignore: !TRIES_ALL,
+  }, () =>
     inFolder(async (folder) => {
       // Limit files to 4 KiB, so that writes fail as they would on a full disk.
       const before = "ulimit -f 8; trap '' XFSZ";
@@ -62,14 +64,20 @@ for (const [name, command] of Object.entries(commands)) {
       assert.match(`${others.at(-1)}`, /store\/echo\/\S+\/report\.html/);
     }));
 
-  Deno.test(`store: ${name} still gives a verdict if the folder cannot be created`, () =>
-    inFolder(async (folder) => {
-      const before = "echo >store";
-      const { code, out, err } = await output(command, { before, folder });
-      assert.equal(code, 0, out + err);
-      assert.doesNotMatch(out, /store\/echo\//);
-      assert.match(err, /^.*store\/echo\/.*\n$/);
-    }));
+  Deno.test(
+    `store: ${name} still gives a verdict if the folder cannot be created`,
+    {
+      ignore: !TRIES_ALL,
+    },
+    () =>
+      inFolder(async (folder) => {
+        const before = "echo >store";
+        const { code, out, err } = await output(command, { before, folder });
+        assert.equal(code, 0, out + err);
+        assert.doesNotMatch(out, /store\/echo\//);
+        assert.match(err, /^.*store\/echo\/.*\n$/);
+      }),
+  );
 }
 
 const CHECK = "check history.jsonl --model register --json";
@@ -84,7 +92,9 @@ const withHistory = (test: (folder: string) => Promise<void>) =>
     return test(folder);
   });
 
-Deno.test("store: check names a report only if the disk has room for it", () =>
+Deno.test("store: check names a report only if the disk has room for it", {
+  ignore: !TRIES_ALL,
+}, () =>
   withHistory(async (folder) => {
     const { report } = JSON.parse((await output(CHECK, { folder })).out);
     const { size } = Deno.statSync(`${folder}/${report}`);
@@ -167,7 +177,9 @@ Deno.test("store: a file contains all writes in order", async () => {
   await Deno.remove(path);
 });
 
-Deno.test("store: Git ignores the store, and clean keeps its .gitignore", (t) =>
+Deno.test("store: Git ignores the store, and clean keeps its .gitignore", {
+  ignore: !TRIES_ALL,
+}, (t) =>
   inFolder(async (folder) => {
     const git = (...args: string[]) =>
       new Deno.Command("git", { args, cwd: folder }).output();
@@ -181,7 +193,9 @@ Deno.test("store: Git ignores the store, and clean keeps its .gitignore", (t) =>
     assert.ok(Deno.statSync(`${folder}/store/.gitignore`).isFile);
   }));
 
-Deno.test("store: other processes can detect a run in progress", (t) =>
+Deno.test("store: other processes can detect a run in progress", {
+  ignore: !TRIES_ALL,
+}, (t) =>
   inFolder(async (folder) => {
     const running = output(`${commands.test}000`, { folder }); // 2000 s
     const current = () => Deno.realPathSync(`${folder}/store/current`);
@@ -240,7 +254,7 @@ Deno.test("store: scripts for Maelstrom find its links, files and closing line",
 
 Deno.test(
   "store: a run is stored and found without symbolic links",
-  needs("linux", "cc"),
+  needs("linux", "cc", "TRIES=all"),
   () =>
     inFolder(async (folder) => {
       // The script drops --data-dir, which echo.ts does not accept.

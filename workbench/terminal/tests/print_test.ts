@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { escapeControls } from "../print.ts";
 import { CheckFolder } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 Deno.test("terminal: control characters are escaped, but tabs and line endings are kept", () => {
   assert.equal(
@@ -47,7 +48,9 @@ Deno.test("terminal: escape sequences in histories and file names are not printe
   }
 });
 
-Deno.test("terminal: a value of 10 MB is truncated", async () => {
+Deno.test("terminal: a value of 10 MB is truncated", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using desk = new CheckFolder();
   const event = { process: 0, f: "read", value: "x".repeat(1e7) };
   desk.write(

@@ -71,52 +71,58 @@ function writeScript(
 /** Opens descriptor 3 as a pipe that has no reader. */
 const CLOSED_PIPE = "mkfifo pipe; exec 4<>pipe 3>pipe 4<&-; rm pipe";
 
-Deno.test("output: hostile text cannot inject workflow commands or terminal escapes", async (test) => {
-  using desk = new CheckFolder();
-  desk.write("program.ts", HOSTILE_PROGRAM);
-  desk.write("hostile.txt", HOSTILE);
-  writeScript(desk, "node", `exec "$DENO" run -A "${desk.path}/program.ts"`);
-  writeScript(
-    desk,
-    "garbage",
-    `cat "${desk.path}/hostile.txt" | tee /dev/fd/2`,
-  );
-  desk.write(
-    "history.jsonl",
-    ...[
-      { type: "invoke", f: "write", value: 1 },
-      { type: "ok", f: "write", value: 1 },
-      { type: "invoke", f: "read", value: null },
-      { type: "ok", f: "read", value: HOSTILE },
-    ].map((event) => JSON.stringify({ process: 0, ...event })),
-  );
-  const logs = "--log-stderr --log-net-send --log-net-recv";
-  const simulate =
-    `glomers simulate ${ECHO} --time-limit 1 --program program.ts`;
-  for (
-    const command of [
-      `glomers test ${ECHO} --time-limit 1 --bin node ${logs} --json`,
-      `glomers test ${ECHO} --time-limit 1 --bin garbage`,
-      `${simulate} --seed a ${logs}`,
-      `${simulate} --seeds 1 --results a.json >/dev/null; glomers merge a.json`,
-      "glomers check history.jsonl --model register --no-report --json",
-    ]
-  ) {
-    await test.step(command, async () => {
-      const { code, out, err } = await shell(desk, command);
-      const text = out + err;
-      assert.equal(code, 1, text);
-      assert.match(text, /\\u202e/);
-      assert.doesNotMatch(text, /(?!\n)[\p{Cc}\p{Bidi_Control}]|##\[/u);
-      const commands = text.match(/^\s*::.*/gm) ?? [];
-      assert.ok(commands.length <= 1, commands.join("\n"));
-      for (const line of commands) assert.match(line, /^::error title=/);
-      if (command.endsWith("--json")) {
-        assert.equal(JSON.parse(out).valid, false);
-      }
-    });
-  }
-});
+Deno.test(
+  "output: hostile text cannot inject workflow commands or terminal escapes",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async (test) => {
+    using desk = new CheckFolder();
+    desk.write("program.ts", HOSTILE_PROGRAM);
+    desk.write("hostile.txt", HOSTILE);
+    writeScript(desk, "node", `exec "$DENO" run -A "${desk.path}/program.ts"`);
+    writeScript(
+      desk,
+      "garbage",
+      `cat "${desk.path}/hostile.txt" | tee /dev/fd/2`,
+    );
+    desk.write(
+      "history.jsonl",
+      ...[
+        { type: "invoke", f: "write", value: 1 },
+        { type: "ok", f: "write", value: 1 },
+        { type: "invoke", f: "read", value: null },
+        { type: "ok", f: "read", value: HOSTILE },
+      ].map((event) => JSON.stringify({ process: 0, ...event })),
+    );
+    const logs = "--log-stderr --log-net-send --log-net-recv";
+    const simulate =
+      `glomers simulate ${ECHO} --time-limit 1 --program program.ts`;
+    for (
+      const command of [
+        `glomers test ${ECHO} --time-limit 1 --bin node ${logs} --json`,
+        `glomers test ${ECHO} --time-limit 1 --bin garbage`,
+        `${simulate} --seed a ${logs}`,
+        `${simulate} --seeds 1 --results a.json >/dev/null; glomers merge a.json`,
+        "glomers check history.jsonl --model register --no-report --json",
+      ]
+    ) {
+      await test.step(command, async () => {
+        const { code, out, err } = await shell(desk, command);
+        const text = out + err;
+        assert.equal(code, 1, text);
+        assert.match(text, /\\u202e/);
+        assert.doesNotMatch(text, /(?!\n)[\p{Cc}\p{Bidi_Control}]|##\[/u);
+        const commands = text.match(/^\s*::.*/gm) ?? [];
+        assert.ok(commands.length <= 1, commands.join("\n"));
+        for (const line of commands) assert.match(line, /^::error title=/);
+        if (command.endsWith("--json")) {
+          assert.equal(JSON.parse(out).valid, false);
+        }
+      });
+    }
+  },
+);
 
 Deno.test("output: a closed pipe ends a command quietly, with exit code 141", {
   ignore: !TRIES_ALL,
@@ -143,7 +149,7 @@ Deno.test("output: a closed pipe ends a command quietly, with exit code 141", {
 
 Deno.test(
   "output: a closed pipe stops the nodes before the command exits",
-  needs("linux"),
+  needs("linux", "TRIES=all"),
   async () => {
     using desk = new CheckFolder();
     writeScript(
@@ -163,7 +169,9 @@ Deno.test(
   },
 );
 
-Deno.test("output: the log limit ends processes that flood stderr", async () => {
+Deno.test("output: the log limit ends processes that flood stderr", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using desk = new CheckFolder();
   writeScript(desk, "node", "exec cat /dev/zero >&2");
   const { code, out } = await shell(

@@ -131,7 +131,9 @@ function inFolder(test: (folder: string) => void): void {
   }
 }
 
-Deno.test("report: the page's code can be bundled from any working directory", async () => {
+Deno.test("report: the page's code can be bundled from any working directory", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using folder = folderWith({});
   assert.match(await bundleIn(folder.path, {}), /^\d{5,}$/);
 });
@@ -151,7 +153,9 @@ Deno.test("report: bundling without a registry or cache gives a clear error", as
   assert.doesNotMatch(output, /Stack backtrace|\n/);
 });
 
-Deno.test("report: the page's code is the same without a writable cache", () => {
+Deno.test("report: the page's code is the same without a writable cache", {
+  ignore: !TRIES_ALL,
+}, () => {
   assert.equal(bundle("report", ["/dev/null/viewer"]), bundle("report"));
 });
 

@@ -5,6 +5,7 @@ import type { Suite } from "../../runner/suite.ts";
 import { folderWith } from "../../system/files.ts";
 import { isAlive, lineIn, until } from "../../system/processes.ts";
 import { needs } from "../../system/requirements.ts";
+import { TRIES_ALL } from "../../tries.ts";
 
 /** Starts a suite in another process. */
 function start(suite: Partial<Suite>, jobs = 2): Deno.ChildProcess {
@@ -74,7 +75,9 @@ const CRASHES = [
 ] as const;
 
 for (const [name, source, mention] of CRASHES) {
-  Deno.test(`suite: ${name} is a failure`, async () => {
+  Deno.test(`suite: ${name} is a failure`, {
+    ignore: !TRIES_ALL,
+  }, async () => {
     using folder = folderWith({ "a_test.ts": source });
     const files = [`${folder.path}/a_test.ts`];
     const { code, text, counts } = await resultOf(start({ files }));
@@ -97,7 +100,7 @@ const pidsOf = async (module: string): Promise<number[]> =>
 
 Deno.test(
   "suite: a failed type check leaves nothing running",
-  needs("linux"),
+  needs("linux", "TRIES=all"),
   async () => {
     using folder = folderWith({
       // The child may be stopped first, which must not let the test pass.
@@ -128,7 +131,7 @@ Deno.test(
 
 Deno.test(
   "suite: Ctrl-C leaves nothing running, even if SIGTERM is ignored",
-  needs("linux"),
+  needs("linux", "TRIES=all"),
   async () => {
     using folder = folderWith({
       "a_test.ts": `Deno.test("waits", async () => { ${WAITING} });`,
@@ -197,7 +200,9 @@ Deno.test(
   },
 );
 
-Deno.test("suite: a module that hangs while loading is a failure", async () => {
+Deno.test("suite: a module that hangs while loading is a failure", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using folder = folderWith({ "a_test.ts": "while (true);" });
   const runner = start({ args: [folder.path], timeout: 1 });
   const { code, text, counts } = await resultOf(runner);

@@ -91,19 +91,25 @@ Deno.test("recording: types are extracted from bodies of any form", () => {
   ]);
 });
 
-Deno.test("recording: a long run samples server messages and keeps all client messages", () => {
-  const recording = new Recording();
-  for (let id = 0; id < 700_000; id++) {
-    const src = id % 1000 === 0 ? "c1" : "n0";
-    const event = { time: id, id, src, dest: "n1", text: "{}" };
-    recording.add({ ...event, type: "send" });
-  }
-  const { count, sampling, from, names } = recording.messages();
-  assert.ok(count <= 300_000, `${count} messages`);
-  assert.ok(count > 100_000, `${count} messages`);
-  assert.equal(sampling, 4);
-  assert.equal(from.filter((index) => names[index] === "c1").length, 700);
-});
+Deno.test(
+  "recording: a long run samples server messages and keeps all client messages",
+  {
+    ignore: !TRIES_ALL,
+  },
+  () => {
+    const recording = new Recording();
+    for (let id = 0; id < 700_000; id++) {
+      const src = id % 1000 === 0 ? "c1" : "n0";
+      const event = { time: id, id, src, dest: "n1", text: "{}" };
+      recording.add({ ...event, type: "send" });
+    }
+    const { count, sampling, from, names } = recording.messages();
+    assert.ok(count <= 300_000, `${count} messages`);
+    assert.ok(count > 100_000, `${count} messages`);
+    assert.equal(sampling, 4);
+    assert.equal(from.filter((index) => names[index] === "c1").length, 700);
+  },
+);
 
 /**
  * Records `count` messages, of which `clients` out of every ten come from a

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { buildProgram } from "../../build/build_program.ts";
 import { folderWith, needs } from "@glomers/test-support/system";
 
-const NEEDS_RUST = needs("cargo", "rustc-wasi");
+const NEEDS_RUST = needs("cargo", "rustc-wasi", "TRIES=all");
 
 const manifest = (name: string, rest = "") =>
   `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2021"\n${rest}`;

@@ -40,7 +40,9 @@ async function outcomeOf(folder: string, module: string, args: string[]) {
   return { code, files, text: text.join("").replaceAll(/[\dT.-]+Z-\d+/g, "") };
 }
 
-Deno.test("the bundle of check behaves like the sources", async (test) => {
+Deno.test("the bundle of check behaves like the sources", {
+  ignore: !TRIES_ALL,
+}, async (test) => {
   using folder = new CheckFolder();
   const manifest = cachedBundle(checkRecipe(BUILD_TIMEOUT), [folder.path]);
   assert.ok(manifest?.script, manifest?.failure);

@@ -153,7 +153,9 @@ Deno.test("check: --model accepts a workload's name and rejects operations that 
   assert.match(await rejection(() => checkCommand(args)), /\bpush\b/);
 });
 
-Deno.test("check: a folder that check stored can be checked again", async () => {
+Deno.test("check: a folder that check stored can be checked again", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using desk = new CheckFolder().write("history.jsonl", ...register(2));
   for (const path of ["history.jsonl", "store/latest"]) {
     const { code, err } = await desk.check(path, "--no-report");

@@ -7,7 +7,7 @@ import {
   readHistory,
 } from "@glomers/checkers";
 import { CheckFolder, codeOf, outputOf } from "@glomers/test-support/system";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 
 const PAGE = "docs/histories.md";
 
@@ -243,31 +243,49 @@ Deno.test("convert: the example model of etcd checks the reports of several clie
   }
 });
 
-Deno.test("merge: the logs of killed clients are read, but other damage is refused", async () => {
-  using folder = new CheckFolder()
-    .write("writer", ...logOf("write", 1, 1))
-    .write("reader", ...logOf("read", 2, 5));
-  const mergeWith = (text: string, ...args: string[]) => {
-    Deno.writeTextFileSync(`${folder.path}/killed`, text);
-    return folder.check("--merge", "--no-report", "killed", "writer", ...args);
-  };
-  const [invocation] = logOf("write", 2, 3);
-  const torn = await mergeWith(`${invocation}\n{"type":"o`, "reader");
-  assert.equal(torn.code, 0, torn.err);
-  assertMentions(torn.out, "partial last line is ignored");
-  for (const text of ["", '{"type":"inv']) {
-    assert.equal((await mergeWith(text)).code, 0);
-    const { out } = await mergeWith(text, "reader");
-    assertMentions(out, "Unknown", "--map truncated=ignore");
-    const confirmed = await mergeWith(text, "reader", "--map=truncated=ignore");
-    assert.equal(confirmed.code, 1);
-  }
-  for (const text of [`{"type":\n${invocation}`, `${invocation}\n{"type":?}`]) {
-    const { code, err } = await mergeWith(text);
-    assert.equal(code, 2);
-    assert.doesNotMatch(err, /was killed|truncated=ignore/);
-  }
-});
+Deno.test(
+  "merge: the logs of killed clients are read, but other damage is refused",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    using folder = new CheckFolder()
+      .write("writer", ...logOf("write", 1, 1))
+      .write("reader", ...logOf("read", 2, 5));
+    const mergeWith = (text: string, ...args: string[]) => {
+      Deno.writeTextFileSync(`${folder.path}/killed`, text);
+      return folder.check(
+        "--merge",
+        "--no-report",
+        "killed",
+        "writer",
+        ...args,
+      );
+    };
+    const [invocation] = logOf("write", 2, 3);
+    const torn = await mergeWith(`${invocation}\n{"type":"o`, "reader");
+    assert.equal(torn.code, 0, torn.err);
+    assertMentions(torn.out, "partial last line is ignored");
+    for (const text of ["", '{"type":"inv']) {
+      assert.equal((await mergeWith(text)).code, 0);
+      const { out } = await mergeWith(text, "reader");
+      assertMentions(out, "Unknown", "--map truncated=ignore");
+      const confirmed = await mergeWith(
+        text,
+        "reader",
+        "--map=truncated=ignore",
+      );
+      assert.equal(confirmed.code, 1);
+    }
+    for (
+      const text of [`{"type":\n${invocation}`, `${invocation}\n{"type":?}`]
+    ) {
+      const { code, err } = await mergeWith(text);
+      assert.equal(code, 2);
+      assert.doesNotMatch(err, /was killed|truncated=ignore/);
+    }
+  },
+);
 
 Deno.test("merge: a shared process ID is reported with both files", async () => {
   const log = (time: number): string[] =>

@@ -1,7 +1,11 @@
 /** The flags that control how `check` reads a file, and the page about them. */
 import assert from "node:assert/strict";
 import { CheckFolder, normalized } from "@glomers/test-support/system";
-import { assertMentions, assertSnapshot } from "@glomers/test-support";
+import {
+  assertMentions,
+  assertSnapshot,
+  TRIES_ALL,
+} from "@glomers/test-support";
 
 const page = Deno.readTextFileSync(
   new URL("../../../../docs/histories.md", import.meta.url),
@@ -44,7 +48,9 @@ Deno.test("input: adding the flag that each error asks for leads to a verdict", 
   assertMentions(strict.err, "field-names", "client");
 });
 
-Deno.test("input: usage errors name their cause", async () => {
+Deno.test("input: usage errors name their cause", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using desk = deskWithExample();
   const messages: string[] = [];
   for (

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { Learner } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
-Deno.test("in a project, test checks the current stage", async () => {
+Deno.test("in a project, test checks the current stage", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using learner = new Learner("typescript");
   learner.solve("echo.ts");
   const solved = await learner.glomers("test");

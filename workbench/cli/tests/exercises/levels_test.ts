@@ -37,7 +37,9 @@ Deno.test(
   },
 );
 
-Deno.test("levels: the progress of a release is read and kept", async () => {
+Deno.test("levels: the progress of a release is read and kept", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using learner = new Learner("typescript");
   const stored = read("tests/released/ba08fa6a/project.json");
   learner.write("glomers.json", stored);

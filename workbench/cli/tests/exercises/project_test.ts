@@ -64,7 +64,9 @@ Deno.test("new: a usage error exits with 2 and writes nothing", {
   assert.deepEqual(names.sort(), ["full", "full/notes"]);
 });
 
-Deno.test("new: no spelling of a path overwrites a project", async () => {
+Deno.test("new: no spelling of a path overwrites a project", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using folder = folderWith({ "work/echo.py": "# mine", "far/away/file": "" });
   Deno.symlinkSync("far/away", join(folder.path, "link"));
   for (const path of ["missing/../work", "link/../work", "work/missing/.."]) {
@@ -87,7 +89,9 @@ Deno.test("hint: each call reveals one more hint, also in a subfolder", async ()
   assert.deepEqual(learner.project.progressOf("3c"), { hints: 3 });
 });
 
-Deno.test("solution: only --spoil reveals the solution and the lesson", async () => {
+Deno.test("solution: only --spoil reveals the solution and the lesson", {
+  ignore: !TRIES_ALL,
+}, async () => {
   using learner = new Learner("go");
   const spoilers = /export default|lessons\//g;
   assert.doesNotMatch((await learner.glomers("solution")).text, spoilers);

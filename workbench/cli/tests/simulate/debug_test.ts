@@ -80,7 +80,9 @@ class Fixture implements AsyncDisposable {
 const idOf = (n: number, type: "echo" | "ping" | "ping_ok" | "echo_ok") =>
   4 * n - 2 + ["echo", "ping", "ping_ok", "echo_ok"].indexOf(type);
 
-Deno.test("--break-at finds the first statement that a message runs", async () => {
+Deno.test("--break-at finds the first statement that a message runs", {
+  ignore: !TRIES_ALL,
+}, async () => {
   await using fixture = new Fixture();
   for (
     const [n, type, code] of [

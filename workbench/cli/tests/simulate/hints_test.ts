@@ -47,7 +47,7 @@ const FLAGS = "-w echo --node-count 1 --time-limit 1";
 
 Deno.test(
   "hints: a valid test leads to a simulation",
-  needs("linux-x64", "python3"),
+  needs("linux-x64", "python3", "TRIES=all"),
   () => {
     const first = `test ${FLAGS} --bin 'my node.py' --no-report`;
     const [_, next] = followHints(first, 'body["echo"]', [0, 0]);

@@ -14,7 +14,7 @@ import {
   describeFindings,
   findingTypes,
 } from "@glomers/test-support/evidence";
-import { loadWording } from "@glomers/test-support";
+import { loadWording, TRIES_ALL } from "@glomers/test-support";
 import {
   brokenKafkaNodes,
   localCommits,
@@ -106,11 +106,17 @@ for (const [name, program] of Object.entries(correctNodes)) {
   });
 }
 
-Deno.test("kafka: the final phase is long enough to poll a long log one message at a time", async () => {
-  const program = correctNodes["polls of one message"];
-  const { valid, explanation } = await run(program, longLogFlags);
-  assert.equal(valid, true, explanation.join("\n"));
-});
+Deno.test(
+  "kafka: the final phase is long enough to poll a long log one message at a time",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const program = correctNodes["polls of one message"];
+    const { valid, explanation } = await run(program, longLogFlags);
+    assert.equal(valid, true, explanation.join("\n"));
+  },
+);
 
 // ---------------------------------------------------------------------- broken
 

@@ -5,7 +5,7 @@ import { echo } from "@glomers/solutions";
 import { simulate } from "../../run/run.ts";
 import { parseRun } from "../../flags/parse.ts";
 import { type Behavior, wasmNode } from "@glomers/test-support/nodes";
-import { assertMentions } from "@glomers/test-support";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
 
 const MIB = 1 << 20;
 
@@ -65,7 +65,9 @@ Deno.test("memory limit: it applies to all modules together, repeatably", async 
   assert.deepEqual(await run("hoard", flags), first);
 });
 
-Deno.test("memory limit: a killed module releases its memory", async () => {
+Deno.test("memory limit: a killed module releases its memory", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const { valid, finding, history } = await run(
     "hoard",
     "--node-count 2 --rate 20 --time-limit 20 --nemesis kill " +

@@ -200,7 +200,9 @@ Deno.test("custom workload: a checker can describe the faults during an operatio
   );
 });
 
-Deno.test("doc: a custom workload is described from its file", async () => {
+Deno.test("doc: a custom workload is described from its file", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const cwd = await folder();
   const { out } = await workbench(cwd, "doc ./max_register.ts");
   assert.match(out, /^### max-register\n\n.*\braise a register/);
@@ -215,7 +217,9 @@ Deno.test("doc: a custom workload is described from its file", async () => {
   await Deno.remove(cwd, { recursive: true });
 });
 
-Deno.test("help: the flags of built-in and custom workloads are listed", async () => {
+Deno.test("help: the flags of built-in and custom workloads are listed", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const cwd = await folder();
   const help = async (args: string) => (await workbench(cwd, args)).out;
   const customHelp = await help("test -w ./max_register.ts --help");

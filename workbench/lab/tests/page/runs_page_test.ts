@@ -53,4 +53,5 @@ testPage(
         }
       },
     ),
+  { isForCi: true },
 );

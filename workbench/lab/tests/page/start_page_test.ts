@@ -106,4 +106,5 @@ testPage(
     });
     assert.deepEqual(problems, []);
   },
+  { isForCi: true },
 );

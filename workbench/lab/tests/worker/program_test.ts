@@ -70,7 +70,7 @@ async function journals(
 
 const files = currentPrograms();
 
-for (const { path, words } of programs) {
+for (const { path, words } of triedOf(programs)) {
   Deno.test(`program: ${path} keeps its line numbers and behavior when loaded from source`, async () => {
     const text = read(path);
     const lines = (text: string) => text.split("\n").length;

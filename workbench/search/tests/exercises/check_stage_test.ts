@@ -14,6 +14,7 @@ import { inOrder, type Seeds } from "../../seeds.ts";
 import { abortedVerdict, type SeedJob, type Verdict } from "../../verdict.ts";
 import { floodGrid } from "./answers/broadcast.ts";
 import { programAt, runnerOf, stageNamed } from "./runner.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const fewSeeds = (id: string): Stage => ({ ...stageNamed(id), seeds: 3 });
 
@@ -138,7 +139,9 @@ Deno.test("checkStage: an aborted check rejects", async () => {
   );
 });
 
-Deno.test("checkStage: a failure says whether fly.io's test accepts it", async () => {
+Deno.test("checkStage: a failure says whether fly.io's test accepts it", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const neverReplicates = await programAt("lessons/txn/your_own.ts");
   const stricter = await check(fewSeeds("6b"), neverReplicates);
   assert.deepEqual([stricter.status, stricter.passesOnFlyIo], ["failed", true]);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { linKv, type Stage } from "@glomers/exercises";
 import { firstFailure, programAt } from "./runner.ts";
-import { tries } from "@glomers/test-support";
+import { tries, TRIES_ALL } from "@glomers/test-support";
 
 const [singleNode, replicated] = linKv.stages;
 
@@ -33,7 +33,9 @@ for (const step of ["2_elections", "3_majority_commit"]) {
 }
 
 for (const program of ["lessons/raft/5_current_term.ts", linKv.solution]) {
-  Deno.test(`lin-kv exercise: ${program} passes both stages`, async () => {
+  Deno.test(`lin-kv exercise: ${program} passes both stages`, {
+    ignore: !TRIES_ALL,
+  }, async () => {
     for (const stage of linKv.stages) {
       const kinds = await anomaliesOf(stage, program, tries(stage.seeds));
       assert.equal(kinds, undefined, stage.id);

@@ -47,6 +47,6 @@ async function assertSameFailure(id: string, program: Program): Promise<void> {
 for (const answer of wrongAnswers.filter((answer) => "anomaly" in answer)) {
   const { stages: [id], name, program } = answer;
   Deno.test(`stage ${id}: the reference passes the shrunk run of "${name}"`, {
-    ignore: !TRIES_ALL && id !== "6b",
+    ignore: !TRIES_ALL && id !== "3b",
   }, () => assertSameFailure(id, program));
 }

@@ -16,7 +16,7 @@ const PROGRAM = "node.ts";
 
 /** Stages with limits measure a large cluster, which takes seconds. */
 const isSkipped = (stage: Stage): boolean =>
-  stage.benchmark.limits !== undefined && !TRIES_ALL;
+  (stage.benchmark.limits !== undefined || stage.id === "7b") && !TRIES_ALL;
 
 function check(stage: Stage, program: Program): Promise<StageResult> {
   return checkStage({
@@ -66,8 +66,8 @@ const stagesOf = (ids: readonly string[]): Stage[] =>
 for (const { stages, name, program } of correctAnswers) {
   for (const stage of stagesOf(stages)) {
     Deno.test(`stage ${stage.id}: "${name}" passes`, {
-      // A pass takes all of a stage's runs, which are long in these two.
-      ignore: isSkipped(stage) || !TRIES_ALL && ["3c", "7b"].includes(stage.id),
+      // A pass takes all of a stage's runs, which are long in this one.
+      ignore: isSkipped(stage) || !TRIES_ALL && stage.id === "3c",
     }, async () => assertPassed(await check(stage, program)));
   }
 }

@@ -10,6 +10,7 @@ import { hasFixedSettings } from "../../fuzz/search_space.ts";
 import { drawJob, type FuzzJob, measuringJob } from "../../fuzz/swarm.ts";
 import { simulate } from "@glomers/cluster/run";
 import { parseRun, wordsFor } from "@glomers/cluster/options";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const spaceOf = (flags: string) =>
   parseSearchSpace(["--program", "node.ts", ...flags.split(" ")]);
@@ -54,12 +55,20 @@ const claims: Readonly<Record<string, readonly string[]>> = {
 };
 
 for (const [flags, expected] of Object.entries(claims)) {
-  Deno.test(`fuzz claims: ${flags} permits exactly these faults: ${expected.join(", ") || "none"}`, async () => {
-    assert.deepEqual(
-      faultsIn(await runsOf(counter, `-w g-counter ${flags}`, 40)),
-      expected,
-    );
-  });
+  Deno.test(
+    `fuzz claims: ${flags} permits exactly these faults: ${
+      expected.join(", ") || "none"
+    }`,
+    {
+      ignore: !TRIES_ALL,
+    },
+    async () => {
+      assert.deepEqual(
+        faultsIn(await runsOf(counter, `-w g-counter ${flags}`, 40)),
+        expected,
+      );
+    },
+  );
 }
 
 Deno.test("fuzz claims: random faults never exceed their limits", () => {

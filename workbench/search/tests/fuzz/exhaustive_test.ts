@@ -19,6 +19,7 @@ import { inOrder } from "../../seeds.ts";
 import { type SeedJob, verdictOf } from "../../verdict.ts";
 import { loadWorkload } from "@glomers/cluster/user-modules";
 import fc from "@glomers/test-support/fast-check";
+import { TRIES_ALL } from "@glomers/test-support";
 
 interface Explored {
   readonly search: ExhaustiveSearch;
@@ -148,7 +149,9 @@ const tinyCases: readonly [string, Program, string, Partial<Bounds>][] = [
 ];
 
 for (const [name, program, flags, bounds] of tinyCases) {
-  Deno.test(`exhaustive: the reduction keeps every outcome, with ${name}`, async () => {
+  Deno.test(`exhaustive: the reduction keeps every outcome, with ${name}`, {
+    ignore: !TRIES_ALL,
+  }, async () => {
     const reduced = await explore(program, flags, bounds, {
       ignoresFailures: true,
     });

@@ -59,7 +59,7 @@ for (const [name, program, flags] of subjects) {
   Deno.test(
     `fuzzer: the recorded script reproduces every message of a run of ${name}`,
     {
-      ignore: !TRIES_ALL && name === "Kafka",
+      ignore: !TRIES_ALL && ["Kafka", "Raft"].includes(name),
     },
     async () => {
       let steps = 0;
@@ -147,7 +147,9 @@ const watchful = (timeout: number): Program => (node) => {
   node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
 };
 
-Deno.test("fuzzer: the faults follow the program's own timeout", async () => {
+Deno.test("fuzzer: the faults follow the program's own timeout", {
+  ignore: !TRIES_ALL,
+}, async () => {
   for (const timeout of [150, 2000]) {
     const [first, second, ...later] = await search(
       watchful(timeout),

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { afterCpuTime } from "../../pool/cpu_time.ts";
 import { needs } from "@glomers/test-support/system";
+import { TRIES_ALL } from "@glomers/test-support";
 
 /**
  * Runs a shell command with a CPU limit of 0.2 s, and returns its duration in
@@ -38,12 +39,18 @@ Deno.test({
   assert.equal(signal, "SIGKILL");
 });
 
-Deno.test("seeds: the CPU limit spares a briefly sleeping process but ends looping and idle ones", async () => {
-  const [waiting, looping, idle] = await Promise.all([
-    secondsUntilExit("exec sleep 1"),
-    secondsUntilExit("while :; do :; done"),
-    secondsUntilExit("exec sleep 60"),
-  ]);
-  if (Deno.build.os === "linux") assert.ok(waiting > 0.9, `${waiting}`);
-  assert.ok(looping < 60 && idle < 60);
-});
+Deno.test(
+  "seeds: the CPU limit spares a briefly sleeping process but ends looping and idle ones",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const [waiting, looping, idle] = await Promise.all([
+      secondsUntilExit("exec sleep 1"),
+      secondsUntilExit("while :; do :; done"),
+      secondsUntilExit("exec sleep 60"),
+    ]);
+    if (Deno.build.os === "linux") assert.ok(waiting > 0.9, `${waiting}`);
+    assert.ok(looping < 60 && idle < 60);
+  },
+);

@@ -3,8 +3,11 @@ import { fileURLToPath } from "node:url";
 import { parseRun } from "@glomers/cluster/options";
 import { SeedPool } from "../../pool/seed_pool.ts";
 import { knownFlags, v8Flags } from "../../pool/worker_flags.ts";
+import { TRIES_ALL } from "@glomers/test-support";
 
-Deno.test("a worker that saves memory performs the same run as any other", async () => {
+Deno.test("a worker that saves memory performs the same run as any other", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const program = fileURLToPath(
     new URL("../../../../echo.ts", import.meta.url),
   );

@@ -157,7 +157,7 @@ for (
       }
       assert.deepEqual(problems, []);
     },
-    { isForCi: !hasNote },
+    { isForCi: true },
   );
 }
 
@@ -175,7 +175,7 @@ testPage("bad input: a run without operations is rendered", async () => {
   for (const key of ["w", "d", "0", "c", "v"]) await page.keyboard.press(key);
   for (const tab of await page.getByRole("tab").all()) await tab.click();
   assert.deepEqual(problems, []);
-});
+}, { isForCi: true });
 
 testPage(
   "bad input: a truncated or edited report shows an error",

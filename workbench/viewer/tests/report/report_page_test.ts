@@ -134,58 +134,62 @@ for (const colorScheme of triedOf(["light", "dark"] as const)) {
   });
 }
 
-test("playback, a node's messages and an operation's messages are accessible by keyboard", async () => {
-  using run = await simulateAndStore(forgetful, partitions);
-  await using shown = await show(await run.report());
-  const { page, problems } = shown;
-  await seeReport(page, "broadcast");
-  const start = await timeOf(page);
-  await page.keyboard.press("Space");
-  await until(page, "playback", async () => await timeOf(page) > start);
-  await page.keyboard.press("Space");
-  const paused = await timeOf(page);
-  await page.keyboard.press(",");
-  assert.ok(await timeOf(page) <= paused);
-  await page.keyboard.press("End");
-  await page.keyboard.press("Home");
-  assert.equal(await timeOf(page), 0);
+testPage(
+  "report: playback, a node's messages and an operation's messages are accessible by keyboard",
+  async () => {
+    using run = await simulateAndStore(forgetful, partitions);
+    await using shown = await show(await run.report());
+    const { page, problems } = shown;
+    await seeReport(page, "broadcast");
+    const start = await timeOf(page);
+    await page.keyboard.press("Space");
+    await until(page, "playback", async () => await timeOf(page) > start);
+    await page.keyboard.press("Space");
+    const paused = await timeOf(page);
+    await page.keyboard.press(",");
+    assert.ok(await timeOf(page) <= paused);
+    await page.keyboard.press("End");
+    await page.keyboard.press("Home");
+    assert.equal(await timeOf(page), 0);
 
-  const focused = () =>
-    page.evaluate(
-      "document.activeElement?.ariaLabel ?? document.activeElement?.textContent",
-    );
-  const tabTo = async (name: RegExp) => {
-    for (let i = 0; !name.test(`${await focused()}`); i++) {
-      assert.ok(i < 60, `no ${name} within 60 tabs`);
-      await page.keyboard.press("Tab");
-    }
-  };
-  await tabTo(/^show messages of n1$/);
-  await page.keyboard.press("Enter");
-  assert.equal(await page.getByRole("searchbox").inputValue(), "n1");
-  await page.getByRole("searchbox").fill("");
-  await page.keyboard.press("Escape");
+    const focused = () =>
+      page.evaluate(
+        "document.activeElement?.ariaLabel ?? document.activeElement?.textContent",
+      );
+    const tabTo = async (name: RegExp) => {
+      for (let i = 0; !name.test(`${await focused()}`); i++) {
+        assert.ok(i < 60, `no ${name} within 60 tabs`);
+        await page.keyboard.press("Tab");
+      }
+    };
+    await tabTo(/^show messages of n1$/);
+    await page.keyboard.press("Enter");
+    assert.equal(await page.getByRole("searchbox").inputValue(), "n1");
+    await page.getByRole("searchbox").fill("");
+    await page.keyboard.press("Escape");
 
-  await page.locator(".exactly summary").focus();
-  await page.keyboard.press("Enter");
-  await tabTo(/^op \d+$/);
-  await page.keyboard.press("Enter");
-  await selectionPanel(page).locator("[data-f]").waitFor();
-  await page.keyboard.press("[");
-  await selectionPanel(page).getByRole("heading", {
-    name: /^broadcast, c\d+ → n\d+$/,
-  }).waitFor();
-  await page.keyboard.press("]");
-  await selectionPanel(page).getByRole("heading", {
-    name: /^(value|broadcast_ok), n\d+ → /,
-  }).waitFor();
-  await page.keyboard.press("Escape");
-  for (const key of ["w", "d", "s", "a", "0"]) await pressAndSee(page, key);
-  await page.keyboard.press("/");
-  await page.keyboard.type("n1");
-  assert.equal(await page.getByRole("searchbox").inputValue(), "n1");
-  assert.deepEqual(problems, []);
-});
+    await page.locator(".exactly summary").focus();
+    await page.keyboard.press("Enter");
+    await tabTo(/^op \d+$/);
+    await page.keyboard.press("Enter");
+    await selectionPanel(page).locator("[data-f]").waitFor();
+    await page.keyboard.press("[");
+    await selectionPanel(page).getByRole("heading", {
+      name: /^broadcast, c\d+ → n\d+$/,
+    }).waitFor();
+    await page.keyboard.press("]");
+    await selectionPanel(page).getByRole("heading", {
+      name: /^(value|broadcast_ok), n\d+ → /,
+    }).waitFor();
+    await page.keyboard.press("Escape");
+    for (const key of ["w", "d", "s", "a", "0"]) await pressAndSee(page, key);
+    await page.keyboard.press("/");
+    await page.keyboard.type("n1");
+    assert.equal(await page.getByRole("searchbox").inputValue(), "n1");
+    assert.deepEqual(problems, []);
+  },
+  { isForCi: true },
+);
 
 test("on a phone, the cluster precedes the timeline and nothing overflows the page", async () => {
   using run = await simulateAndStore(forgetful, partitions);

@@ -110,7 +110,6 @@ for (const language of languages.filter(({ isTraced }) => isTraced)) {
   const { bug, lint, imports } = DIALECTS[id];
   const tools = ["linux-x64", ...TOOLS_BY_LANGUAGE[id]] as const;
   const slow = needs(...tools, "TRIES=all");
-  const slowIfCompiled = id === "python" ? needs(...tools) : slow;
 
   Deno.test(`each ${title} starter names its first stage`, () => {
     using project = new TemporaryProject(language);
@@ -120,7 +119,7 @@ for (const language of languages.filter(({ isTraced }) => isTraced)) {
     }
   });
 
-  Deno.test(`the ${title} library`, slowIfCompiled, async (t) => {
+  Deno.test(`the ${title} library`, slow, async (t) => {
     using project = new TemporaryProject(language);
     const starter = project.readSource("echo");
 

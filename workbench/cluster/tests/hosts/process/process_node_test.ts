@@ -6,7 +6,12 @@ import { ProcessNode } from "../../../hosts/process/process_node.ts";
 import { StoredFile } from "@glomers/store";
 import { Watchdog } from "../../../hosts/process/watchdog.ts";
 import { needs, until } from "@glomers/test-support/system";
-import { assertMentions, loadWording, NUMBERS } from "@glomers/test-support";
+import {
+  assertMentions,
+  loadWording,
+  NUMBERS,
+  TRIES_ALL,
+} from "@glomers/test-support";
 
 // cspell:ignore grüße
 
@@ -140,17 +145,23 @@ Deno.test("process: only the first invalid line is reported", (t) =>
     assert.equal(await events.next(), "stopped");
   }));
 
-Deno.test("process: input for a node that does not read is buffered up to a limit", (t) =>
-  withNode("deaf", async (node, events) => {
-    assert.equal(await events.type(), "ready");
-    const text = "x".repeat(32 << 20);
-    for (let i = 0; i < 7; i++) node.deliver(packet({ type: "big", text }));
-    // The workbench is not blocked and still reads the node's output.
-    Deno.kill(await pid(events), "SIGUSR1");
-    assert.equal(await events.type(), "awake");
-    node.deliver(packet({ type: "big", text }));
-    wording.assert(t, `${await events.next()}`, [NUMBERS]);
-  }));
+Deno.test(
+  "process: input for a node that does not read is buffered up to a limit",
+  {
+    ignore: !TRIES_ALL,
+  },
+  (t) =>
+    withNode("deaf", async (node, events) => {
+      assert.equal(await events.type(), "ready");
+      const text = "x".repeat(32 << 20);
+      for (let i = 0; i < 7; i++) node.deliver(packet({ type: "big", text }));
+      // The workbench is not blocked and still reads the node's output.
+      Deno.kill(await pid(events), "SIGUSR1");
+      assert.equal(await events.type(), "awake");
+      node.deliver(packet({ type: "big", text }));
+      wording.assert(t, `${await events.next()}`, [NUMBERS]);
+    }),
+);
 
 async function pid(events: Events): Promise<number> {
   return Number((await events.type()).slice(1));

@@ -87,7 +87,7 @@ Deno.test(
 
 Deno.test(
   "watchdog: a stopped node does not outlive a killed workbench",
-  needs("linux"),
+  needs("linux", "TRIES=all"),
   () =>
     withCommand(async ({ folder, start }) => {
       const { workbench, pids } = await startNode(folder, start, "stubborn.sh");
@@ -109,7 +109,7 @@ Deno.test(
 
 Deno.test(
   "watchdog: a looping simulation does not outlive a killed workbench",
-  needs("linux"),
+  needs("linux", "TRIES=all"),
   () =>
     withCommand(async ({ folder, start }) => {
       const program = `${folder}/loops.ts`;
@@ -190,7 +190,7 @@ for (const [file, commands] of Object.entries(endless)) {
     for (const signal of signals) {
       Deno.test(
         `${name}: ${signal} ends the command and all of its processes`,
-        needs("linux"),
+        needs("linux", "TRIES=all"),
         () =>
           withCommand(async ({ start }) => {
             const workbench = start(file, splitArguments(flags));

@@ -54,12 +54,12 @@ async function simulate(scenario: string, launcher?: readonly string[]) {
 }
 
 for (
-  const [limit, scenario, cause, isSlow] of [
-    ["a busy loop", "spin", "busy loop", true],
-    ["a loop that polls the clock", "poll-clock", "busy loop", true],
-    ["a loop with rare calls", "spin-with-calls", "busy loop", true],
-    ["a loop of faults", "fault-loop", "signals", true],
-    ["an unsupported blocking call", "flock", "system call flock", false],
+  const [limit, scenario, cause] of [
+    ["a busy loop", "spin", "busy loop"],
+    ["a loop that polls the clock", "poll-clock", "busy loop"],
+    ["a loop with rare calls", "spin-with-calls", "busy loop"],
+    ["a loop of faults", "fault-loop", "signals"],
+    ["an unsupported blocking call", "flock", "system call flock"],
   ] as const
 ) {
   testWithC(`tracer: ${limit} exits with 2 and names the cause`, async () => {
@@ -67,7 +67,7 @@ for (
     assert.equal(code, 2, text);
     assertMentions(text, cause, "node n0");
     assert.match(text, new RegExp(` test .*--bin .*-- ${scenario}`));
-  }, { isSlow });
+  }, { isSlow: true });
 }
 
 for (

@@ -32,7 +32,7 @@ for (
   ]
 ) {
   const name = `SQLite survives power failures in ${mode}`;
-  Deno.test(name, needs(...NODE.tools), async () => {
+  Deno.test(name, needs(...NODE.tools, "TRIES=all"), async () => {
     for (let seed = 0; seed < SEEDS; seed++) {
       const { valid, explanation, faultCounts } = await run(seed, pragmas);
       assert.equal(valid, true, explanation.join("\n"));

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const FILES: Readonly<Record<string, string>> = {
   "deno.json": '{ "imports": { "@/": "./" } }',
@@ -31,36 +32,42 @@ const FILES: Readonly<Record<string, string>> = {
     }`,
 };
 
-Deno.test("a simulated program has the imports, globals and console of a process", async () => {
-  const cwd = await Deno.makeTempDir();
-  try {
-    for (const [name, text] of Object.entries(FILES)) {
-      await Deno.mkdir(dirname(`${cwd}/${name}`), { recursive: true });
-      await Deno.writeTextFile(`${cwd}/${name}`, text);
+Deno.test(
+  "a simulated program has the imports, globals and console of a process",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const cwd = await Deno.makeTempDir();
+    try {
+      for (const [name, text] of Object.entries(FILES)) {
+        await Deno.mkdir(dirname(`${cwd}/${name}`), { recursive: true });
+        await Deno.writeTextFile(`${cwd}/${name}`, text);
+      }
+      const command = "simulate -w echo --program main.ts --node-count 2 " +
+        "--time-limit 2 --seed a --no-report";
+      const { code, stderr } = await new Deno.Command(Deno.execPath(), {
+        args: [
+          "run",
+          ...LOCK_FLAGS,
+          "-A",
+          `${INSTALLATION}glomers.ts`,
+          ...command.split(" "),
+        ],
+        cwd,
+      }).output();
+      assert.equal(code, 1, new TextDecoder().decode(stderr));
+      const read = (name: string) =>
+        Deno.readTextFile(`${cwd}/store/latest/${name}`);
+      const log = await read("node-logs/n1.log");
+      assert.match(log, /copies: 1 1/);
+      assert.match(log, /store: kept/);
+      assert.match(log, /uncaught: Error: from a microtask/);
+      assert.doesNotMatch(log, /disposed timer/);
+      assert.match(await read("history.jsonl"), /printed/);
+      assert.match(await read("variables.jsonl"), /<unreadable/);
+    } finally {
+      await Deno.remove(cwd, { recursive: true });
     }
-    const command = "simulate -w echo --program main.ts --node-count 2 " +
-      "--time-limit 2 --seed a --no-report";
-    const { code, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: [
-        "run",
-        ...LOCK_FLAGS,
-        "-A",
-        `${INSTALLATION}glomers.ts`,
-        ...command.split(" "),
-      ],
-      cwd,
-    }).output();
-    assert.equal(code, 1, new TextDecoder().decode(stderr));
-    const read = (name: string) =>
-      Deno.readTextFile(`${cwd}/store/latest/${name}`);
-    const log = await read("node-logs/n1.log");
-    assert.match(log, /copies: 1 1/);
-    assert.match(log, /store: kept/);
-    assert.match(log, /uncaught: Error: from a microtask/);
-    assert.doesNotMatch(log, /disposed timer/);
-    assert.match(await read("history.jsonl"), /printed/);
-    assert.match(await read("variables.jsonl"), /<unreadable/);
-  } finally {
-    await Deno.remove(cwd, { recursive: true });
-  }
-});
+  },
+);

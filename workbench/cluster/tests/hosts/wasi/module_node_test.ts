@@ -41,6 +41,9 @@ async function withModule(
 
 Deno.test(
   "module: a seed is reproducible even if nodes are killed while they read or wait",
+  {
+    ignore: !TRIES_ALL,
+  },
   () =>
     withModule("id", async (run) => {
       const hashes = new Set<string | undefined>();
@@ -65,7 +68,9 @@ for (
     ["crash", "n0", "RuntimeError: unreachable"],
   ] as const
 ) {
-  Deno.test(`module: a misbehaving node gets an explanation (${habit})`, () =>
+  Deno.test(`module: a misbehaving node gets an explanation (${habit})`, {
+    ignore: !TRIES_ALL,
+  }, () =>
     withModule(habit, async (run) => {
       const { valid, explanation } = await run(
         "-w echo --node-count 1 --time-limit 1 --seed one",

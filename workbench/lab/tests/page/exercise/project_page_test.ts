@@ -103,4 +103,4 @@ testPage("project: the answers work outside the browser", async (t) => {
       await succeed('"$GLOMERS" 3a --jobs 1', root);
     },
   });
-}, { tools: ["unzip"] });
+}, { isForCi: true, tools: ["unzip"] });

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { places, runProgram } from "@glomers/test-support/guarded-program";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
+import { TRIES_ALL } from "@glomers/test-support";
 
 const root = fileURLToPath(new URL("../../../../../../", import.meta.url));
 
@@ -102,20 +103,25 @@ Deno.test("virtual globals: every clock shows the virtual time", () =>
     console.timeEnd("loop");`,
   ));
 
-Deno.test("virtual globals: random values differ between nodes and restarts, and a seed repeats them", async () => {
-  const sources = [
-    "Math.random()",
-    "crypto.randomUUID()",
-    "crypto.getRandomValues(new BigUint64Array(1))",
-    "randomBytes(8).toString('hex')",
-    "randomFillSync(new Uint32Array(3), 1)",
-    "randomInt(2 ** 40)",
-    "randomUUID()",
-    "webcrypto.randomUUID()",
-    "fc.sample(fc.uuid(), 1)",
-  ];
-  // Each ID repeats unless its own source differs between incarnations.
-  const program = `
+Deno.test(
+  "virtual globals: random values differ between nodes and restarts, and a seed repeats them",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const sources = [
+      "Math.random()",
+      "crypto.randomUUID()",
+      "crypto.getRandomValues(new BigUint64Array(1))",
+      "randomBytes(8).toString('hex')",
+      "randomFillSync(new Uint32Array(3), 1)",
+      "randomInt(2 ** 40)",
+      "randomUUID()",
+      "webcrypto.randomUUID()",
+      "fc.sample(fc.uuid(), 1)",
+    ];
+    // Each ID repeats unless its own source differs between incarnations.
+    const program = `
     import { randomBytes, randomFillSync, randomInt, randomUUID, webcrypto } from "node:crypto";
     import fc from "npm:fast-check@4.10.2";
     const prefixes = [${sources}];
@@ -126,14 +132,15 @@ Deno.test("virtual globals: random values differ between nodes and restarts, and
         id: prefixes[count % prefixes.length] + "/" + count++,
       }),
     });`;
-  const flags =
-    "-w unique-ids --rate 200 --time-limit 6 --nemesis kill --nemesis-interval 1";
-  const first = await runProgram(program, {}, flags);
-  assert.equal(first.valid, true, first.explanation.join("\n"));
-  assert.ok(first.faults > 0);
-  assert.deepEqual(first.sharedModules, ["npm:fast-check@4.10.2"]);
-  assert.equal((await runProgram(program, {}, flags)).hash, first.hash);
-});
+    const flags =
+      "-w unique-ids --rate 200 --time-limit 6 --nemesis kill --nemesis-interval 1";
+    const first = await runProgram(program, {}, flags);
+    assert.equal(first.valid, true, first.explanation.join("\n"));
+    assert.ok(first.faults > 0);
+    assert.deepEqual(first.sharedModules, ["npm:fast-check@4.10.2"]);
+    assert.equal((await runProgram(program, {}, flags)).hash, first.hash);
+  },
+);
 
 Deno.test("virtual globals: a timer follows its own node through pauses, kills and clock skew", async () => {
   // Each node compares a loop on the global timer with one on its own timer.
@@ -184,7 +191,9 @@ Deno.test("virtual globals: a module may wait at its top level, for a timer or f
   assert.equal(valid, true, explanation.join("\n"));
 });
 
-Deno.test("virtual globals: a search names a shared package once", async () => {
+Deno.test("virtual globals: a search names a shared package once", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const file = await Deno.makeTempFile({ suffix: ".ts" });
   try {
     await Deno.writeTextFile(

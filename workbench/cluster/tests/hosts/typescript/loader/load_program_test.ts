@@ -12,6 +12,7 @@ import { NodeScope } from "../../../../hosts/typescript/globals/node_scope.ts";
 import { type LoadedProgram } from "../../../../hosts/typescript/loader/loaded_program.ts";
 import { loadProgramFile } from "@glomers/search/worker";
 import fc from "@glomers/test-support/fast-check";
+import { TRIES_ALL } from "@glomers/test-support";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -220,7 +221,9 @@ for (const [name, files] of Object.entries(programs)) {
     assertLikeEngine(files));
 }
 
-Deno.test("loader: any graph of modules is evaluated in the engine's order", async () => {
+Deno.test("loader: any graph of modules is evaluated in the engine's order", {
+  ignore: !TRIES_ALL,
+}, async () => {
   const SIZE = 5;
   const imports = fc.uniqueArray(fc.nat(SIZE - 1), { maxLength: 3 });
   const graphs = fc.array(imports, { minLength: SIZE, maxLength: SIZE });
