@@ -51,7 +51,8 @@ Deno.test("nothing is drawn before the delay has passed", async () => {
 Deno.test("the line starts only on a terminal, without --json and --quiet", async () => {
   const text = await stderrOf(`
     const starts = (isTTY, options) => {
-      Object.defineProperty(process.stderr, "isTTY", { value: isTTY, configurable: true });
+      Deno.stderr.isTerminal = () => isTTY;
+      Deno.consoleSize = () => ({ columns: 80, rows: 24 });
       const line = startActivityLine(options);
       line?.[Symbol.dispose]();
       return line !== undefined;
