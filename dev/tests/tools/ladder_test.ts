@@ -14,7 +14,7 @@ const page = Deno.readTextFileSync(
   new URL("../../../docs/data/ladder.md", import.meta.url),
 );
 
-for (const claim of claims) {
+for (const claim of triedOf(claims)) {
   const { rung, workload, satisfiedModel, violatedModel } = claim;
   Deno.test(`ladder: ${rung}, ${workload}: satisfies ${satisfiedModel} under all faults`, async () => {
     for (const seed of triedOf(["test/1", "test/2"])) {

@@ -10,7 +10,9 @@ for (
     ["worker", ["sucrase", "acorn", "pure-rand"]],
   ] as const
 ) {
-  Deno.test(`bundler: ${entry} includes the licenses of all its packages`, () => {
+  Deno.test(`bundler: ${entry} includes the licenses of all its packages`, {
+    ignore: !TRIES_ALL && entry !== "report",
+  }, () => {
     const code = bundle(entry);
     const licenses = code.slice(code.lastIndexOf("/*! ") + "/*".length);
     const names = [...licenses.matchAll(/^(\S+) \d+\.\d+\.\d\S*, /gm)]

@@ -58,7 +58,7 @@ for (
 
 Deno.test({
   name: "file names: a Go package builds with a file that Go rejects",
-  ...needs("go"),
+  ...needs("go", "TRIES=all"),
 }, () => {
   assertBuilds({ "go.mod": GO_MOD, "-x.go": GO_MAIN, "_skip.go": "?" }, ".");
 });
@@ -66,7 +66,7 @@ Deno.test({
 Deno.test({
   name:
     "file names: a Go package builds in a folder that is not a valid import path",
-  ...needs("go"),
+  ...needs("go", "TRIES=all"),
 }, () => {
   assertBuilds({
     "go.mod": GO_MOD,

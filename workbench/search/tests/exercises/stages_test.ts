@@ -14,7 +14,7 @@ import { firstFailure, programAt, runnerOf, stageNamed } from "./runner.ts";
 
 const PROGRAM = "node.ts";
 
-/** Stages with limits measure a large cluster, which takes seconds. */
+/** Stages with limits measure a large cluster, and 7b has long runs. */
 const isSkipped = (stage: Stage): boolean =>
   (stage.benchmark.limits !== undefined || stage.id === "7b") && !TRIES_ALL;
 

@@ -59,7 +59,7 @@ for (const [name, program, flags] of subjects) {
   Deno.test(
     `fuzzer: the recorded script reproduces every message of a run of ${name}`,
     {
-      ignore: !TRIES_ALL && ["Kafka", "Raft"].includes(name),
+      ignore: !TRIES_ALL && name === "Kafka",
     },
     async () => {
       let steps = 0;
