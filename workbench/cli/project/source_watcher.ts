@@ -7,6 +7,7 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { errorCodeOf } from "@glomers/common/files";
 import { type Project } from "./project.ts";
 
 /** The time between two scans, in ms. */
@@ -36,7 +37,7 @@ function entriesOf(folder: string) {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch (error) {
-    const code = error instanceof Error && "code" in error && error.code;
+    const code = errorCodeOf(error);
     if (code === "ENOENT" || code === "EACCES") return [];
     throw error;
   }

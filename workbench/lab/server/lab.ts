@@ -5,6 +5,7 @@
  */
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
+import { errorCodeOf } from "@glomers/common/files";
 import { messageOf } from "@glomers/maelstrom/basics";
 import {
   Arguments,
@@ -146,8 +147,7 @@ async function listenOn(
   try {
     return await listen(port, signal, handle);
   } catch (error) {
-    const isTaken = error instanceof Error && "code" in error &&
-      error.code === "EADDRINUSE";
+    const isTaken = errorCodeOf(error) === "EADDRINUSE";
     const reason = isTaken
       ? "it is already in use, possibly by another lab"
       : messageOf(error);

@@ -14,6 +14,7 @@ import {
 } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import process from "node:process";
+import { errorCodeOf } from "@glomers/common/files";
 import { isCompiled } from "@glomers/cluster/system";
 import { type SimulatedRun } from "@glomers/cluster/options";
 
@@ -109,8 +110,7 @@ function entriesOf(folder: string): Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch (error) {
-    const isDenied = error instanceof Error && "code" in error &&
-      error.code === "EACCES";
+    const isDenied = errorCodeOf(error) === "EACCES";
     if (isDenied) return [];
     throw error;
   }
