@@ -4,6 +4,7 @@
  * @module
  */
 import { dirname, join } from "node:path";
+import { writeAllSync } from "@glomers/maelstrom/lines";
 
 /** Legal file names that a shell, a flag parser or a compiler may misread. */
 export const AWKWARD_NAMES: readonly string[] = [
@@ -32,10 +33,30 @@ export function folderWith(
   const path = Deno.realPathSync(Deno.makeTempDirSync());
   for (const [name, text] of Object.entries(files)) {
     Deno.mkdirSync(dirname(join(path, name)), { recursive: true });
-    Deno.writeTextFileSync(join(path, name), text, { mode: 0o755 });
+    writeExecutable(join(path, name), text);
   }
   return {
     path,
     [Symbol.dispose]: () => Deno.removeSync(path, { recursive: true }),
   };
+}
+
+/**
+ * Writes a file that can be executed at once. A child that another thread forks
+ * meanwhile keeps the file open for writing, which causes "Text file busy". The
+ * child also inherits the lock, so taking the lock again waits for that child.
+ */
+function writeExecutable(path: string, text: string): void {
+  {
+    using writer = Deno.openSync(path, {
+      write: true,
+      create: true,
+      truncate: true,
+      mode: 0o755,
+    });
+    writer.lockSync(true);
+    writeAllSync(writer, new TextEncoder().encode(text));
+  }
+  using reader = Deno.openSync(path);
+  reader.lockSync(true);
 }
