@@ -10,15 +10,17 @@
 import { isClient } from "@glomers/checkers/history";
 import { type JournalEvent } from "@glomers/cluster";
 import { UnusableError } from "@glomers/cluster/errors";
-import { type LoadedProgram } from "@glomers/cluster/loader";
+import { type Breakpoints, type LoadedProgram } from "@glomers/cluster/loader";
 import { type SimulatedRun } from "@glomers/cluster/options";
 import { simulate } from "@glomers/cluster/run";
 import {
   type PauseSite,
   type SimulationSettings,
 } from "@glomers/cluster/simulation";
-import { loadProgramFile } from "./program_file.ts";
 import { type MessageBreakpoint } from "./verdict.ts";
+
+/** A function that compiles the run's program with the given breakpoints. */
+type ProgramLoader = (breakpoints: Breakpoints) => Promise<LoadedProgram>;
 
 /** The length of the longest chain of promises that is followed. */
 const MAX_PROMISE_DEPTH = 1000;
@@ -59,12 +61,13 @@ class RehearsalEnded extends Error {}
 export async function findBreakpoint(
   run: SimulatedRun,
   id: number,
+  load: ProgramLoader,
 ): Promise<MessageBreakpoint> {
   const consequences = new Consequences();
   let handled: MessageBreakpoint | undefined;
   let site: PauseSite | undefined;
   let lastEvent: JournalEvent | undefined;
-  const program = await loadProgramFile(run.program, {
+  const program = await load({
     includes: () => true,
     shouldPause(reached) {
       if (consequences.areRunning) site ??= reached;
@@ -118,15 +121,15 @@ function explainUnhandled(
 
 /** Returns a program and the settings with which its run pauses once. */
 export async function armBreakpoint(
-  path: string,
   { id, site }: MessageBreakpoint,
+  load: ProgramLoader,
 ): Promise<
   Pick<SimulationSettings, "aroundReceive"> & { program: LoadedProgram }
 > {
   const consequences = new Consequences();
   let hasPaused = false;
   return {
-    program: await loadProgramFile(path, {
+    program: await load({
       includes: ({ file, offset }) =>
         file === site?.file && offset === site.offset,
       shouldPause() {

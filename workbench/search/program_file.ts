@@ -34,39 +34,27 @@ const NOT_SOURCE = /\/node_modules\/|\.(?:wasm|node)$/;
 /**
  * Compiles the program whose main module is at an absolute path.
  *
+ * @param aliases the imports that Deno redirects, which a worker cannot find
+ * itself
  * @throws {Error} if the program cannot be loaded
  */
 export async function loadProgramFile(
   path: string,
   breakpoints?: Breakpoints,
+  aliases: readonly Alias[] = [],
 ): Promise<LoadedProgram> {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) {
     throw new RunError(`--program: there is no file ${path}`);
   }
-  return await loadProgram(path, { ...fileHost, breakpoints });
-}
-
-let aliases: readonly Alias[] = [];
-
-/** Sets the imports that Deno redirects, which a worker cannot find itself. */
-export function setAliases(found: readonly Alias[]): void {
-  aliases = found;
+  return await loadProgram(path, { ...fileHost(aliases), breakpoints });
 }
 
 /** Returns the URL of one of the program's modules. */
 const urlOf = (file: string): string =>
   isEmbeddedSource(file) ? file : pathToFileURL(file).href;
 
-function withoutAlias(specifier: string, importer: string): string {
-  const href = urlOf(importer);
-  return aliases.find((alias) =>
-    alias.specifier === specifier && alias.importer === href
-  )?.url ?? specifier;
-}
-
 /** Returns the path of a specifier that names a file. */
-function fileOf(name: string, importer: string): string | undefined {
-  const specifier = withoutAlias(name, importer);
+function pathOf(specifier: string, importer: string): string | undefined {
   const isPath = /^(?:\.{0,2}\/|file:)/.test(specifier);
   return isPath
     ? fileURLToPath(new URL(specifier, urlOf(importer)))
@@ -83,8 +71,7 @@ const importerIn = (
   });
 
 /** Checks whether this process lacks the permission to import a module. */
-function isImportDenied(specifier: string, importer: string): boolean {
-  const path = fileOf(specifier, importer);
+function isImportDenied(specifier: string, path?: string): boolean {
   if (path === undefined) {
     const host = URL.parse(specifier)?.host;
     if (!host) return false;
@@ -94,50 +81,61 @@ function isImportDenied(specifier: string, importer: string): boolean {
   return Deno.permissions.querySync({ name: "read", path }).state !== "granted";
 }
 
-const fileHost: ModuleHost = {
-  isLibrary(specifier, importer) {
-    const file = fileOf(specifier, importer);
-    if (file === undefined) return LIBRARY_NAMES.includes(specifier);
-    return file.startsWith(LIBRARY_FOLDER);
-  },
-  isBuiltIn: isBuiltin,
-  resolve(specifier, importer) {
-    const url = withoutAlias(specifier, importer);
-    if (isEmbeddedSource(url)) return new URL(url).href;
-    const file = fileOf(specifier, importer);
-    return file === undefined || NOT_SOURCE.test(file) ? undefined : file;
-  },
-  read: (file) =>
-    isEmbeddedSource(file) ? readDataUrl(file) : readFileSync(file, "utf8"),
-  transpile: async (text, file) =>
-    transpile(await importTypeScript(), text, file),
-  // The name is a path and not a URL. Otherwise, if a custom workload imported
-  // the same file, Deno would apply that module's source map to this code.
-  define: (filename, code) => runInThisContext(`(${code})`, { filename }),
-  metaOf: (file) => ({
-    url: urlOf(file),
-    main: false,
-    ...!isEmbeddedSource(file) && { filename: file, dirname: dirname(file) },
-    resolve(specifier: string) {
-      const path = fileOf(specifier, file);
-      return path === undefined ? specifier : pathToFileURL(path).href;
+function fileHost(aliases: readonly Alias[]): ModuleHost {
+  const withoutAlias = (specifier: string, importer: string): string => {
+    const href = urlOf(importer);
+    return aliases.find((alias) =>
+      alias.specifier === specifier && alias.importer === href
+    )?.url ?? specifier;
+  };
+  const fileOf = (specifier: string, importer: string): string | undefined =>
+    pathOf(withoutAlias(specifier, importer), importer);
+  return {
+    isLibrary(specifier, importer) {
+      const file = fileOf(specifier, importer);
+      if (file === undefined) return LIBRARY_NAMES.includes(specifier);
+      return file.startsWith(LIBRARY_FOLDER);
     },
-  }),
-  async importShared({ specifier, type }, importer) {
-    const isOwnLibrary = LIBRARY_NAMES.includes(specifier) ||
-      fileOf(specifier, importer) === `${LIBRARY_FOLDER}maelstrom.ts`;
-    if (isOwnLibrary) return simulatedLibrary;
-    const options = type === undefined ? undefined : { with: { type } };
-    return await importerIn(importer)(
-      withoutAlias(specifier, importer),
-      options,
-    ).catch((error) => {
-      // The runtime reports a denied import as a plain TypeError.
-      if (!isImportDenied(specifier, importer)) throw error;
-      throw new Deno.errors.NotCapable(messageOf(error));
-    });
-  },
-  requireOwn,
-  importUncompiled: (file) =>
-    isEmbeddedSource(file) ? importerIn(file)(file) : importInTime(file),
-};
+    isBuiltIn: isBuiltin,
+    resolve(specifier, importer) {
+      const url = withoutAlias(specifier, importer);
+      if (isEmbeddedSource(url)) return new URL(url).href;
+      const file = fileOf(specifier, importer);
+      return file === undefined || NOT_SOURCE.test(file) ? undefined : file;
+    },
+    read: (file) =>
+      isEmbeddedSource(file) ? readDataUrl(file) : readFileSync(file, "utf8"),
+    transpile: async (text, file) =>
+      transpile(await importTypeScript(), text, file),
+    // The name is a path and not a URL. Otherwise, if a custom workload imported
+    // the same file, Deno would apply that module's source map to this code.
+    define: (filename, code) => runInThisContext(`(${code})`, { filename }),
+    metaOf: (file) => ({
+      url: urlOf(file),
+      main: false,
+      ...!isEmbeddedSource(file) && { filename: file, dirname: dirname(file) },
+      resolve(specifier: string) {
+        const path = fileOf(specifier, file);
+        return path === undefined ? specifier : pathToFileURL(path).href;
+      },
+    }),
+    async importShared({ specifier, type }, importer) {
+      const file = fileOf(specifier, importer);
+      const isOwnLibrary = LIBRARY_NAMES.includes(specifier) ||
+        file === `${LIBRARY_FOLDER}maelstrom.ts`;
+      if (isOwnLibrary) return simulatedLibrary;
+      const options = type === undefined ? undefined : { with: { type } };
+      return await importerIn(importer)(
+        withoutAlias(specifier, importer),
+        options,
+      ).catch((error) => {
+        // The runtime reports a denied import as a plain TypeError.
+        if (!isImportDenied(specifier, file)) throw error;
+        throw new Deno.errors.NotCapable(messageOf(error));
+      });
+    },
+    requireOwn,
+    importUncompiled: (file) =>
+      isEmbeddedSource(file) ? importerIn(file)(file) : importInTime(file),
+  };
+}

@@ -23,7 +23,11 @@ import {
   type SimulationSettings,
   withoutGoSignals,
 } from "@glomers/cluster/simulation";
-import { type LoadedProgram, LoopFinder } from "@glomers/cluster/loader";
+import {
+  type Breakpoints,
+  type LoadedProgram,
+  LoopFinder,
+} from "@glomers/cluster/loader";
 import { loadCustomModules, openTracer, simulate } from "@glomers/cluster/run";
 import { isModulePath } from "@glomers/cluster/options";
 import { type SeedProgress, SeedProgressReporter } from "./seed_progress.ts";
@@ -35,7 +39,8 @@ import {
   DenialDetector,
   observePermissionErrors,
 } from "./permission_errors.ts";
-import { loadProgramFile, setAliases } from "./program_file.ts";
+import { type Alias } from "./pool/dependencies.ts";
+import { loadProgramFile } from "./program_file.ts";
 import { runJob } from "./run_job.ts";
 import { replay } from "@glomers/store/run";
 import * as machineGuard from "@glomers/cluster/machine-guard";
@@ -67,6 +72,11 @@ const importScope = (): NodeScope =>
     log: console.error,
   }, new Random("import"));
 
+/** A job as the pool sends it, with the redirected imports of its program. */
+interface WorkerJob extends SeedJob {
+  readonly aliases?: readonly Alias[];
+}
+
 const MAX_REJECTIONS = 1000;
 const REJECTION_TURNS = 3;
 
@@ -85,7 +95,7 @@ export class SeedWorker {
 
   /** Runs a seed while the host's nondeterministic APIs are blocked. */
   async perform(
-    job: SeedJob,
+    job: WorkerJob,
     report: (reach: SeedProgress) => void = () => {},
     watcher?: StuckNodeWatcher,
   ): Promise<Verdict | Unusable> {
@@ -102,10 +112,14 @@ export class SeedWorker {
     }
   }
 
-  async #load(path: string, loops?: LoopFinder): Promise<SimulatedProgram> {
+  async #load(
+    { run: { program: path }, aliases }: WorkerJob,
+    loops?: LoopFinder,
+  ): Promise<SimulatedProgram> {
     if (path.endsWith(".wasm")) return this.#compileModule(path);
-    if (loops) return await loadProgramFile(path, loops);
-    const program = this.#programs.get(path) ?? await loadProgramFile(path);
+    if (loops) return await loadProgramFile(path, loops, aliases);
+    const program = this.#programs.get(path) ??
+      await loadProgramFile(path, undefined, aliases);
     this.#programs.set(path, program);
     return program;
   }
@@ -125,7 +139,7 @@ export class SeedWorker {
   }
 
   async #performGuarded(
-    job: SeedJob,
+    job: WorkerJob,
     reporter: SeedProgressReporter,
   ): Promise<Verdict | Unusable> {
     const { run: options, want, storePath, findsBreakpoint, breakpoint } = job;
@@ -134,6 +148,8 @@ export class SeedWorker {
     this.#rejections = [];
     using resources = new DisposableStack();
     const loops = job.loopLimit ? new LoopFinder(job.loopLimit) : undefined;
+    const loadWith = (breakpoints: Breakpoints): Promise<LoadedProgram> =>
+      loadProgramFile(options.program, breakpoints, job.aliases);
     let program: SimulatedProgram;
     let aroundReceive: SimulationSettings["aroundReceive"];
     try {
@@ -141,17 +157,17 @@ export class SeedWorker {
       if (findsBreakpoint !== undefined) {
         return {
           ...abortedVerdict("it reached the breakpoint"),
-          breakpoint: await findBreakpoint(options, findsBreakpoint),
+          breakpoint: await findBreakpoint(options, findsBreakpoint, loadWith),
         };
       }
       if (breakpoint !== undefined) {
         ({ program, aroundReceive } = await armBreakpoint(
-          options.program,
           breakpoint,
+          loadWith,
         ));
       } else if (options.isExecutable) {
         program = resources.use(await openTracer(options, storePath));
-      } else program = await this.#load(options.program, loops);
+      } else program = await this.#load(job, loops);
     } catch (error) {
       const text = messageOf(error);
       if (error instanceof UnsupportedError) {
@@ -314,8 +330,7 @@ export async function work(): Promise<void> {
   answer("ready");
   for await (const line of linesOf(process.stdin)) {
     try {
-      const { aliases = [], ...job } = JSON.parse(line);
-      setAliases(aliases);
+      const job: WorkerJob = JSON.parse(line);
       // With --log-stderr, the node's log is printed already.
       hostFeatures.createConsole = (log) =>
         createLogConsole(log, !job.run.logStderr);
