@@ -223,7 +223,6 @@ export const documented: readonly Section[] = [
       ...costRows("porcupine", "100,000 register operations on 1,000 keys"),
       ...costRows("porcupine", "1,000,000 register operations on 10 keys"),
       ...costRows("porcupine", "1,000,000 register operations on 1,000 keys"),
-      ...costRows("porcupine", "registers on 1,000 keys, 10 times the input"),
     ],
   },
   {
@@ -410,6 +409,16 @@ export const documented: readonly Section[] = [
       "is divided by that of one stop in a minimal tracer, and the " +
       "lowest of three runs counts. The target is 7.",
     selections: [named("tracer", "a message of four system calls: CPU time")],
+  },
+  {
+    title: "Traced executables",
+    method: "Five nodes of a small program run 30 simulated seconds of " +
+      "broadcast. That time is divided by the time that the simulation " +
+      "takes, including the start of the nodes, so higher is better. The " +
+      "fastest of three runs counts.",
+    selections: ["Python", "Node.js", "Go", "Rust", "Java"].map((runtime) =>
+      named("tracer", `broadcast, five nodes in ${runtime}`)
+    ),
   },
   {
     title: "Fuzzing",

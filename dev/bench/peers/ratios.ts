@@ -15,6 +15,11 @@ export interface Comparison {
   /** The name of the other command, such as `Porcupine`. */
   readonly other: string;
   readonly theirs: Cost;
+  /**
+   * Whether the other command is ours too. The results page then omits its
+   * cost, because another row may have its own measurement of that command.
+   */
+  readonly isOtherOurs?: boolean;
 }
 
 const quantities = {
@@ -30,7 +35,7 @@ const quantities = {
  */
 export function ratio(
   quantity: keyof Cost,
-  { area, work, ours, other, theirs }: Comparison,
+  { area, work, ours, other, theirs, isOtherOurs }: Comparison,
   limit?: number,
 ): Row {
   const { name, unit } = quantities[quantity];
@@ -45,7 +50,10 @@ export function ratio(
     value: ours[quantity] / theirs[quantity],
     unit: `x ${other}`,
     peer: `${ourCost} against ${theirCost}`,
-    sides: { ours: ourCost, theirs: `${other}: ${theirCost}` },
+    sides: {
+      ours: ourCost,
+      theirs: isOtherOurs ? other : `${other}: ${theirCost}`,
+    },
   };
   return limit === undefined ? noTarget(row) : atMost(limit, row);
 }
@@ -71,6 +79,7 @@ export function growth(
     ours: large,
     other: "the smaller input",
     theirs: small,
+    isOtherOurs: true,
   };
   return [
     ratio("seconds", comparison, GROWTH),

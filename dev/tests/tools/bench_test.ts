@@ -7,7 +7,7 @@ import {
   withStaleRead,
 } from "../../bench/peers/inputs/histories.ts";
 import { selectAreas } from "../../bench/main.ts";
-import { ratio } from "../../bench/peers/ratios.ts";
+import { growth, ratio } from "../../bench/peers/ratios.ts";
 import { updatePage } from "../../bench/results_page.ts";
 import { noTarget, type Row } from "../../bench/row.ts";
 import { check } from "@glomers/checkers";
@@ -77,6 +77,14 @@ Deno.test("bench: the page shows both sides of an unfavorable ratio", () => {
     theirs: { seconds: 2, megabytes: 1 },
   }, 1);
   assert.match(updatePage("", [row], assert.fail), /3 s +\| Go: 2 s +\| 1\.50/);
+});
+
+Deno.test("bench: a row of growth does not publish a second time for the smaller input", () => {
+  const small = { seconds: 2, megabytes: 100 };
+  const large = { seconds: 18, megabytes: 400 };
+  const [{ value, sides }] = growth("kafka_growth", "Kafka", small, large);
+  assert.equal(value, 9);
+  assert.deepEqual(sides, { ours: "18 s", theirs: "the smaller input" });
 });
 
 Deno.test("bench: the names of former areas are still accepted", () => {

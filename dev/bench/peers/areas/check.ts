@@ -67,6 +67,7 @@ function* transactions(workspace: Workspace): Generator<Row> {
       ours: edn,
       other: "JSONL",
       theirs: jsonl,
+      isOtherOurs: true,
     }, LIMITS.edn);
   }
 }
@@ -89,7 +90,7 @@ function reportRow(workspace: Workspace): Row {
     "by default";
   return ratio(
     "seconds",
-    { area, work, ours, other: "without a report", theirs },
+    { area, work, ours, other: "without a report", theirs, isOtherOurs: true },
     LIMITS.report,
   );
 }
