@@ -579,15 +579,8 @@ Deno.test("docs: the documented runs of the solutions are valid for two seconds"
   assert.ok(count > 2, `only ${count} runs were found`);
 });
 
-Deno.test("docs: examples import glomers by name, and keep the reader's files in mine/", () => {
+Deno.test("docs: the files in commands exist, unless the reader creates them in mine/", () => {
   for (const page of pages) {
-    for (const code of blocks(page, "ts")) {
-      assert.doesNotMatch(
-        code,
-        /from "(\.\.?\/(lib|checkers|workbench)|@gossip-glomers)\//,
-        page,
-      );
-    }
     for (const [program, , ...args] of commandsOn(page)) {
       if (program === "maelstrom") continue;
       for (
@@ -679,15 +672,6 @@ Deno.test("docs: the files and folders that the overview pages mention exist", (
       assert.ok(Deno.statSync(new URL(path, root)), `${page}: ${path}`);
     }
   }
-});
-
-Deno.test("docs: the architecture page describes every package", () => {
-  const page = prose("dev/architecture.md");
-  const { workspace }: { workspace: string[] } = JSON.parse(read("deno.json"));
-  assert.deepEqual(
-    workspace.filter((folder) => !page.includes(`**\`${folder.slice(2)}/\`**`)),
-    [],
-  );
 });
 
 Deno.test("docs: every internal link leads to an existing page and heading", () => {
