@@ -203,6 +203,17 @@ Deno.test("packages: only tests and dev/ import the cluster's components", () =>
   );
 });
 
+Deno.test("packages: every test is in the tests/ folder of its package", () => {
+  const tests = modules.filter((path) => /_test\.tsx?$/.test(path));
+  assert.ok(tests.length > packages.length);
+  // Users copy these packages, so their tests belong to the root package.
+  const copied = ["lib/", "lessons/", "exercises/"];
+  const isMisplaced = (path: string): boolean =>
+    copied.includes(packageOf(path)) ||
+    !path.startsWith(`${packageOf(path)}tests/`);
+  assert.deepEqual(tests.filter(isMisplaced), []);
+});
+
 Deno.test("packages: every entry point has a module comment", () => {
   assert.ok(entryPoints.length > packages.length);
   assert.deepEqual(

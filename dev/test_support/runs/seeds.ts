@@ -51,3 +51,17 @@ export async function printed(
     console.log = log;
   }
 }
+
+/**
+ * Runs a search like {@linkcode printed}, and omits the output that depends on
+ * timing or the machine.
+ */
+export async function printedSearch(
+  run: () => Promise<number> | number,
+): Promise<{ code: number; text: string }> {
+  const { code, text } = await printed(run);
+  const lines = text.split("\n")
+    .filter((line) => !/^seed base|^\d+\/\d+ seeds/.test(line))
+    .map((line) => line.replace(/, [\d,]+ per second$/, ""));
+  return { code, text: lines.join("\n") };
+}

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { ErrorCode } from "@glomers/maelstrom";
 import { type Op } from "@glomers/checkers/history";
-import { figuresOfRun } from "@glomers/search";
+import { figuresOfRun } from "../run_figures.ts";
 
-Deno.test("scenarios: a failed precondition counts as an answer, a timeout does not, and a client crash is ignored", () => {
+Deno.test("run figures: a failed precondition counts as an answer, a timeout does not, and a client crash is ignored", () => {
   const ops: [type: Op["type"], error?: unknown][] = [
     ["ok"],
     ["fail", [ErrorCode.preconditionFailed, "5 is not 3"]],

@@ -8,7 +8,7 @@ import {
 } from "@glomers/checkers/findings";
 import { type Op } from "@glomers/checkers/history";
 import { type JournalEvent, Packet } from "@glomers/cluster";
-import { type Rule, verifyFindings } from "@glomers/test-support/evidence";
+import { type Rule, verifyFindings } from "../api/evidence.ts";
 
 /** Event `i` of this history happens at `i` ms. */
 const history: readonly Op[] = ([

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
-import { medianTime, SEEDS } from "../bench/fuzzing/median_time.ts";
+import { medianTime, SEEDS } from "../../bench/fuzzing/median_time.ts";
 
 Deno.test("median time: stopping searches early does not change the median", () =>
   fc.assert(fc.asyncProperty(

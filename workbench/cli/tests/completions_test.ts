@@ -6,7 +6,7 @@ import { needs } from "@glomers/test-support/system";
 
 // cspell:ignore simu broa parti pyth aecho zpty zmodload bindkey norc
 
-const RUN_SH = fileURLToPath(new URL("../../run.sh", import.meta.url));
+const RUN_SH = fileURLToPath(new URL("../../../run.sh", import.meta.url));
 
 /** The text before the cursor, and its last word after completion. */
 const CASES = [
