@@ -61,7 +61,7 @@ export function pathHeading(
   const omitted = count > 0
     ? ` (${counted(count, "other message")} omitted)`
     : "";
-  return `The path to the failure${omitted}:`;
+  return `The path to the failure, by time of delivery${omitted}:`;
 }
 
 /** Formats a virtual time that is given in ms. */

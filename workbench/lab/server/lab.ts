@@ -121,7 +121,7 @@ async function labCommand(
 
 /**
  * Builds the JavaScript bundles before the first request arrives. Prints a
- * notice if any bundle is not cached, because building takes a few seconds.
+ * notice if any bundle is not cached, because building is slow.
  */
 export function makePages(
   print: (line: string) => void,
@@ -129,7 +129,7 @@ export function makePages(
 ): void {
   if (!pages.every(maker.isBundled)) {
     print(
-      "Building the lab's pages. This takes a few seconds the first time …",
+      "Building the lab's pages. This can take half a minute the first time …",
     );
   }
   for (const page of pages) maker.bundle(page);

@@ -84,7 +84,7 @@ function formatPath(
     ...note ? [note] : [],
     ...timeline.length > 0
       ? [
-        pathHeading(explanation, verbose),
+        ...wrap("", pathHeading(explanation, verbose), width),
         ...formatTimeline(
           verbose ? timeline : withRepliesInline(timeline),
           width,

@@ -100,9 +100,10 @@ function formatWelcome(language: Language, folder: string): string {
     `  ${glomers} ${stage.id}`,
     "Or check it whenever you save:",
     `  ${glomers} watch`,
+    "",
+    "README.md in that folder shows how to reply and to send messages.",
     ...glomers === "glomers" ? [] : [
-      "",
-      "The project's README calls this program `glomers`. To use that name:",
+      "It calls this program `glomers`. To use that name:",
       `  alias glomers=${quoted([glomers])}`,
     ],
   ].join("\n");
