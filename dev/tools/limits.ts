@@ -313,9 +313,11 @@ raises one parameter:
 
 ${legend.join("\n")}
 
-A cell shows the highest value at which all ${CONFIRMING_SEEDS} seeds passed. That many seeds
-detect a failure rate of 1% with a probability of 95%. If a seed failed at a higher
-value, the lowest such value follows in parentheses.
+A cell shows the highest value at which none of ${CONFIRMING_SEEDS} seeds failed, and at most 5%
+had no verdict. That many seeds detect a failure rate of 1% with a probability of
+95%. If a seed failed at a higher value, the lowest such value follows in
+parentheses. A value with neither parentheses nor ≥ means that too many runs had
+no verdict at the next value.
 
 A value marked ≥ is only a lower bound, because it is the highest that the tool
 tests with that many seeds. Higher loads and larger clusters are slow to simulate,
