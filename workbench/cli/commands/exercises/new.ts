@@ -103,7 +103,7 @@ function formatWelcome(language: Language, folder: string): string {
     "",
     "README.md in that folder shows how to reply and to send messages.",
     ...glomers === "glomers" ? [] : [
-      "It calls this program `glomers`. To use that name:",
+      "That file calls this program `glomers`. To use that name:",
       `  alias glomers=${quoted([glomers])}`,
     ],
   ].join("\n");
