@@ -32,7 +32,7 @@ export function ignoredTests(junit: string): string[] {
 /**
  * Returns the slowest tests in descending order. Steps count toward their test.
  */
-export function slowest(junit: string, count: number = COUNT): Took[] {
+function slowest(junit: string): Took[] {
   const cases = junit.matchAll(
     /<testcase name="([^"]*)" classname="([^"]*)" time="([\d.]+)"/g,
   );
@@ -45,7 +45,7 @@ export function slowest(junit: string, count: number = COUNT): Took[] {
   return all
     .filter(({ name }) => !names.has(name.slice(0, name.lastIndexOf(" > "))))
     .sort((a, b) => b.time - a.time)
-    .slice(0, count);
+    .slice(0, COUNT);
 }
 
 if (import.meta.main) {
