@@ -53,6 +53,9 @@ export function suggestHelp(project: Project, stage: Stage): Suggestion {
   const { hints: seen = 0 } = project.progressOf(stage.id);
   const total = stage.hints.length;
   return seen < total
-    ? [`hint ${stage.id}`, `Show hint ${seen + 1} of ${total}`]
+    ? [
+      `hint ${stage.id}`,
+      `Show the next hint for stage ${stage.id} (${seen + 1} of ${total})`,
+    ]
     : [`solution ${stage.id}`, "If you are still stuck, see our solution"];
 }
