@@ -573,7 +573,8 @@ export class Node implements RpcClient {
   /**
    * Declares that this node forwards requests to an external server, such as a
    * database. `glomers test` calls `setup` on each node in turn before the
-   * first request, and `teardown` in a new process after the run.
+   * first request, and `teardown` in a new process after the run. It waits 10 s
+   * for each.
    *
    * @example
    * ```ts
@@ -676,6 +677,11 @@ export class Node implements RpcClient {
     return body.type !== "init" && !this.#ids.includes(src);
   }
 
+  /** Checks for a request whose sender waits longer than a client does. */
+  #isExternalHook({ body: { type } }: Message): boolean {
+    return this.#isExternal && (type === "setup" || type === "teardown");
+  }
+
   /**
    * Handles a request that has already waited for `age` ms, or puts it on hold
    * if the node is not ready.
@@ -699,13 +705,14 @@ export class Node implements RpcClient {
     }
     if (!(result instanceof Promise)) return this.#reply(message, result);
     const since = this.now() - age;
-    const isFromClient = this.#isFromClient(message);
+    const canBeLate = this.#isFromClient(message) &&
+      !this.#isExternalHook(message);
     /**
      * Returns the request, marked as needing no reply if its client has timed
      * out.
      */
     const request = () =>
-      isFromClient && isTooLate(this.now() - since)
+      canBeLate && isTooLate(this.now() - since)
         ? withoutReply(message)
         : message;
     this.#track(

@@ -4,6 +4,7 @@ import {
   integer,
   isCode,
   message,
+  type Node,
   optional,
   parseMessage,
   RpcError,
@@ -318,3 +319,36 @@ Deno.test("lib: the service clients follow the Maelstrom protocol", async () => 
   answer({ type: "ts_ok", ts: 5 });
   assert.equal(await ts, 5);
 });
+
+/** Returns the types of the replies to a request whose work takes 8 s. */
+async function repliesAfterSlowWork(
+  type: string,
+  program: (node: Node, work: () => Promise<void>) => void,
+  outcome: "resolve" | "reject",
+): Promise<string[]> {
+  const { node, sent, receive, clock } = harness();
+  const work = Promise.withResolvers<void>();
+  program(node, () => work.promise);
+  receive("c1", { type, msg_id: 1 });
+  clock.now = 8000;
+  work[outcome]();
+  await new Promise((resolve) => setTimeout(resolve));
+  return sent.map(({ body }) => body.type);
+}
+
+for (const type of ["setup", "teardown"]) {
+  Deno.test(`lib: a slow ${type} gets its reply or error, but only for an external server`, async () => {
+    const external = (node: Node, work: () => Promise<void>): void =>
+      node.external({ setup: work, teardown: work });
+    const ordinary = (node: Node, work: () => Promise<void>): void => {
+      node.on(message(type, {}), work);
+    };
+    assert.deepEqual(await repliesAfterSlowWork(type, external, "resolve"), [
+      `${type}_ok`,
+    ]);
+    assert.deepEqual(await repliesAfterSlowWork(type, external, "reject"), [
+      "error",
+    ]);
+    assert.deepEqual(await repliesAfterSlowWork(type, ordinary, "reject"), []);
+  });
+}
