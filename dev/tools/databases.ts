@@ -7,6 +7,7 @@
 import assert from "node:assert/strict";
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { env } from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -14,6 +15,7 @@ const [folder] = Deno.args;
 const databaseUrl = env.GLOMERS_DATABASE_URL ??
   assert.fail("Run .ci/databases.");
 const { password } = new URL(databaseUrl);
+const etcdMembers = `${env.GLOMERS_ETCD_URLS}`.split(",");
 
 const POSTGRES = [
   ..."-w txn-list-append --node-count 1 --concurrency 10 --rate 1000".split(
@@ -31,6 +33,8 @@ const PAUSES = [
 ];
 /** The lengths of successive attempts, in seconds. */
 const TIME_LIMITS = [3, 6, 12, 24];
+/** The time that etcd has to recover between two runs, in ms. */
+const RECOVERY_TIMEOUT = 60_000;
 
 /** The fields of `--json` that the checks use. */
 interface Verdict {
@@ -56,17 +60,34 @@ function execute(
   });
 }
 
+/** Waits until every member has recovered from the pauses of earlier runs. */
+async function waitForEtcd(): Promise<void> {
+  const deadline = Date.now() + RECOVERY_TIMEOUT;
+  for (const member of etcdMembers) {
+    while (true) {
+      const response = await fetch(`${member}/health`, {
+        signal: AbortSignal.timeout(RECOVERY_TIMEOUT),
+      });
+      const health = await response.text();
+      if (response.ok) break;
+      assert.ok(Date.now() < deadline, `${member} did not recover: ${health}`);
+      await sleep(200);
+    }
+  }
+}
+
 /**
  * Repeats a test until its verdict is the expected one, because a busy machine
  * may do too little in a short run. `isExpected` throws for a wrong verdict,
  * which is therefore never retried.
  */
-function testUntil(
+async function testUntil(
   flags: string[],
   isExpected: (verdict: Verdict) => boolean,
-): void {
+): Promise<void> {
   let output = "";
   for (const seconds of TIME_LIMITS) {
+    await waitForEtcd();
     const { stdout, stderr } = execute(
       [`${root}run.sh`, "test", "--json", `--time-limit=${seconds}`, ...flags],
     );
@@ -90,9 +111,13 @@ const finds = (name: string) => ({ stories = [] }: Verdict): boolean =>
   );
 
 /** Expects an anomaly in a history that nevertheless satisfies `model`. */
-function expectAnomaly(level: string, name: string, model: string): void {
+async function expectAnomaly(
+  level: string,
+  name: string,
+  model: string,
+): Promise<void> {
   const flags = [...POSTGRES, "--consistency-models=serializable", "--", level];
-  testUntil(flags, (verdict) => {
+  await testUntil(flags, (verdict) => {
     const { status, stdout, stderr } = execute([
       `${root}run.sh`,
       "check",
@@ -133,8 +158,7 @@ async function etcd(
   method: string,
   request: object,
 ): Promise<{ count?: string }> {
-  const [member] = `${env.GLOMERS_ETCD_URLS}`.split(",");
-  const response = await fetch(`${member}/v3/kv/${method}`, {
+  const response = await fetch(`${etcdMembers[0]}/v3/kv/${method}`, {
     method: "POST",
     body: JSON.stringify(request),
   });
@@ -143,15 +167,15 @@ async function etcd(
 }
 
 const checks: Record<string, () => void | Promise<void>> = {
-  "read committed has lost updates"() {
-    expectAnomaly("read-committed", "lost update", "read-committed");
+  async "read committed has lost updates"() {
+    await expectAnomaly("read-committed", "lost update", "read-committed");
   },
-  "repeatable read has write skew and nothing worse"() {
-    expectAnomaly("repeatable-read", "write skew", "snapshot-isolation");
+  async "repeatable read has write skew and nothing worse"() {
+    await expectAnomaly("repeatable-read", "write skew", "snapshot-isolation");
   },
-  "serializable is valid, and the runs drop only their own tables"() {
+  async "serializable is valid, and the runs drop only their own tables"() {
     sql("CREATE TABLE glomers_other (k INT)");
-    testUntil([
+    await testUntil([
       ...POSTGRES,
       "--consistency-models=serializable",
       "--",
@@ -163,15 +187,18 @@ const checks: Record<string, () => void | Promise<void>> = {
   },
   async "a run deletes only its own keys from etcd"() {
     await etcd("put", { key: btoa("glomers_other") });
-    testUntil([...ETCD, "--", "linearizable"], isValid);
+    await testUntil([...ETCD, "--", "linearizable"], isValid);
     const everything = { key: btoa("\0"), range_end: btoa("\0") };
     assert.equal((await etcd("range", everything)).count, "1");
   },
-  "etcd is valid with paused members"() {
-    testUntil([...ETCD, ...PAUSES, "--", "linearizable"], isValid);
+  async "etcd is valid with paused members"() {
+    await testUntil([...ETCD, ...PAUSES, "--", "linearizable"], isValid);
   },
-  "etcd's serializable reads are stale"() {
-    testUntil([...ETCD, ...PAUSES, "--", "serializable"], finds("stale read"));
+  async "etcd's serializable reads are stale"() {
+    await testUntil(
+      [...ETCD, ...PAUSES, "--", "serializable"],
+      finds("stale read"),
+    );
   },
   "an unreachable server gives exit code 2"() {
     const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
