@@ -16,6 +16,7 @@ const released = [
   "10443e1e",
   "ba08fa6a",
   "44478b2c",
+  "f77e98e1",
 ]
   .flatMap((commit) =>
     Deno.readTextFileSync(new URL(`${commit}/flags.txt`, import.meta.url))

@@ -54,6 +54,7 @@ const released = {
   "10443e1e": withBeyond,
   "ba08fa6a": withBeyond,
   "44478b2c": withBeyond,
+  "f77e98e1": withBeyond,
 };
 
 const FAULTS =

@@ -135,6 +135,7 @@ const disks = [
   { commit: "10443e1e", lastWrite: 2 },
   { commit: "ba08fa6a", lastWrite: 1 },
   { commit: "44478b2c", lastWrite: 1 },
+  { commit: "f77e98e1", lastWrite: 0 },
 ];
 
 for (const { commit, lastWrite } of disks) {
@@ -184,6 +185,8 @@ const runs = [
   { of: "ba08fa6a", name: "broadcast", operations: 18, messages: 89 },
   { of: "44478b2c", name: "lin-kv", operations: 46, messages: 298 },
   { of: "44478b2c", name: "broadcast", operations: 18, messages: 93 },
+  { of: "f77e98e1", name: "lin-kv", operations: 49, messages: 302 },
+  { of: "f77e98e1", name: "broadcast", operations: 18, messages: 101 },
 ];
 
 for (const { of, name, operations, messages } of runs) {
