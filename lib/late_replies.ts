@@ -16,12 +16,7 @@
  */
 
 /** The age of the oldest request that gets a reply, in ms. */
-const MAX_AGE = 4500;
-
-/** Checks whether a request that is `age` ms old must get no reply. */
-export function isTooLate(age: number): boolean {
-  return age > MAX_AGE;
-}
+export const MAX_AGE = 4500;
 
 /** A period in which no input could reach the node, in ms. */
 interface Stall {

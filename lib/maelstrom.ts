@@ -19,17 +19,23 @@
  * if (import.meta.main) await run(echo);
  * ```
  *
+ * To see how this works, follow a message through two files: `stdio.ts` reads
+ * it from stdin, and `core.ts` runs its handler and sends the reply.
+ *
  * Protocol: https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md
  *
  * @module
  */
-export { AntiEntropy, type AntiEntropyOptions } from "./blocks/anti_entropy.ts";
+
+// The node.
+export { run } from "./stdio.ts";
+export { type NodeCore } from "./core.ts";
+export { Node, type Program } from "./node.ts";
+
+// Messages, errors and services.
 export { type OptionRange } from "./command_line.ts";
 export { type Disk, DiskError } from "./disk.ts";
-export { DiskLog, type DiskLogOptions, type Found } from "./blocks/disk_log.ts";
 export { ErrorCode, errorName, isCode, RpcError } from "./errors.ts";
-export { groupCommit, type GroupCommitOptions } from "./blocks/groups.ts";
-export { HeapTrees } from "./blocks/heap_trees.ts";
 export { canonicalJson, exactSum } from "./json.ts";
 export { type CasOptions, KV, type KVOptions } from "./kv.ts";
 export {
@@ -44,40 +50,8 @@ export {
   type RequestType,
   type Sendable,
 } from "./messages.ts";
-export { Node, type Program } from "./node.ts";
-export {
-  Raft,
-  type RaftMachine,
-  type RaftOptions,
-  type RaftRole,
-} from "./blocks/raft.ts";
-export {
-  type RaftEntry,
-  type RaftLogView,
-  type RaftSafe,
-} from "./blocks/raft_log.ts";
-export {
-  ReplicatedLog,
-  type ReplicatedLogOptions,
-} from "./blocks/replicated_log.ts";
-export { RoundTrip, type RoundTripOptions } from "./blocks/round_trip.ts";
 export { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
 export { type Runtime, type Timer } from "./runtime.ts";
-export {
-  SelectiveRepeat,
-  type SelectiveRepeatOptions,
-  type Sending,
-} from "./blocks/selective_repeat.ts";
-export {
-  appendRun,
-  type MissingOptions,
-  type Ranges,
-  type Run,
-  runsOf,
-  Sequences,
-  type VersionVector,
-  versionVector,
-} from "./blocks/sequences.ts";
 export {
   array,
   bigInteger,
@@ -100,13 +74,7 @@ export {
   string,
   tuple,
 } from "./shapes.ts";
-export { SlotLog } from "./blocks/slots.ts";
-export {
-  StateMachine,
-  type StateMachineOptions,
-} from "./blocks/state_machine.ts";
 export { parseMessage } from "./lines.ts";
-export { run } from "./stdio.ts";
 export {
   type AppendOp,
   type Awaitable,
@@ -122,6 +90,48 @@ export {
   type Workloads,
   workloads,
 } from "./workloads.ts";
+
+// The algorithms of our solutions. A node needs none of them.
+export { AntiEntropy, type AntiEntropyOptions } from "./blocks/anti_entropy.ts";
+export { DiskLog, type DiskLogOptions, type Found } from "./blocks/disk_log.ts";
+export { groupCommit, type GroupCommitOptions } from "./blocks/groups.ts";
+export { HeapTrees } from "./blocks/heap_trees.ts";
+export {
+  Raft,
+  type RaftMachine,
+  type RaftOptions,
+  type RaftRole,
+} from "./blocks/raft.ts";
+export {
+  type RaftEntry,
+  type RaftLogView,
+  type RaftSafe,
+} from "./blocks/raft_log.ts";
+export {
+  ReplicatedLog,
+  type ReplicatedLogOptions,
+} from "./blocks/replicated_log.ts";
+export { RoundTrip, type RoundTripOptions } from "./blocks/round_trip.ts";
+export {
+  SelectiveRepeat,
+  type SelectiveRepeatOptions,
+  type Sending,
+} from "./blocks/selective_repeat.ts";
+export {
+  appendRun,
+  type MissingOptions,
+  type Ranges,
+  type Run,
+  runsOf,
+  Sequences,
+  type VersionVector,
+  versionVector,
+} from "./blocks/sequences.ts";
+export { SlotLog } from "./blocks/slots.ts";
+export {
+  StateMachine,
+  type StateMachineOptions,
+} from "./blocks/state_machine.ts";
 export {
   WriteAheadLog,
   type WriteAheadLogOptions,

@@ -4,7 +4,9 @@
  * @module
  */
 import { ErrorCode, RpcError } from "./errors.ts";
-import { type RpcClient, type RpcOptions } from "./rpc.ts";
+import { outgoingRequest } from "./legacy.ts";
+import { type Body, type OutgoingRequest } from "./messages.ts";
+import { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
 import { type Timer } from "./runtime.ts";
 
 /** The timeout of each attempt, in ms. */
@@ -87,6 +89,30 @@ export class Retry {
   #learn(ms: number): void {
     const target = Math.min(Math.max(3 * ms, MIN_USUAL), MAX_USUAL);
     this.#usual += 0.1 * (target - this.#usual);
+  }
+}
+
+/**
+ * Sends a request until a reply arrives. Unlike {@linkcode Retry}, it waits for
+ * each attempt to fail, and then for a delay that doubles every time.
+ */
+export async function retryWithBackoff(
+  client: RpcClient & {
+    sleep(ms: number, signal?: AbortSignal): Promise<void>;
+  },
+  dest: string,
+  message: OutgoingRequest<Body> | Body,
+  options: RetryOptions,
+): Promise<Body> {
+  const request = outgoingRequest(message);
+  const { minDelay = 100, maxDelay = 2000 } = options;
+  for (let delay = minDelay;; delay = Math.min(2 * delay, maxDelay)) {
+    try {
+      return await client.rpc(dest, request, options);
+    } catch (error) {
+      if (!isRetryable(error)) throw error;
+    }
+    await client.sleep(delay * (0.5 + client.random()), options.signal);
   }
 }
 

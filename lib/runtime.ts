@@ -83,3 +83,11 @@ export interface Timer {
   /** Cancels the timer, unless it has fired. */
   cancel(): void;
 }
+
+/** The IDs that a node receives in `init`. They are empty before then. */
+export interface Identity {
+  /** The node's own ID. */
+  readonly id: string;
+  /** The IDs of all nodes. */
+  readonly ids: readonly string[];
+}

@@ -40,19 +40,34 @@ export function surfaceOf(modules: readonly string[]): string[] {
         ? checker.getAliasedSymbol(symbol)
         : symbol;
       return overloads(declarations).flatMap((declaration) =>
-        linesOf(symbol.name, declaration)
+        linesOf(symbol.name, declaration, checker)
       );
     }).map((line) => `${basename(path)}: ${line}`);
   }).sort();
 }
 
-function linesOf(name: string, declaration: ts.Declaration): string[] {
+/** Returns the members of a class or interface, and those of its base classes. */
+function membersOf(
+  declaration: ts.ClassDeclaration | ts.InterfaceDeclaration,
+  checker: ts.TypeChecker,
+): ts.Declaration[] {
+  const bases = checker.getTypeAtLocation(declaration).getBaseTypes() ?? [];
+  const inherited = bases.flatMap((base) => base.symbol?.declarations ?? [])
+    .filter(ts.isClassDeclaration)
+    .flatMap((base) => membersOf(base, checker));
+  return [...declaration.members, ...inherited];
+}
+
+function linesOf(
+  name: string,
+  declaration: ts.Declaration,
+  checker: ts.TypeChecker,
+): string[] {
   const isClass = ts.isClassDeclaration(declaration);
   if (!isClass && !ts.isInterfaceDeclaration(declaration)) {
     return [signature(declaration)];
   }
-  const members: readonly ts.Declaration[] = declaration.members;
-  const open = members.filter((declaration) => {
+  const open = membersOf(declaration, checker).filter((declaration) => {
     const flags = ts.getCombinedModifierFlags(declaration);
     const name = ts.getNameOfDeclaration(declaration);
     return !(flags & ts.ModifierFlags.Private) &&

@@ -73,6 +73,7 @@ const wider: ReadonlySet<string> = new Set([
   "maelstrom.ts: Node.rpc<R extends Body>(dest: string, request: OutgoingRequest<R>, options?: RpcOptions): Promise<R>",
   "maelstrom.ts: Node.send(dest: string, body: Body): void",
   "maelstrom.ts: Node.send(dest: string, message: Outgoing): void",
+  "maelstrom.ts: Node.start(program: Program): void",
   "maelstrom.ts: ReplicatedLogOptions.readonly onIdle?: (length: number) => boolean",
   "maelstrom.ts: type Arguments<B> = Record<never, never> extends B ? [fields?: B] : [fields: B]",
   "maelstrom.ts: type Flat<T> = { [K in keyof T]: T[K] }",

@@ -136,7 +136,7 @@ Deno.test("docs: docs/library.md matches the library's exports", async () => {
           .map((member) => `${name}.${member.name}`)
       ),
     ])
-  );
+  ).map((name) => name.replace(/^NodeCore\./, "Node."));
   const page = Deno.readTextFileSync(path("docs/library.md"));
   const named = [
     ...page.matchAll(/^\| \[?`([\w.]+)`|`((?:node|cluster)\.\w+)`/gm),

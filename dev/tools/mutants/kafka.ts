@@ -194,9 +194,9 @@ export const kafkaBugs: readonly Bug[] = [
     name: "lib-ids-reused",
     bug:
       "all requests use one of only two IDs, so replies reach the wrong caller",
-    file: "lib/pending_calls.ts",
-    from: "return ++this.#lastMsgId;",
-    to: "return ++this.#lastMsgId % 2;",
+    file: "lib/calls.ts",
+    from: "const id = ++this.#lastMsgId;",
+    to: "const id = ++this.#lastMsgId % 2;",
     target: "kafka",
     needsWatchdog: true,
   },

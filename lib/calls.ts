@@ -4,9 +4,12 @@
  * @module
  */
 import { ErrorCode, RpcError } from "./errors.ts";
-import { type Body, type OutgoingRequest } from "./messages.ts";
+import { type BlockedQueue } from "./late_replies.ts";
+import { type Body, type Message, type OutgoingRequest } from "./messages.ts";
+import { type Outbox } from "./outbox.ts";
 import { type RpcOptions } from "./rpc.ts";
-import { type Runtime, type Timer } from "./runtime.ts";
+import { type Identity, type Runtime, type Timer } from "./runtime.ts";
+import { SilentServices } from "./silent_services.ts";
 
 /** The shortest and the longest default timeout of a request, in ms. */
 const MIN_TIMEOUT = 1000;
@@ -32,8 +35,8 @@ interface PendingCall {
 }
 
 /** Matches replies to requests, and times out the requests without a reply. */
-export class PendingCalls {
-  readonly #runtime: Runtime;
+export class Calls {
+  readonly #silentServices: SilentServices;
   readonly #pending = new Map<number, PendingCall>();
   /** The default timeout for each destination, in ms. */
   readonly #timeouts = new Map<string, number>();
@@ -44,8 +47,14 @@ export class PendingCalls {
   readonly #timedOut = new Map<number, { dest: string; start: number }>();
   #lastMsgId: number;
 
-  constructor(runtime: Runtime) {
-    this.#runtime = runtime;
+  /** @param queue learns the speed of the network from the calls to services */
+  constructor(
+    private readonly node: Identity,
+    private readonly runtime: Runtime,
+    private readonly outbox: Outbox,
+    private readonly queue: BlockedQueue,
+  ) {
+    this.#silentServices = new SilentServices(runtime);
     // Start at a random message ID, so that a late reply to a request from
     // before a restart is not mistaken for the reply to a new request.
     this.#lastMsgId = Math.floor(runtime.random() * 2 ** 40);
@@ -56,19 +65,33 @@ export class PendingCalls {
     return this.#pending.size > 0;
   }
 
-  /** Allocates the `msg_id` of a request. */
-  nextId(): number {
-    return ++this.#lastMsgId;
+  /** Sends a request, and resolves to its reply. */
+  call(
+    dest: string,
+    request: OutgoingRequest<Body>,
+    options: RpcOptions,
+  ): Promise<Body> {
+    return new Promise((resolve, reject) => {
+      options.signal?.throwIfAborted();
+      const id = ++this.#lastMsgId;
+      const body = { ...request.body, msg_id: id };
+      this.outbox.send(this.node.id, dest, body, () => {
+        this.#add(id, { dest, request, resolve, reject }, options);
+        if (this.node.ids.includes(dest)) return;
+        this.queue.calledService(id);
+        this.#silentServices.called(dest);
+      });
+    });
   }
 
   /** Starts to wait for the reply to a request that is about to be sent. */
-  add(id: number, call: Call, options: RpcOptions): void {
+  #add(id: number, call: Call, options: RpcOptions): void {
     const { dest, request: { body: { type } } } = call;
     const { signal } = options;
     const timeout = options.timeout ?? this.#timeouts.get(dest) ?? MIN_TIMEOUT;
-    const start = this.#runtime.now();
+    const start = this.runtime.now();
     const fail = (error: unknown) => this.#end(id)?.call.reject(error);
-    const timer = this.#runtime.setTimer(() => {
+    const timer = this.runtime.setTimer(() => {
       this.#timedOut.set(id, { dest, start });
       const [oldest] = this.#timedOut.keys();
       if (this.#timedOut.size > MAX_TIMED_OUT) this.#timedOut.delete(oldest);
@@ -80,16 +103,13 @@ export class PendingCalls {
     this.#pending.set(id, { call, start, timer, signal, abort });
   }
 
-  /** Returns the time at which a recent request was sent, in ms. */
-  sentAt(id: number): number | undefined {
-    return (this.#pending.get(id) ?? this.#timedOut.get(id))?.start;
-  }
-
   /** Completes a request with its reply. */
-  settle(id: number, reply: Body): void {
+  settle(id: number, { src, body: reply }: Message): void {
+    const late = this.#timedOut.get(id);
+    this.queue.fromServer(id, (this.#pending.get(id) ?? late)?.start);
+    this.#silentServices.replied(src);
     const pending = this.#end(id);
     if (pending === undefined) { // The reply is late, duplicated or unsolicited.
-      const late = this.#timedOut.get(id);
       if (late !== undefined) this.#updateTimeout(late.dest, late.start);
       this.#timedOut.delete(id);
       return;
@@ -113,7 +133,7 @@ export class PendingCalls {
     this.#pending.delete(id);
     pending.timer.cancel();
     pending.signal?.removeEventListener("abort", pending.abort);
-    this.#runtime.onAsync?.();
+    this.runtime.onAsync?.();
     return pending;
   }
 
@@ -122,7 +142,7 @@ export class PendingCalls {
    * between `MIN_TIMEOUT` and `MAX_TIMEOUT`.
    */
   #updateTimeout(dest: string, start: number): void {
-    const usual = Math.max(MIN_TIMEOUT, 3 * (this.#runtime.now() - start));
+    const usual = Math.max(MIN_TIMEOUT, 3 * (this.runtime.now() - start));
     this.#timeouts.set(dest, Math.min(usual, MAX_TIMEOUT));
   }
 }
