@@ -21,7 +21,7 @@
  * - `startRepair` replaces lost messages.
  * - `startFailover` sends heartbeats and replaces a root that is unreachable.
  * - `startProbes` lets a new root reach nodes that its batches do not reach.
- * - `synchronizeRounds` saves messages if `--max-wait` is long.
+ * - `chooseMode` replaces step 2 if `--max-wait` is very short or long.
  * - `openLog` lets values survive a crash, with `--durable`.
  *
  * docs/solutions.md describes the guarantees and the flags.
@@ -55,7 +55,7 @@ type Runs = Run<unknown>[];
 const BATCH_INTERVAL = 115;
 
 export default function broadcast(node: Node): void {
-  const { maxWait, mode, fanOut, isDurable } = readFlags(node);
+  const { maxWait, fanOut, isDurable } = readFlags(node);
   const replica = new Replica(node, isDurable);
   /**
    * The trees along which batches are forwarded. Each node is at the top of one
@@ -77,14 +77,9 @@ export default function broadcast(node: Node): void {
     have: optional(versionVector),
   });
 
-  // The mechanisms for faults and flags. By default, `log` and `rounds` are
-  // undefined, and `root` refers to n0 until a fault occurs.
-  const log = isDurable ? openLog(node, replica, accept) : undefined;
-  const repair = startRepair(node, replica, publishRepaired);
-  const root = startFailover(node, { mode, trees, replica, repair, publish });
-  const rounds = mode === "synchronized"
-    ? synchronizeRounds(node, { maxWait, root, submitHeld, publishWithin })
-    : undefined;
+  // The steps use three objects from the end of this function. By default, `log`
+  // is undefined, `root` refers to n0, and the methods of `mode` are the
+  // functions of the same names below.
 
   // ------------------------------------------------- 1. a node accepts a value
 
@@ -103,18 +98,15 @@ export default function broadcast(node: Node): void {
 
   function accept(values: readonly unknown[]): void {
     replica.hold(values);
-    switch (mode) {
-      case "batched": // The default.
-        // The root's own values skip step 2.
-        return root.isSelf() ? publishWithin(batchDelay()) : submitHeld();
-      case "direct":
-        return sendDown(trees.self, replica.releaseHeld());
-      case "synchronized":
-        return rounds?.scheduleHeld();
-    }
+    mode.forwardHeld();
   }
 
   // --------------------------------------------- 2. the value goes to the root
+
+  function forwardHeld(): void {
+    if (root.isSelf()) publishWithin(batchDelay());
+    else submitHeld();
+  }
 
   function submitHeld(): void {
     const runs = replica.releaseHeld();
@@ -132,12 +124,11 @@ export default function broadcast(node: Node): void {
 
   function enqueue(runs: Runs): void {
     for (const submitted of runs) appendRun(pending, ...submitted);
-    if (runs.length > 0) publishWithin(batchDelay());
+    if (runs.length > 0) publishWithin(mode.batchDelay());
   }
 
   /** Returns how long a value that reaches the root now may wait, in ms. */
   function batchDelay(): number {
-    if (mode === "synchronized") return ROUND_WINDOW;
     const elapsed = Math.abs(node.now() - lastBatchAt); // The clock may jump.
     return Math.max(0, Math.max(maxWait, BATCH_INTERVAL) - elapsed);
   }
@@ -178,17 +169,30 @@ export default function broadcast(node: Node): void {
     sendDown(tree, runs, have);
     if (have === undefined) return; // The batch is not from a root.
     root.onHeartbeat(tree, have, src);
-    if (tree === root.index()) rounds?.onBatch();
+    if (tree === root.index()) mode.onBatch?.();
   });
 
-  // ------------------------------------------------------ after a lost message
+  // --------------------------------------- the mechanisms for faults and flags
+
+  const log = isDurable ? openLog(node, replica, accept) : undefined;
+  const repair = startRepair(node, replica, publishRepaired);
+  const root = startFailover(node, { trees, replica, repair, publish });
+  const mode = chooseMode(node, {
+    maxWait,
+    batched: { forwardHeld, batchDelay, tick: TICK },
+    root,
+    submitHeld,
+    publishWithin,
+    sendHeldToAll: () => sendDown(trees.self, replica.releaseHeld()),
+  });
+  node.onInit(() => void node.every(mode.tick, root.tick));
 
   /** Passes on values that reached the root in a repair. */
   function publishRepaired(fresh: Runs, isBulk: boolean): void {
     if (!root.isSelf()) return;
     // After a large transfer, send only the new version vector. Each follower
     // then requests the values that it lacks.
-    if (isBulk) publishWithin(batchDelay());
+    if (isBulk) publishWithin(mode.batchDelay());
     else enqueue(fresh);
   }
 }
@@ -284,59 +288,6 @@ class Replica {
   }
 }
 
-// ----------------------------------------------------------------------- flags
-
-/**
- * How values travel between nodes. A longer `--max-wait` allows a mode that
- * sends fewer messages.
- *
- * - `direct`: each node sends its own values to all others immediately.
- * - `batched`: followers submit values immediately, and the root batches them.
- * - `synchronized`: followers also buffer their values and then all submit them
- *   at the same moment, so that a round costs one message to and from each
- *   follower.
- */
-type Mode = "direct" | "batched" | "synchronized";
-
-/**
- * The `--max-wait`, in ms, above which `synchronized` mode sends fewer messages
- * than `batched` mode.
- */
-const SYNCHRONIZE_ABOVE = 600;
-
-interface Flags {
-  /** The longest total time that a value may spend in buffers, in ms. */
-  readonly maxWait: number;
-  readonly mode: Mode;
-  /** The maximum number of children that a node has in a tree. */
-  readonly fanOut: number;
-  readonly isDurable: boolean;
-}
-
-function readFlags(node: Node): Flags {
-  const maxWait = node.option("max-wait", {
-    description: "the longest time that a value may spend in buffers, in ms",
-    default: BATCH_INTERVAL,
-    max: 3000,
-  });
-  return {
-    maxWait,
-    mode: modeFor(maxWait),
-    fanOut: node.option("fan-out", {
-      description: "the maximum number of children of a node in the tree",
-      default: 24,
-      min: 1,
-      integer: true,
-    }),
-    isDurable: node.flag("durable", "store each value in lin-kv first"),
-  };
-}
-
-function modeFor(maxWait: number): Mode {
-  if (maxWait < BATCH_INTERVAL) return "direct";
-  return maxWait <= SYNCHRONIZE_ABOVE ? "batched" : "synchronized";
-}
-
 // ------------------------------------------------------- faults: lost messages
 
 /**
@@ -380,11 +331,7 @@ function startRepair(
  * time. Ticks stop while the follower is paused, so it does not mistake its own
  * pause for a failure of the root.
  */
-const TICK: Record<Mode, number> = {
-  direct: 450,
-  batched: 225,
-  synchronized: 450,
-};
+const TICK = 225;
 /**
  * The number of ticks that a root waits after its last batch before it sends a
  * heartbeat.
@@ -415,6 +362,8 @@ interface Root {
   onBatchSent(has: VersionVector): void;
   /** Decides whether to follow a root, and repairs any differences from it. */
   onHeartbeat: HeartbeatHandler;
+  /** Sends a heartbeat, repeats a repair or takes over, if that is due. */
+  tick(): void;
 }
 
 /** A node's latest information about its root. */
@@ -436,7 +385,6 @@ interface RootState {
 }
 
 interface FailoverOptions {
-  readonly mode: Mode;
   readonly trees: HeapTrees;
   readonly replica: Replica;
   readonly repair: Repair;
@@ -454,7 +402,7 @@ interface FailoverOptions {
  */
 function startFailover(
   node: Node,
-  { mode, trees, replica, repair, publish }: FailoverOptions,
+  { trees, replica, repair, publish }: FailoverOptions,
 ): Root {
   /**
    * The current root. Initially this is n0, which sends its first heartbeat
@@ -521,8 +469,7 @@ function startFailover(
     publish();
   }
 
-  node.onInit(() => void node.every(TICK[mode], tick));
-  return { index: () => myRoot.index, isSelf, onBatchSent, onHeartbeat };
+  return { index: () => myRoot.index, isSelf, onBatchSent, onHeartbeat, tick };
 }
 
 // ------------------------------------------------------- faults: a broken tree
@@ -570,6 +517,84 @@ function startProbes(
   };
 }
 
+// ----------------------------------------------------------------------- flags
+
+interface Flags {
+  /** The longest total time that a value may spend in buffers, in ms. */
+  readonly maxWait: number;
+  /** The maximum number of children that a node has in a tree. */
+  readonly fanOut: number;
+  readonly isDurable: boolean;
+}
+
+function readFlags(node: Node): Flags {
+  const maxWait = node.option("max-wait", {
+    description: "the longest time that a value may spend in buffers, in ms",
+    default: BATCH_INTERVAL,
+    max: 3000,
+  });
+  return {
+    maxWait,
+    fanOut: node.option("fan-out", {
+      description: "the maximum number of children of a node in the tree",
+      default: 24,
+      min: 1,
+      integer: true,
+    }),
+    isDurable: node.flag("durable", "store each value in lin-kv first"),
+  };
+}
+
+// --------------------------------------------- --max-wait: the other two modes
+
+/**
+ * The `--max-wait`, in ms, above which synchronized rounds send fewer messages
+ * than the default mode.
+ */
+const SYNCHRONIZE_ABOVE = 600;
+/** The `TICK` of the other two modes, in ms. */
+const SLOW_TICK = 450;
+
+/** The decisions about when values travel. */
+interface Mode {
+  /** Ensures that the held values are sent within `--max-wait`. */
+  forwardHeld(): void;
+  /** Returns how long a value that reaches the root now may wait, in ms. */
+  batchDelay(): number;
+  /** Reacts to a batch from this node's root. */
+  onBatch?(): void;
+  /** The time between two ticks, in ms. */
+  readonly tick: number;
+}
+
+interface ModeOptions {
+  readonly maxWait: number;
+  /** The default mode. */
+  readonly batched: Mode;
+  readonly root: Root;
+  readonly submitHeld: () => void;
+  readonly publishWithin: (delay: number) => void;
+  readonly sendHeldToAll: () => void;
+}
+
+/**
+ * Chooses the mode that sends the fewest messages within `--max-wait`.
+ *
+ * - Direct: each node sends its own values to all others immediately.
+ * - Batched: followers submit values immediately, and the root batches them.
+ * - Synchronized: followers also buffer their values and then all submit them
+ *   at the same moment, so that a round costs one message to and from each
+ *   follower.
+ */
+function chooseMode(node: Node, options: ModeOptions): Mode {
+  const { maxWait, batched, sendHeldToAll } = options;
+  if (maxWait < BATCH_INTERVAL) {
+    return { ...batched, forwardHeld: sendHeldToAll, tick: SLOW_TICK };
+  }
+  if (maxWait <= SYNCHRONIZE_ABOVE) return batched;
+  return synchronizeRounds(node, options);
+}
+
 // -------------------------------------- a long --max-wait: synchronized rounds
 
 /** How long the root waits for the rest of a round's submissions, in ms. */
@@ -580,20 +605,6 @@ const ROUND_WINDOW = 50;
  */
 const ROUND_TIMEOUT = 300;
 
-interface Rounds {
-  /** Ensures that the held values are sent within `maxWait`. */
-  scheduleHeld(): void;
-  /** Starts a round, unless this node is already collecting values. */
-  onBatch(): void;
-}
-
-interface RoundOptions {
-  readonly maxWait: number;
-  readonly root: Root;
-  readonly submitHeld: () => void;
-  readonly publishWithin: (delay: number) => void;
-}
-
 /**
  * Delays step 2, so that a follower submits many values in one message. All
  * followers start a round when they receive the same batch. They therefore
@@ -601,8 +612,8 @@ interface RoundOptions {
  */
 function synchronizeRounds(
   node: Node,
-  { maxWait, root, submitHeld, publishWithin }: RoundOptions,
-): Rounds {
+  { maxWait, root, submitHeld, publishWithin }: ModeOptions,
+): Mode {
   /**
    * The follower's phase.
    *
@@ -633,7 +644,9 @@ function synchronizeRounds(
   }
 
   return {
-    scheduleHeld() {
+    tick: SLOW_TICK,
+    batchDelay: () => ROUND_WINDOW,
+    forwardHeld() {
       // On the root, the followers' next round usually triggers a batch sooner.
       if (root.isSelf()) publishWithin(maxWait);
       else if (round === "idle") submitHeld();
