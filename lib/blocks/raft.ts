@@ -342,14 +342,13 @@ export class Raft<C, R> {
   ) {
     this.#node = node;
     this.#machine = machine;
-    this.#options = {
-      electionTimeout: 1000,
-      batchInterval: 10,
-      eager: false,
-      snapshotEvery: 2000,
-      ...options,
-    };
-    const { electionTimeout } = this.#options;
+    const {
+      electionTimeout = 1000,
+      batchInterval = 10,
+      eager = false,
+      snapshotEvery = 2000,
+    } = options;
+    this.#options = { electionTimeout, batchInterval, eager, snapshotEvery };
     this.#log = new RaftLog(machine.command);
     this.#append = append(machine.command);
     this.#trip = new RoundTrip({
