@@ -1063,7 +1063,6 @@ export class Raft<C, R> {
 
   /** Commits the entries that a majority has on disk. */
   #advance(): void {
-    if (!this.isLeader) return;
     const index = this.#reached(this.#saved, ({ match }) => match);
     // Entries of earlier terms are committed only together with an entry of the
     // leader's own term (5.4.2, Figure 8).
@@ -1071,7 +1070,6 @@ export class Raft<C, R> {
       return;
     }
     this.#commitTo(index);
-    if (!this.isLeader) return;
     this.#answerReads();
   }
 
@@ -1261,15 +1259,10 @@ export class Raft<C, R> {
     const { snapshotEvery } = this.#options;
     if (this.#applied - (log.snapshot?.at[0] ?? 0) < snapshotEvery) return;
     // The leader keeps the entries that reachable followers still need.
-    const matches = this.isLeader
-      ? [...this.#followers.values()]
-        .filter(({ silence }) => silence <= ELECTION)
-        .map(({ match }) => match)
-      : [];
-    const oldest = Math.max(
-      log.after[0],
-      this.#applied - snapshotEvery,
-    );
+    const matches = [...this.#followers.values()]
+      .filter(({ silence }) => silence <= ELECTION)
+      .map(({ match }) => match);
+    const oldest = this.#applied - snapshotEvery;
     const upTo = Math.max(oldest, Math.min(this.#applied, ...matches));
     const at: Position = [this.#applied, log.termAt(this.#applied) ?? 0];
     const state = this.#machine.snapshot();
