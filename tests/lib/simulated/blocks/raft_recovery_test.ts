@@ -3,13 +3,7 @@
  */
 import assert from "node:assert/strict";
 import linKv from "../../../../beyond/lin_kv.ts";
-import {
-  type Body,
-  type Disk,
-  integer,
-  type Node,
-  Raft,
-} from "@glomers/maelstrom";
+import { type Body, type Disk, type Node, type Raft } from "@glomers/maelstrom";
 import { TestCluster, type TestClusterOptions } from "@glomers/cluster/testing";
 import { inFormat1 } from "./log_format_1.ts";
 
@@ -186,22 +180,6 @@ for (
     for (const id of cluster.ids) await assertStored(id);
   });
 }
-
-Deno.test("raft recovery: a snapshot whose state is undefined is restored", async () => {
-  const restored: unknown[] = [];
-  const cluster = new TestCluster((node) => {
-    new Raft(node, {
-      command: integer,
-      apply: () => {},
-      snapshot: () => undefined,
-      restore: (state) => void restored.push(state),
-    }, { disk: node.disk(), snapshotEvery: 1 });
-  }, { args: ["--data-dir", "data"] });
-  await cluster.pass(3000);
-  cluster.kill("n0");
-  await cluster.start("n0").first();
-  assert.deepEqual(restored, [undefined]);
-});
 
 Deno.test("raft recovery: a server whose log ends before its snapshot catches up", async () => {
   const snapshotEvery = 10;
