@@ -15,10 +15,10 @@ import { lockFile } from "./file_lock.ts";
  * @throws {DiskError} if `folder` is missing or unusable, or another process
  * has locked the subfolder
  */
-export function openFileDisk(folder: string, owner: string): Disk {
+export function openFileDisk(folder: string, owner: string): Required<Disk> {
   const nodeFolder = `${folder}/${encodeURIComponent(owner)}`;
   prepare(folder, nodeFolder);
-  /** Files that are open for appending. */
+  /** Files that are open for writing. */
   const files = new Map<string, Deno.FsFile>();
   const path = (file: string) => `${nodeFolder}/${file}`;
 
@@ -28,7 +28,7 @@ export function openFileDisk(folder: string, owner: string): Disk {
   function fileOf(file: string): Deno.FsFile {
     let handle = files.get(file);
     if (handle === undefined) {
-      handle = Deno.openSync(path(file), { append: true, create: true });
+      handle = Deno.openSync(path(file), { write: true, create: true });
       // Sync the folder even if the file already existed, because an earlier
       // process may have crashed after creating or renaming the file but before
       // syncing the folder.
@@ -36,6 +36,31 @@ export function openFileDisk(folder: string, owner: string): Disk {
       files.set(file, handle);
     }
     return handle;
+  }
+
+  function writeAt(
+    file: string,
+    offset: number,
+    origin: Deno.SeekMode,
+    bytes: Uint8Array,
+  ): void {
+    try {
+      const handle = fileOf(file);
+      handle.seekSync(offset, origin);
+      for (let rest = bytes; rest.length > 0;) {
+        rest = rest.subarray(handle.writeSync(rest));
+      }
+    } catch (error) {
+      throw failed("written", file, error);
+    }
+  }
+
+  async function sync(file: string): Promise<void> {
+    try {
+      await fileOf(file).syncData();
+    } catch (error) {
+      throw failed("synced", file, error);
+    }
   }
 
   return {
@@ -47,22 +72,11 @@ export function openFileDisk(folder: string, owner: string): Disk {
         throw failed("read", file, error);
       }
     },
-    append(file, bytes) {
-      try {
-        const handle = fileOf(file);
-        for (let rest = bytes; rest.length > 0;) {
-          rest = rest.subarray(handle.writeSync(rest));
-        }
-      } catch (error) {
-        throw failed("written", file, error);
-      }
-    },
-    async sync(file) {
-      try {
-        await fileOf(file).syncData();
-      } catch (error) {
-        throw failed("synced", file, error);
-      }
+    append: (file, bytes) => writeAt(file, 0, Deno.SeekMode.End, bytes),
+    sync,
+    async overwrite(file, offset, bytes) {
+      writeAt(file, offset, Deno.SeekMode.Start, bytes);
+      await sync(file);
     },
     async replace(file, bytes) {
       try {

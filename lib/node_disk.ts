@@ -4,7 +4,7 @@
  * @module
  */
 import { UsageError } from "./command_line.ts";
-import { type Disk } from "./disk.ts";
+import { type Disk, withOverwrite } from "./disk.ts";
 import { type Identity, type Runtime } from "./runtime.ts";
 
 /**
@@ -21,12 +21,14 @@ export function nodeDisk(
   if (openDisk === undefined) {
     throw new UsageError("--data-dir: this runtime does not support disks");
   }
-  let opened: Disk | undefined;
-  const disk = () => opened ??= openDisk(folder, node.id);
+  let opened: Required<Disk> | undefined;
+  const disk = () => opened ??= withOverwrite(openDisk(folder, node.id));
   return {
     read: async (file) => await disk().read(file),
     append: (file, bytes) => disk().append(file, bytes),
     sync: async (file) => await disk().sync(file),
     replace: async (file, bytes) => await disk().replace(file, bytes),
+    overwrite: async (file, offset, bytes) =>
+      await disk().overwrite(file, offset, bytes),
   };
 }

@@ -3,24 +3,25 @@
  *
  * @module
  */
-import { type Disk, DiskError } from "../disk.ts";
+import { type Disk, DiskError, withOverwrite } from "../disk.ts";
 import { type Shape } from "../shapes.ts";
 import {
+  CURRENT_FORMAT,
   decodeLog,
-  decodeMark,
+  decodeMarkFile,
   encodeLog,
-  encodeMark,
+  encodeMarks,
   encodeRecords,
   type LogFile,
-  type SyncMark,
+  MARKS_SIZE,
 } from "./disk_log_format.ts";
-import { recover } from "./disk_log_recovery.ts";
+import { recover, syncMarkOf } from "./disk_log_recovery.ts";
 
 /** The options of {@linkcode DiskLog}. */
 export interface DiskLogOptions<T> {
   /**
-   * The file's name. The log also uses this name with the suffixes `.synced`
-   * and `.discarded`.
+   * The file's name. The log also reserves this name with the suffixes
+   * `.synced`, `.discarded`, `.discarded.2` and so on.
    */
   readonly file: string;
   /** The ID of the node that owns the log. Other nodes cannot open it. */
@@ -66,14 +67,10 @@ export interface Found<T> {
   readonly isDamaged: boolean;
   /**
    * Set along with `isDamaged` if the lost records may instead have been
-   * unsynced. Only a file of format 1, which does not record its syncs, leaves
-   * this open.
+   * unsynced. Only a file in an older format leaves this open.
    */
   readonly isUncertain?: boolean;
 }
-
-/** The maximum size of the file that keeps discarded bytes. */
-const MAX_DISCARDED = 1 << 20;
 
 /**
  * An append-only log on a disk, which a node reads back after a restart.
@@ -81,9 +78,9 @@ const MAX_DISCARDED = 1 << 20;
  * Each record is stored as a line of text that contains the record's length,
  * CRC-32 and JSON, so the file is human-readable and corruption is detected.
  *
- * A power failure may leave any bytes in place of unsynced records, so the file
- * alone cannot show whether an invalid line was ever durable. Each sync
- * therefore ends by storing the synced size in a second file, the sync mark.
+ * A power failure may leave any bytes in place of unsynced records, so an
+ * invalid line does not show whether it was ever durable. Each sync therefore
+ * ends by storing the synced size, the sync mark, at the start of the file.
  * Invalid lines beyond the mark are removed. Before the mark, they are damage,
  * which sets {@linkcode Found.isDamaged} at the end of the log and causes a
  * {@linkcode DiskError} elsewhere.
@@ -114,7 +111,7 @@ const MAX_DISCARDED = 1 << 20;
  * ```
  */
 export class DiskLog<T> {
-  readonly #disk: Disk;
+  readonly #disk: Required<Disk>;
   readonly #options: DiskLogOptions<T>;
   /**
    * The last queued replacement or sync. These operations run one at a time.
@@ -131,15 +128,23 @@ export class DiskLog<T> {
   #isDirty = false;
   /** The loss, found at this or an earlier startup, that awaits a repair. */
   #damage: Omit<Found<T>, "records"> = { isDamaged: false };
+  /**
+   * Set if the file must be rewritten before the next append. The function
+   * returns a fresh copy of the file's intact records.
+   */
+  #salvage: (() => readonly T[]) | undefined;
   #length = 0;
-  /** The file's generation and the size of its body, synced or not. */
-  #written: SyncMark = { generation: 0, size: 0 };
+  /** The offset of the body in the file. */
+  #bodyStart = 0;
+  /** The synced size of the body. */
+  #synced = 0;
+  #generation = 0;
   /** The highest generation in use, including those of queued rewrites. */
   #lastGeneration = 0;
 
   /** Creates a log. Call {@linkcode open} before using it. */
   constructor(disk: Disk, options: DiskLogOptions<T>) {
-    this.#disk = disk;
+    this.#disk = withOverwrite(disk);
     this.#options = options;
   }
 
@@ -154,7 +159,8 @@ export class DiskLog<T> {
   /**
    * Reads the log, or creates a new one. Call it once, before all other
    * methods. The records that it returns are durable, even if the process that
-   * wrote them crashed before syncing them.
+   * wrote them crashed before syncing them. A damaged file stays as it is until
+   * the next write.
    *
    * @param initial the records to write if the file has to be created
    *
@@ -177,15 +183,23 @@ export class DiskLog<T> {
   async open(initial: readonly T[] = []): Promise<Found<T>> {
     const { file, owner, version, record, isOnlyRewritten } = this.#options;
     const bytes = await this.#disk.read(file);
-    const mark = await this.#readMark();
-    this.#lastGeneration = mark?.generation ?? 0;
+    // Only format 2 wrote this file.
+    const markFile = isOnlyRewritten
+      ? undefined
+      : await this.#disk.read(`${file}.synced`);
     if (bytes === undefined) {
+      if (markFile !== undefined) throw missingError(this.#options);
       await this.rewrite(initial);
-      await this.#writeMark(this.#written);
       return { records: initial, isDamaged: false };
     }
     const log = checkHeader(bytes, this.#options);
-    const { header, body, bodyStart } = log;
+    const { format, header, body, bodyStart } = log;
+    const mark = isOnlyRewritten
+      ? undefined
+      : syncMarkOf(log, markFile && decodeMarkFile(markFile));
+    if (mark === undefined && format > 1 && !isOnlyRewritten) {
+      this.#warn("has no valid sync mark, so all of it is treated as synced");
+    }
     const { records, end, loss } = recover(log, mark);
     const where = `at byte ${bodyStart + end}`;
     if (loss === "middle") {
@@ -201,77 +215,65 @@ export class DiskLog<T> {
     this.#damage = isDamaged && !isCertain
       ? { isDamaged, isUncertain: true }
       : { isDamaged };
-    if (loss !== "none") await this.#setAside(body.subarray(end), where);
+    this.#length = bytes.length;
+    this.#bodyStart = bodyStart;
+    this.#lastGeneration = this.#generation = header.generation;
 
-    const { generation } = header;
-    this.#lastGeneration = Math.max(this.#lastGeneration, generation);
-    const needsMigration = generation === 0 && !isOnlyRewritten;
-    if (loss !== "none" || end < body.length || needsMigration) {
+    const tail = body.subarray(end);
+    const isOldFormat = format < CURRENT_FORMAT;
+    if (loss !== "none") {
+      this.#warn(`is unreadable ${where}, so acknowledged records may be lost`);
+    }
+    // Only the current format can prove that a tail was never synced.
+    if (loss !== "none" || isOldFormat) await this.#setAside(tail);
+
+    // Detect an unwritable file now rather than at the first append.
+    this.#disk.append(file, new Uint8Array());
+    // If the process crashed but the machine did not, the records or the file's
+    // directory entry may exist only in the page cache. Each of these branches
+    // makes them durable.
+    if (loss !== "none" || isOldFormat && isOnlyRewritten) {
+      this.#salvage = () => recover(log, mark).records as T[];
+      await this.#disk.sync(file);
+    } else if (tail.length > 0 || isOldFormat) {
       await this.rewrite(records);
-      await this.#writeMark(this.#written);
     } else {
-      this.#length = bytes.length;
-      this.#written = { generation, size: end };
-      // Detect an unwritable file now rather than at the first append.
-      this.#disk.append(file, new Uint8Array());
-      // If the process crashed but the machine did not, the records or the
-      // file's directory entry may exist only in the page cache, where a power
-      // failure could still lose them.
       await this.#syncAndMark();
     }
     return { records, ...this.#damage };
   }
 
-  /** Keeps and reports bytes that are about to be removed from the log. */
-  async #setAside(bytes: Uint8Array, where: string): Promise<void> {
-    const { file, owner } = this.#options;
-    let text = `${file} of ${owner} is unreadable ${where}, ` +
-      "so acknowledged records may be lost";
-    if (bytes.length > 0) {
-      const kept = bytes.subarray(0, MAX_DISCARDED);
-      await this.#disk.replace(`${file}.discarded`, kept);
-      text += `; ${file}.discarded keeps ${kept.length} of the ` +
-        `${bytes.length} removed bytes`;
+  /** Copies bytes to a new file, unless an earlier start has done so. */
+  async #setAside(bytes: Uint8Array): Promise<void> {
+    if (bytes.length === 0) return;
+    const first = `${this.#options.file}.discarded`;
+    for (let count = 1;; count++) {
+      const name = count === 1 ? first : `${first}.${count}`;
+      const kept = await this.#disk.read(name);
+      if (kept !== undefined && !areEqual(kept, bytes)) continue;
+      await (kept ? this.#disk.sync(name) : this.#disk.replace(name, bytes));
+      this.#warn(`ends with ${bytes.length} unusable bytes, kept in ${name}`);
+      return;
     }
-    this.#warn(text);
   }
 
   #warn(text: string): void {
-    const { warn = console.error } = this.#options;
-    warn(`warning: ${text}`);
-  }
-
-  get #markFile(): string {
-    return `${this.#options.file}.synced`;
-  }
-
-  async #readMark(): Promise<SyncMark | undefined> {
-    if (this.#options.isOnlyRewritten) return undefined;
-    const bytes = await this.#disk.read(this.#markFile);
-    if (bytes === undefined) return undefined;
-    const mark = decodeMark(bytes);
-    if (mark === undefined) {
-      this.#warn(
-        `${this.#markFile} of ${this.#options.owner} is damaged, ` +
-          "so the whole log is treated as synced",
-      );
-    }
-    return mark;
-  }
-
-  async #writeMark(mark: SyncMark): Promise<void> {
-    if (this.#options.isOnlyRewritten) return; // The header has the size.
-    await this.#disk.replace(this.#markFile, encodeMark(mark));
+    const { file, owner, warn = console.error } = this.#options;
+    warn(`warning: ${file} of ${owner} ${text}`);
   }
 
   /**
-   * Syncs the file and then its mark. If both were written at once, a power
-   * failure could keep only the mark, which would look like damage.
+   * Syncs the records and then their mark. If both were written at once, a
+   * power failure could keep only the mark, which would look like damage.
    */
   async #syncAndMark(): Promise<void> {
-    const covered = this.#written;
-    await this.#disk.sync(this.#options.file);
-    await this.#writeMark(covered);
+    const { file, isOnlyRewritten } = this.#options;
+    const size = this.#length - this.#bodyStart;
+    await this.#disk.sync(file);
+    this.#synced = size;
+    if (isOnlyRewritten) return; // The header has the size.
+    const offset = this.#bodyStart - MARKS_SIZE;
+    await this.#disk.overwrite(file, offset, encodeMarks(size));
   }
 
   /**
@@ -292,20 +294,20 @@ export class DiskLog<T> {
    * ```
    */
   append(records: readonly T[]): void {
-    if (this.#held !== undefined) {
-      this.#held.push(...records);
-      return;
+    if (this.#salvage !== undefined && records.length > 0) {
+      this.rewrite(this.#salvage()).catch(() => {}); // `sync` reports a failure.
     }
-    this.#write(records);
+    if (this.#held === undefined) this.#write(records);
+    else for (const record of records) this.#held.push(record);
   }
 
   #write(records: readonly T[]): void {
     if (records.length === 0) return;
     this.#isDirty = true;
     const { file, owner } = this.#options;
-    const { generation, size } = this.#written;
-    const bytes = encodeRecords(records, { owner, generation }, size);
-    this.#written = { generation, size: size + bytes.length };
+    const identity = { owner, generation: this.#generation };
+    const offset = this.#length - this.#bodyStart;
+    const bytes = encodeRecords(records, identity, offset, this.#synced);
     this.#length += bytes.length;
     this.#disk.append(file, bytes);
   }
@@ -357,12 +359,15 @@ export class DiskLog<T> {
     const generation = ++this.#lastGeneration;
     const held: T[] = [];
     this.#held = held;
+    this.#salvage = undefined;
     this.#next = undefined; // Later records need another sync.
     const header = { owner, version, generation, ...this.#damage };
     const { bytes, size } = encodeLog(header, records);
     return this.#last = this.#last.then(async () => {
       await this.#disk.replace(file, bytes);
-      this.#written = { generation, size };
+      this.#generation = generation;
+      this.#bodyStart = bytes.length - size;
+      this.#synced = size;
       this.#length = bytes.length;
       this.#isDirty = false;
       if (this.#held === held) this.#held = undefined;
@@ -396,6 +401,19 @@ export class DiskLog<T> {
   }
 }
 
+const areEqual = (a: Uint8Array, b: Uint8Array): boolean =>
+  a.length === b.length && a.every((byte, i) => byte === b[i]);
+
+function missingError<T>({
+  file,
+  owner,
+  ifDamaged = `restore it, or delete ${file}.synced to start with an empty log`,
+}: DiskLogOptions<T>): DiskError {
+  return new DiskError(
+    `${file} of ${owner} is missing, although ${file}.synced exists: ${ifDamaged}`,
+  );
+}
+
 function damageError<T>(
   where: string,
   {
@@ -412,9 +430,9 @@ function checkHeader<T>(
   bytes: Uint8Array,
   options: DiskLogOptions<T>,
 ): LogFile {
-  const { file, owner, version } = options;
+  const { file, owner, version, isOnlyRewritten } = options;
   const log = decodeLog(bytes);
-  if (log === undefined) {
+  if (log === undefined || isOnlyRewritten && log.marks.includes(undefined)) {
     throw damageError("at its start, or is not a log", options);
   }
   const { header } = log;

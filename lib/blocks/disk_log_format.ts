@@ -1,6 +1,16 @@
 /**
- * The format of a log's files. Each line holds the length, the CRC-32 and the
- * JSON of one value. A log consists of a header line and a body of records.
+ * The format of a log's file. Each line holds the length, the CRC-32 and the
+ * JSON of one value:
+ *
+ * 1. The header.
+ * 2. Two copies of the sync mark, which is the synced size of the body. They
+ *    are overwritten in place. A flipped bit or an interrupted write spoils
+ *    only one of them.
+ * 3. The body, with a line `[synced, record]` for each record. `synced` is the
+ *    sync mark at the time of the append, which exposes an outdated mark.
+ *
+ * Formats 1 and 2 have only a header and plain records. Format 2 keeps its sync
+ * mark in a second file.
  *
  * @module
  */
@@ -15,9 +25,9 @@ import {
   string,
 } from "../shapes.ts";
 
-/** The name of format 1, which has neither generations nor a sync mark. */
-const FORMAT_1 = "maelstrom-log";
-const FORMAT_2 = "maelstrom-log-2";
+/** The names of formats 1 to 3. */
+const FORMATS = ["maelstrom-log", "maelstrom-log-2", "maelstrom-log-3"];
+export const CURRENT_FORMAT = FORMATS.length;
 
 /** The first line of a log. */
 interface Header {
@@ -36,7 +46,10 @@ interface Header {
 
 /** The parts of a log's file. */
 export interface LogFile {
+  readonly format: number;
   readonly header: Header;
+  /** The copies of the sync mark. An invalid copy is undefined. */
+  readonly marks: readonly (number | undefined)[];
   readonly body: Uint8Array;
   /** The offset of the body in the file. */
   readonly bodyStart: number;
@@ -52,9 +65,9 @@ const headerShape = object({
   isUncertain: optional(boolean),
 });
 
-const markShape = object({ generation: natural, size: natural });
-/** A statement that the first `size` bytes of a generation's body are synced. */
-export type SyncMark = Of<typeof markShape>;
+const markFileShape = object({ generation: natural, size: natural });
+/** The sync mark of format 2: the synced size of a generation's body. */
+export type MarkFile = Of<typeof markFileShape>;
 
 /** The fields that distinguish a file from its predecessors and other logs. */
 type Identity = Pick<Header, "owner" | "generation">;
@@ -62,6 +75,8 @@ type Identity = Pick<Header, "owner" | "generation">;
 /** A complete line of a body. Its value is undefined if it is invalid. */
 interface Line {
   readonly value: unknown;
+  /** The size of the body that this line proves to have been synced. */
+  readonly synced: number;
   /** The offset in the body just after the line's newline. */
   readonly end: number;
 }
@@ -74,31 +89,42 @@ const NEWLINE = 10;
  * Each is 8 hexadecimal digits followed by a space.
  */
 const PREFIX = 18;
+/** The width to which a sync mark is padded, so that it can be overwritten. */
+const MARK_DIGITS = 16;
+const MARK_SIZE = PREFIX + MARK_DIGITS + 1;
+/** The size of both copies of the sync mark, which end where the body starts. */
+export const MARKS_SIZE = 2 * MARK_SIZE;
 
 /** Encodes a whole log, and returns it with the size of its body. */
 export function encodeLog(
   header: Omit<Header, "size">,
   records: readonly unknown[],
 ): { bytes: Uint8Array; size: number } {
-  const body = encodeRecords(records, header, 0);
+  const body = encodeRecords(records, header, 0, 0);
   const size = body.length;
-  const firstLine = encodeLine({ format: FORMAT_2, ...header, size });
-  return { bytes: concat([firstLine, body]), size };
+  const format = FORMATS[CURRENT_FORMAT - 1];
+  const firstLine = encodeLine(stringify({ format, ...header, size }));
+  return { bytes: concat([firstLine, encodeMarks(size), body]), size };
 }
 
 /** Splits a log, or returns undefined if it has no valid header. */
-export function decodeLog(
-  bytes: Uint8Array,
-): LogFile | undefined {
+export function decodeLog(bytes: Uint8Array): LogFile | undefined {
   const end = bytes.indexOf(NEWLINE) + 1;
   const header = decodeLine(bytes.subarray(0, end));
   if (!headerShape.test(header)) return undefined;
-  const { format, generation = 0, size = 0 } = header;
-  if (format !== FORMAT_1 && format !== FORMAT_2) return undefined;
+  const format = FORMATS.indexOf(header.format) + 1;
+  const markStarts = format === CURRENT_FORMAT ? [end, end + MARK_SIZE] : [];
+  const bodyStart = end + markStarts.length * MARK_SIZE;
+  if (format === 0 || bytes.length < bodyStart) return undefined;
   return {
-    header: { ...header, generation, size },
-    body: bytes.subarray(end),
-    bodyStart: end,
+    format,
+    header: { generation: 0, size: 0, ...header },
+    marks: markStarts.map((start) => {
+      const mark = decodeLine(bytes.subarray(start, start + MARK_SIZE));
+      return natural.test(mark) ? mark : undefined;
+    }),
+    body: bytes.subarray(bodyStart),
+    bodyStart,
   };
 }
 
@@ -107,22 +133,26 @@ export function encodeRecords(
   records: readonly unknown[],
   identity: Identity,
   offset: number,
+  synced: number,
 ): Uint8Array {
   return concat(records.map((record) => {
-    const line = encodeLine(record, seedOf(identity, offset));
+    const json = stringify([synced, record]);
+    const line = encodeLine(json, seedOf(identity, offset));
     offset += line.length;
     return line;
   }));
 }
 
 /** Decodes each line of a body that ends with a newline. */
-export function decodeRecords(body: Uint8Array, identity: Identity): Line[] {
+export function decodeRecords({ format, header, body }: LogFile): Line[] {
   const lines: Line[] = [];
   for (let start = 0;;) {
     const end = body.indexOf(NEWLINE, start) + 1;
     if (end === 0) return lines;
-    const seed = seedOf(identity, start);
-    lines.push({ value: decodeLine(body.subarray(start, end), seed), end });
+    const json = decodeLine(body.subarray(start, end), seedOf(header, start));
+    const isPair = format === CURRENT_FORMAT && Array.isArray(json);
+    const [synced, value] = isPair ? json : [0, json];
+    lines.push({ value, synced, end });
     start = end;
   }
 }
@@ -133,12 +163,16 @@ export function isCutShort(line: Uint8Array): boolean {
   return !line.includes(NEWLINE) && line.length <= PREFIX + length;
 }
 
-export const encodeMark = (mark: SyncMark): Uint8Array => encodeLine(mark);
+/** Encodes both copies of a sync mark. */
+export function encodeMarks(synced: number): Uint8Array {
+  const line = encodeLine(String(synced).padStart(MARK_DIGITS));
+  return concat([line, line]);
+}
 
-/** Decodes a sync mark, or returns undefined if it is damaged. */
-export function decodeMark(bytes: Uint8Array): SyncMark | undefined {
+/** Decodes the sync mark of format 2, or returns undefined if it is damaged. */
+export function decodeMarkFile(bytes: Uint8Array): MarkFile | undefined {
   const mark = decodeLine(bytes);
-  return markShape.test(mark) ? mark : undefined;
+  return markFileShape.test(mark) ? mark : undefined;
 }
 
 /**
@@ -150,17 +184,17 @@ function seedOf({ owner, generation }: Identity, offset: number): number {
   return crc32(encoder.encode(`${owner} ${generation} ${offset}`), 0);
 }
 
-function encodeLine(value: unknown, seed = 0): Uint8Array {
-  const line = encoder.encode(`${" ".repeat(PREFIX)}${stringify(value)}\n`);
+function encodeLine(json: string, seed = 0): Uint8Array {
+  const line = encoder.encode(`${" ".repeat(PREFIX)}${json}\n`);
   encoder.encodeInto(prefixOf(line.subarray(PREFIX, -1), seed), line);
   return line;
 }
 
 function decodeLine(line: Uint8Array, seed = 0): unknown {
+  if (line.at(-1) !== NEWLINE) return undefined;
   const json = line.subarray(PREFIX, -1);
-  const isValid = json.length > 0 &&
-    decoder.decode(line.subarray(0, PREFIX)) === prefixOf(json, seed);
-  if (!isValid) return undefined;
+  const prefix = decoder.decode(line.subarray(0, PREFIX));
+  if (prefix !== prefixOf(json, seed)) return undefined;
   try {
     return parse(decoder.decode(json));
   } catch {

@@ -4,10 +4,11 @@
  * @module
  */
 import {
+  CURRENT_FORMAT,
   decodeRecords,
   isCutShort,
   type LogFile,
-  type SyncMark,
+  type MarkFile,
 } from "./disk_log_format.ts";
 
 /** The smallest unit that a disk writes, in bytes. */
@@ -30,31 +31,61 @@ interface Recovery {
   readonly loss: "none" | "uncertain" | "end" | "middle";
 }
 
-/** Reads a body. `mark` is undefined if the sync mark is missing or damaged. */
-export function recover(
-  log: LogFile,
-  mark: SyncMark | undefined,
-): Recovery {
-  const { header, body, bodyStart } = log;
-  const lines = decodeRecords(body, header);
+/**
+ * Returns how many bytes of a body may have been reported as durable, or
+ * undefined if the sync mark is missing or damaged.
+ */
+export function syncMarkOf(
+  { format, header, marks }: LogFile,
+  markFile: MarkFile | undefined,
+): number | undefined {
+  // The copies differ only if their sync never resolved, so either will do.
+  if (format === CURRENT_FORMAT) return marks[0] ?? marks[1];
+  if (markFile === undefined) return undefined;
+  if (markFile.generation === header.generation) return markFile.size;
+  // Either no sync has followed the last rewrite, or the log is an older copy.
+  return markFile.generation < header.generation ? header.size : Infinity;
+}
+
+/** Reads a body. Without a sync mark, all of it counts as synced. */
+export function recover(log: LogFile, mark: number | undefined): Recovery {
+  const { format, header, body, bodyStart } = log;
+  const lines = decodeRecords(log);
   const firstInvalid = lines.findIndex(({ value }) => value === undefined);
   const intact = firstInvalid < 0 ? lines : lines.slice(0, firstInvalid);
   const rest = lines.slice(intact.length);
   const records = intact.map(({ value }) => value);
   const end = intact.at(-1)?.end ?? 0;
 
-  const synced = syncedSize(log, mark);
-  if (end >= synced) return { records, end, loss: "none" };
-  const isFormat1 = header.generation === 0 && mark === undefined;
+  const invalidLine = body.subarray(end, rest[0]?.end);
+  const nextIntact = rest.find(({ value }) => value !== undefined);
+  const synced = rest.reduce(
+    (size, line) => Math.max(size, line.synced),
+    mark ?? Math.max(header.size, body.length),
+  );
+
+  if (end >= synced) {
+    // The mark of format 2 is a separate file, so it may be older than the log.
+    const isSuspect = format === 2 && nextIntact !== undefined &&
+      isNearlyText(body.subarray(end, nextIntact.end));
+    return { records, end, loss: isSuspect ? "uncertain" : "none" };
+  }
   if (
-    isFormat1 && mayBeTorn(body.subarray(end, rest[0]?.end), bodyStart + end)
+    format === 1 && mark === undefined &&
+    mayBeTorn(invalidLine, bodyStart + end)
   ) {
     return { records, end, loss: "uncertain" };
   }
-  const hasGap = rest.some((line) =>
-    line.value !== undefined && line.end <= synced
-  );
+  const hasGap = nextIntact !== undefined && nextIntact.end <= synced;
   return { records, end, loss: hasGap ? "middle" : "end" };
+}
+
+/**
+ * Checks whether at most one byte is zero or invalid UTF-8. This suggests a
+ * flipped bit, because a power failure leaves a run of zeros or garbage.
+ */
+function isNearlyText(bytes: Uint8Array): boolean {
+  return new TextDecoder().decode(bytes).split(/[\0\ufffd]/).length <= 2;
 }
 
 /**
@@ -68,16 +99,4 @@ function mayBeTorn(line: Uint8Array, offsetInFile: number): boolean {
   const inSector = (offsetInFile + zero) % SECTOR;
   return (zero === 0 || inSector === 0) &&
     line.subarray(zero, zero + SECTOR - inSector).every((byte) => byte === 0);
-}
-
-/** Returns how many bytes of a body may have been reported as durable. */
-function syncedSize(
-  { header, body }: LogFile,
-  mark: SyncMark | undefined,
-): number {
-  if (mark === undefined) return Math.max(header.size, body.length);
-  // No sync has completed since the last rewrite.
-  if (mark.generation < header.generation) return header.size;
-  // A mark of a later generation shows that the log is an outdated copy.
-  return mark.generation === header.generation ? mark.size : Infinity;
 }

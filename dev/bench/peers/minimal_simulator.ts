@@ -138,6 +138,10 @@ class Run {
             resolve();
           });
         }),
+      overwrite(_, offset, bytes) {
+        if (isAlive()) file.chunks[0].set(bytes, offset);
+        return Promise.resolve();
+      },
       replace(_, bytes) {
         file.chunks = [bytes.slice()];
         file.synced = 1;

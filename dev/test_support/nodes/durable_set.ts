@@ -15,7 +15,7 @@ export default function durableSet(node: Node): void {
     if (disk === undefined) return;
     const options = { file: "set", owner: node.id, version: 1, record: json };
     log = new DiskLog(disk, options);
-    elements.push(...(await log.open()).records);
+    for (const element of (await log.open()).records) elements.push(element);
   });
 
   node.serve("g-set", {

@@ -69,7 +69,7 @@ const askedTwice: Detector = async ({ program }) => {
     if (type === "voted" && isGranted === true) granted.push(dest);
     return true; // Drop all traffic, so that only the test talks to n0.
   };
-  await cluster.pass(150); // Opening the disk takes four writes.
+  await cluster.pass(150); // Opening the disk takes up to four syncs.
   const ask = (candidate: string) =>
     cluster.send(
       candidate,

@@ -96,6 +96,14 @@ export class SimulatedDisk {
           resolve();
         });
       });
+    const sync = (name: string) => {
+      const file = fileOf(name);
+      const complete = file.beginSync();
+      return afterLatency(() => {
+        complete();
+        file.unsyncedRename = undefined;
+      });
+    };
     return {
       read: (name) => Promise.resolve(files.get(name)?.bytes.slice()),
       append: (name, bytes) => {
@@ -103,13 +111,10 @@ export class SimulatedDisk {
         fileOf(name).append(bytes.subarray(0, room));
         if (bytes.length > room) throw diskFullError(name, "written");
       },
-      sync: (name) => {
-        const file = fileOf(name);
-        const complete = file.beginSync();
-        return afterLatency(() => {
-          complete();
-          file.unsyncedRename = undefined;
-        });
+      sync,
+      overwrite: (name, offset, bytes) => {
+        fileOf(name).write(offset, bytes);
+        return sync(name);
       },
       replace: async (name, bytes) => {
         // The old and the new file both take up space until the rename.
@@ -186,7 +191,7 @@ export class SimulatedDisk {
     losses: DataLoss[],
   ): File | undefined {
     const random = this.#lossRandom;
-    const { length, unsynced, successor, unsyncedRename } = file;
+    const { length, syncedLength, successor, unsyncedRename } = file;
     if (successor !== undefined && random.chance(1 / 2)) {
       file.replace(successor);
       return file;
@@ -199,7 +204,7 @@ export class SimulatedDisk {
     }
     // A file that was never synced may have no directory entry.
     if (successor !== undefined) {
-      const lost = length <= unsynced ? "creation" : "replacement";
+      const lost = syncedLength === 0 ? "creation" : "replacement";
       losses.push({ path, lost, size: successor.length });
       if (lost === "creation") return undefined;
     }

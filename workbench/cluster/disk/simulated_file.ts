@@ -68,6 +68,11 @@ export class SimulatedFile {
     return this.#length;
   }
 
+  /** The length before the unsynced changes. */
+  get syncedLength(): number {
+    return this.#changes[0]?.length ?? this.#length;
+  }
+
   /** The total number of steps so far. */
   get steps(): number {
     return this.#steps;

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import linKv from "../../../../beyond/lin_kv.ts";
 import { type Body, type Disk, type Node, type Raft } from "@glomers/maelstrom";
 import { TestCluster, type TestClusterOptions } from "@glomers/cluster/testing";
-import { inFormat1 } from "./log_format_1.ts";
+import { inFormat1 } from "../../../support/old_logs.ts";
 
 type Damage = (log: Uint8Array) => Uint8Array;
 type Server = Pick<Raft<unknown, unknown>, "isLeader" | "log">;
@@ -26,7 +26,6 @@ class Servers {
   readonly cluster: TestCluster;
   readonly #rafts = new Map<string, Server>();
   readonly #damaged = new Map<string, Damage>();
-  readonly #withoutMark = new Set<string>();
 
   constructor(options: TestClusterOptions, args: readonly string[] = []) {
     const program = (node: Node) => {
@@ -48,7 +47,6 @@ class Servers {
   #withDamage(disk: Disk, node: Node): Disk {
     const read = async (file: string) => {
       const bytes = await disk.read(file);
-      if (file === "log.synced" && this.#withoutMark.has(node.id)) return;
       const damage = this.#damaged.get(node.id);
       return bytes && damage && file === "log" ? damage(bytes) : bytes;
     };
@@ -90,13 +88,11 @@ class Servers {
 
   /** Starts a node with its log converted to format 1 and then damaged. */
   async startFromFormat1(id: string, damage: Damage): Promise<void> {
-    this.#withoutMark.add(id);
     await this.startDamaged(id, (log) => {
-      const records = new TextDecoder().decode(log).split("\n").slice(1, -1)
-        .map((line) => JSON.parse(line.slice(line.indexOf("{"))));
+      const records = new TextDecoder().decode(log).split("\n").slice(3, -1)
+        .map((line) => JSON.parse(line.slice(line.indexOf("[")))[1]);
       return damage(inFormat1(id, records));
     });
-    this.#withoutMark.delete(id);
   }
 
   ask(id: string, body: Body): Promise<Body | undefined> {
@@ -221,7 +217,7 @@ Deno.test("raft recovery: a damaged server's refusals do not delay the next elec
   }
 });
 
-for (const format of [1, 2]) {
+for (const format of [1, 3]) {
   Deno.test(`raft recovery: a zeroed end of one log in format ${format} does not roll back the cluster`, async () => {
     const servers = new Servers({ log: () => {} });
     const { cluster } = servers;

@@ -41,6 +41,28 @@ for (const fileSystem of FILE_SYSTEMS) {
   });
 }
 
+for (const fileSystem of FILE_SYSTEMS) {
+  Deno.test(`file systems: a power failure while a log writes its sync mark is no damage on ${fileSystem}`, async () => {
+    for (let seed = 0; seed < 100; seed++) {
+      const random = new Random(`${seed}`);
+      const disk = new SimulatedDisk(random, { ...options, fileSystem });
+      const files = disk.open(clock);
+      const stalled = Promise.withResolvers<void>();
+      const { overwrite } = disk.open({ after: () => stalled.resolve() });
+      const log = new DiskLog({ ...files, overwrite }, format);
+      await log.open();
+      log.append(["synced"]);
+      log.sync();
+      await stalled.promise;
+      log.append(["x".repeat(random.integer(600))]);
+      disk.crash();
+      const restarted = new DiskLog(files, { ...format, warn: assert.fail });
+      const { records, isDamaged } = await restarted.open();
+      assert.deepEqual([records[0], isDamaged], ["synced", false]);
+    }
+  });
+}
+
 Deno.test("file systems: a long burst of calls takes little time", () => {
   const delays = new CallDelays(new Random("a"));
   let now = 0;

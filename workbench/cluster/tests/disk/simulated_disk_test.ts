@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { DiskError, DiskLog, integer, workloads } from "@glomers/maelstrom";
+import { FILE_SYSTEMS } from "../../disk/file_systems.ts";
 import { Random } from "@glomers/common/random";
 import { SimulatedDisk } from "../../disk/simulated_disk.ts";
 import { parseRun } from "../../flags/parse.ts";
@@ -160,10 +161,12 @@ Deno.test("simulated disk: after a kill at any point, a log has its synced recor
       actions,
       fc.string(),
       corruptionRates,
-      async (actions, seed, pCorrupt) => {
+      fc.constantFrom(...FILE_SYSTEMS),
+      async (actions, seed, pCorrupt, fileSystem) => {
         const disk = new SimulatedDisk(new Random(seed), {
           ...perfect,
           pCorrupt,
+          fileSystem,
         });
         /**
          * The appended records, and the number that were reported as synced.
@@ -190,6 +193,7 @@ Deno.test("simulated disk: after a kill at any point, a log has its synced recor
           log.open().then((found) => {
             if (!incarnation.isAlive) return;
             incarnation.isOpen = true;
+            assert.ok(pCorrupt > 0 || !found.isDamaged, "false damage");
             if (found.isDamaged) seen.damaged++;
             else {assert.ok(
                 found.records.length >= safe,
