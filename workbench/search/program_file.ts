@@ -24,7 +24,7 @@ import { RunError } from "@glomers/common";
 import { importInTime } from "@glomers/cluster/user-modules";
 import { requireOwn } from "./common_js.ts";
 import { isEmbeddedSource, readDataUrl } from "./data_url.ts";
-import { type Alias } from "./pool/dependencies.ts";
+import { type ProgramImports } from "./pool/dependencies.ts";
 
 const LIBRARY_FOLDER = `${INSTALLATION}lib/`;
 
@@ -34,19 +34,17 @@ const NOT_SOURCE = /\/node_modules\/|\.(?:wasm|node)$/;
 /**
  * Compiles the program whose main module is at an absolute path.
  *
- * @param aliases the imports that Deno redirects, which a worker cannot find
- * itself
  * @throws {Error} if the program cannot be loaded
  */
 export async function loadProgramFile(
   path: string,
   breakpoints?: Breakpoints,
-  aliases: readonly Alias[] = [],
+  imports: ProgramImports = {},
 ): Promise<LoadedProgram> {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) {
     throw new RunError(`--program: there is no file ${path}`);
   }
-  return await loadProgram(path, { ...fileHost(aliases), breakpoints });
+  return await loadProgram(path, { ...fileHost(imports), breakpoints });
 }
 
 /** Returns the URL of one of the program's modules. */
@@ -81,7 +79,7 @@ function isImportDenied(specifier: string, path?: string): boolean {
   return Deno.permissions.querySync({ name: "read", path }).state !== "granted";
 }
 
-function fileHost(aliases: readonly Alias[]): ModuleHost {
+function fileHost({ aliases = [], nodeFile }: ProgramImports): ModuleHost {
   const withoutAlias = (specifier: string, importer: string): string => {
     const href = urlOf(importer);
     return aliases.find((alias) =>
@@ -91,6 +89,7 @@ function fileHost(aliases: readonly Alias[]): ModuleHost {
   const fileOf = (specifier: string, importer: string): string | undefined =>
     pathOf(withoutAlias(specifier, importer), importer);
   return {
+    nodeFile,
     isLibrary(specifier, importer) {
       const file = fileOf(specifier, importer);
       if (file === undefined) return LIBRARY_NAMES.includes(specifier);

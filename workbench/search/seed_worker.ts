@@ -39,7 +39,7 @@ import {
   DenialDetector,
   observePermissionErrors,
 } from "./permission_errors.ts";
-import { type Alias } from "./pool/dependencies.ts";
+import { type ProgramImports } from "./pool/dependencies.ts";
 import { loadProgramFile } from "./program_file.ts";
 import { runJob } from "./run_job.ts";
 import { replay } from "@glomers/store/run";
@@ -74,7 +74,7 @@ const importScope = (): NodeScope =>
 
 /** A job as the pool sends it, with the redirected imports of its program. */
 interface WorkerJob extends SeedJob {
-  readonly aliases?: readonly Alias[];
+  readonly imports?: ProgramImports;
 }
 
 const MAX_REJECTIONS = 1000;
@@ -113,13 +113,13 @@ export class SeedWorker {
   }
 
   async #load(
-    { run: { program: path }, aliases }: WorkerJob,
+    { run: { program: path }, imports }: WorkerJob,
     loops?: LoopFinder,
   ): Promise<SimulatedProgram> {
     if (path.endsWith(".wasm")) return this.#compileModule(path);
-    if (loops) return await loadProgramFile(path, loops, aliases);
+    if (loops) return await loadProgramFile(path, loops, imports);
     const program = this.#programs.get(path) ??
-      await loadProgramFile(path, undefined, aliases);
+      await loadProgramFile(path, undefined, imports);
     this.#programs.set(path, program);
     return program;
   }
@@ -149,7 +149,7 @@ export class SeedWorker {
     using resources = new DisposableStack();
     const loops = job.loopLimit ? new LoopFinder(job.loopLimit) : undefined;
     const loadWith = (breakpoints: Breakpoints): Promise<LoadedProgram> =>
-      loadProgramFile(options.program, breakpoints, job.aliases);
+      loadProgramFile(options.program, breakpoints, job.imports);
     let program: SimulatedProgram;
     let aroundReceive: SimulationSettings["aroundReceive"];
     try {

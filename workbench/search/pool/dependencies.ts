@@ -4,20 +4,30 @@
  * @module
  */
 import { existsSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { findChangedCopy, type LibraryCopy } from "./library_copy.ts";
 
 /** An import that a project's configuration redirects. */
-export interface Alias {
+interface Alias {
   /** The URL of the importing module. */
   readonly importer: string;
   readonly specifier: string;
   readonly url: string;
 }
 
+/** The facts about a program's imports that a worker cannot find itself. */
+export interface ProgramImports {
+  readonly aliases?: readonly Alias[];
+  /** The module that declares `Node` in a changed copy of the library. */
+  readonly nodeFile?: string;
+}
+
 export interface Dependencies {
   readonly files: readonly string[];
   readonly aliases: readonly Alias[];
+  /** The changed copies of the library, by the path of the program. */
+  readonly copies: ReadonlyMap<string, LibraryCopy>;
 }
 
 /** A module in the output of `deno info`. */
@@ -47,25 +57,40 @@ export async function findDependencies(
   programs: readonly string[],
   config: string,
 ): Promise<Dependencies> {
-  const graphs = await Promise.all(programs.flatMap((program) => {
-    const project = projectOf(resolve(program));
-    const hasOwnConfig = project !== undefined && project !== dirname(config);
-    return [
-      ...hasOwnConfig ? [modulesOf(program, [], project)] : [],
-      modulesOf(program, configFlags(config)),
-    ];
-  }));
+  const graphs = await Promise.all(
+    programs.map((program) => graphOf(program, config)),
+  );
+  const library = join(dirname(config), "lib", sep);
+  const copies = new Map<string, LibraryCopy>();
+  const aliases: Alias[] = [];
+  for (const [index, modules] of graphs.entries()) {
+    const copy = findChangedCopy(pathsOf(modules), library);
+    if (copy !== undefined) copies.set(programs[index], copy);
+    aliases.push(...modules.flatMap((module) => aliasesOf(module, copy)));
+  }
   const modules = graphs.flat();
   // A module that is missing or malformed has no `local` path. It is listed
   // anyway, so that the worker reports its error and not a denied access.
-  const files = modules.flatMap(({ specifier, local }) =>
-    local ?? (specifier.startsWith("file:") ? fileURLToPath(specifier) : [])
-  );
-  return {
-    files: [...new Set([...programs, ...files])],
-    aliases: modules.flatMap(aliasesOf),
-  };
+  const files = modules.flatMap((module) => module.local ?? pathsOf([module]));
+  return { files: [...new Set([...programs, ...files])], aliases, copies };
 }
+
+/** Lists a program's modules under its own configuration and the worker's. */
+async function graphOf(program: string, config: string): Promise<ModuleInfo[]> {
+  const project = projectOf(resolve(program));
+  const hasOwnConfig = project !== undefined && project !== dirname(config);
+  const graphs = await Promise.all([
+    hasOwnConfig ? modulesOf(program, [], project) : [],
+    modulesOf(program, configFlags(config)),
+  ]);
+  return graphs.flat();
+}
+
+/** Returns the distinct paths of the modules that are local files. */
+const pathsOf = (modules: readonly ModuleInfo[]): string[] =>
+  [...new Set(modules.map(({ specifier }) => specifier))]
+    .filter((url) => url.startsWith("file:"))
+    .map((url) => fileURLToPath(url));
 
 /** Returns the nearest folder above a path that has a configuration file. */
 function projectOf(path: string): string | undefined {
@@ -113,11 +138,14 @@ async function denoInfo(args: readonly string[], cwd?: string): Promise<Info> {
   return JSON.parse(new TextDecoder().decode(stdout) || "{}");
 }
 
-function aliasesOf(module: ModuleInfo): Alias[] {
+function aliasesOf(module: ModuleInfo, copy?: LibraryCopy): Alias[] {
   const { specifier: importer, dependencies = [] } = module;
   return dependencies.flatMap(({ specifier, code }) => {
     const url = code?.specifier;
-    if (url === undefined || PROVIDED.test(specifier)) return [];
+    if (url === undefined) return [];
+    const isInCopy = copy !== undefined && url.startsWith("file:") &&
+      fileURLToPath(url).startsWith(copy.folder);
+    if (PROVIDED.test(specifier) && !isInCopy) return [];
     const isLiteral = url === specifier ||
       specifier.startsWith(".") && url === new URL(specifier, importer).href;
     return isLiteral ? [] : [{ importer, specifier, url }];

@@ -13,6 +13,8 @@ import { type SeedProgress } from "../seed_progress.ts";
 import { type SeedJob, type WorkerAnswer } from "../verdict.ts";
 import { v8Flags } from "./worker_flags.ts";
 import { WorkerLog } from "./worker_log.ts";
+import { type ProgramImports } from "./dependencies.ts";
+import { reportLibraryCopy } from "./library_copy.ts";
 import { type SeedPoolOptions } from "./options.ts";
 import { verdictOfDeath } from "./worker_death.ts";
 import { type WorkerSetup } from "./worker_setup.ts";
@@ -123,9 +125,12 @@ export class SeedProcess {
       hasFlooded = true;
       this.kill();
     });
-    const { aliases } = this.setup;
+    const { aliases, copies } = this.setup;
+    const copy = copies.get(job.run.program);
+    if (copy !== undefined) reportLibraryCopy(copy);
+    const imports: ProgramImports = { aliases, nodeFile: copy?.nodeFile };
     const send = new TextEncoder().encode(
-      `${JSON.stringify({ ...this.#withBuilt(job), aliases })}\n`,
+      `${JSON.stringify({ ...this.#withBuilt(job), imports })}\n`,
     );
     this.#writer.write(send).catch(() => {}); // an exit is detected below
     const { value, reach, silence } = await this.#answer();

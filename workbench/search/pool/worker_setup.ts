@@ -9,20 +9,19 @@ import { fileURLToPath } from "node:url";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { RunError } from "@glomers/common";
 import {
-  type Alias,
   compilerFolders,
   configFlags,
+  type Dependencies,
   findDependencies,
 } from "./dependencies.ts";
 import { LOCK_FLAGS } from "@glomers/bundles/lock";
 import { type SeedPoolOptions } from "./options.ts";
 
 /** The information that is needed to start the workers of a pool. */
-export interface WorkerSetup {
+export interface WorkerSetup extends Omit<Dependencies, "files"> {
   readonly module: string;
   /** The flags of `deno run`, including the permissions. */
   readonly flags: readonly string[];
-  readonly aliases: readonly Alias[];
 }
 
 /** @throws {RunError} if the worker's packages cannot be downloaded */
@@ -33,7 +32,7 @@ export async function prepareWorker(
     ? ownWorker()
     : join(project, "workbench/search/seed_worker.ts");
   const config = join(project ?? INSTALLATION, "deno.json");
-  const [compiler = [], { files, aliases }] = await Promise.all([
+  const [compiler = [], { files, aliases, copies }] = await Promise.all([
     cachePackages(module)?.then(() => compilerFolders(config)),
     findDependencies(programs, config),
   ]);
@@ -47,7 +46,7 @@ export async function prepareWorker(
       ? ["--allow-all"]
       : permissionFlags([...files, ...compiler], storePath),
   ];
-  return { module, flags, aliases };
+  return { module, flags, aliases, copies };
 }
 
 function permissionFlags(

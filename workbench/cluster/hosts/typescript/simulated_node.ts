@@ -8,7 +8,10 @@ import { formatStartupError } from "@glomers/maelstrom/basics";
 import { stringifyJson } from "@glomers/common";
 import { hostFeatures } from "./globals/host_features.ts";
 import { NodeScope } from "./globals/node_scope.ts";
-import { type LoadedProgram } from "./loader/loaded_program.ts";
+import {
+  type LoadedProgram,
+  type ProgramInstance,
+} from "./loader/loaded_program.ts";
 import { ProgramError } from "./loader/program_error.ts";
 import { type Packet } from "../../network/journal.ts";
 import { type KillKind } from "../../nemeses/kill_kind.ts";
@@ -77,6 +80,8 @@ const isUsageError = (error: unknown): boolean =>
 
 export class SimulatedNode implements NodeHost {
   readonly evidence = "";
+  #isRunning = false;
+  /** The node, once the modules that may declare its class are evaluated. */
   #node: Node | undefined;
   #scope: NodeScope | undefined;
   #recorder: IncarnationRecorder | undefined;
@@ -117,34 +122,34 @@ export class SimulatedNode implements NodeHost {
     const random = this.options.random.fork(`${incarnation}`);
     const recorder = this.#recorder = this.options.record?.();
     const runtime = this.#runtime(incarnation, random);
-    const node = this.#node = recorder?.createNode(runtime) ??
-      new Node(runtime);
-    if (typeof program === "function") return this.#setUp(node, program);
+    this.#isRunning = true;
+    if (typeof program === "function") return this.#setUp(runtime, program);
     const sender = { id: this.options.id ?? "", send: runtime.send };
     const scope = this.#scope = new NodeScope(runtime, random, sender);
     scope.enter();
-    let instance: Program | Promise<Program>;
+    let instance: ProgramInstance | Promise<ProgramInstance>;
     try {
       instance = program.instantiate(scope, recorder?.variables);
     } catch (error) {
       return this.#refuseModules(error);
     }
-    if (instance instanceof Promise) this.#awaitModules(node, scope, instance);
-    else this.#setUp(node, instance);
+    if (instance instanceof Promise) {
+      this.#awaitModules(runtime, scope, instance);
+    } else this.#setUp(runtime, instance);
   }
 
   /** Starts a program as soon as its modules have stopped waiting. */
   #awaitModules(
-    node: Node,
+    runtime: Runtime,
     scope: NodeScope,
-    instance: Promise<Program>,
+    instance: Promise<ProgramInstance>,
   ): void {
     const unread: Packet[] = this.#unread = [];
     // A module that waits without a timer waits for real work, such as the
     // compilation of WebAssembly. That work must take no virtual time.
     const deadline = realNow() + IMPORT_TIMEOUT;
     const release = this.scheduler.holdWhenever(() => {
-      if (this.#node !== node || scope.timers.isWaiting) return false;
+      if (this.#scope !== scope || scope.timers.isWaiting) return false;
       if (realNow() < deadline) return true;
       release();
       const text = "The program's top-level code is still waiting after " +
@@ -154,16 +159,16 @@ export class SimulatedNode implements NodeHost {
     });
     const whenSettled = <T>(action: (result: T) => void) => (result: T) => {
       release();
-      if (this.#node !== node) return;
+      if (this.#scope !== scope) return;
       this.#unlessFrozen(() => {
         this.#recorder?.beginTimer();
         action(result);
       });
     };
     instance.then(
-      whenSettled((program: Program) => {
+      whenSettled((program: ProgramInstance) => {
         this.#unread = undefined;
-        this.#setUp(node, program);
+        this.#setUp(runtime, program);
         for (const packet of unread) this.deliver(packet);
       }),
       whenSettled((error) => this.#refuseModules(error)),
@@ -179,10 +184,12 @@ export class SimulatedNode implements NodeHost {
     );
   }
 
-  #setUp(node: Node, program: Program): void {
+  #setUp(runtime: Runtime, program: ProgramInstance): void {
     const variables = this.#recorder?.variables;
-    if (variables) variables.settingUp = node;
     try {
+      const node = this.#node = new (program.Node ?? Node)(runtime);
+      this.#recorder?.observe(node);
+      if (variables) variables.settingUp = node;
       node.start(program);
     } catch (error) {
       const { message: text, cause } = error instanceof Error
@@ -210,7 +217,7 @@ export class SimulatedNode implements NodeHost {
     const clock = this.#clock;
     const { args, log, warn } = this.options;
     const { sentCopy } = this.events;
-    const isAlive = () => this.#incarnation === incarnation && !!this.#node;
+    const isAlive = () => this.#incarnation === incarnation && this.#isRunning;
     const recorder = this.#recorder;
     const after = (
       ms: number,
@@ -291,15 +298,23 @@ export class SimulatedNode implements NodeHost {
   #act(action: () => void): void {
     this.options.onRun?.();
     this.#scope?.enter();
-    action();
+    const isCopy = this.#node !== undefined && !(this.#node instanceof Node);
+    try {
+      action();
+    } catch (error) {
+      if (!isCopy) throw error;
+      // An edited library may throw. A process would log this and continue.
+      const text = error instanceof Error ? error.stack : error;
+      this.options.log(`uncaught: ${text}`);
+    }
     this.#recorder?.acted();
     this.options.observer?.acted();
   }
 
   deliver(packet: Packet): void {
+    if (this.#unread !== undefined) return void this.#unread.push(packet);
     const node = this.#node;
     if (node === undefined) return;
-    if (this.#unread !== undefined) return void this.#unread.push(packet);
     this.#unlessFrozen(() => {
       if (this.#node !== node) return;
       const body = packet.takeBody();
@@ -318,11 +333,12 @@ export class SimulatedNode implements NodeHost {
   }
 
   #die(): void {
-    if (this.#node) this.options.observer?.killed();
+    if (this.#isRunning) this.options.observer?.killed();
     this.#end();
   }
 
   #end(): void {
+    this.#isRunning = false;
     this.#node = undefined;
     this.#scope = undefined;
     this.#unread = undefined;

@@ -54,7 +54,12 @@ Deno.test("internal errors: a node's error is its failure, whatever its text", a
 Deno.test("internal errors: a worker that cannot start gives no verdict", async () => {
   using folder = folderWith({ "worker.js": 'throw new TypeError("planted");' });
   await using watchdog = new Watchdog();
-  const setup = { module: `${folder.path}/worker.js`, flags: [], aliases: [] };
+  const setup = {
+    module: `${folder.path}/worker.js`,
+    flags: [],
+    aliases: [],
+    copies: new Map(),
+  };
   const worker = new SeedProcess(
     setup,
     { programs: [], timeout: 60 },

@@ -5,11 +5,12 @@
  *
  * @module
  */
-import { type Program } from "@glomers/maelstrom";
+import { type Node, type Program } from "@glomers/maelstrom";
 import { type Instrumentation } from "./compile_module.ts";
 import {
   type InstrumentedProgram,
   type LoadedProgram,
+  type ProgramInstance,
 } from "./loaded_program.ts";
 import { exportedNames, ModuleGraph, type ModuleHost } from "./module_graph.ts";
 import { ModuleRegistry } from "./module_instance.ts";
@@ -54,6 +55,9 @@ async function compile(
   instrumentation: Instrumentation | undefined,
 ): Promise<Omit<InstrumentedProgram, "withVariables">> {
   const graph = new ModuleGraph(host, instrumentation);
+  const nodeModule = host.nodeFile === undefined
+    ? undefined
+    : await graph.loadUninstrumented(host.nodeFile);
   const module = await graph.load(main);
   const noProgram = () =>
     new ProgramError(
@@ -68,12 +72,30 @@ async function compile(
     files: graph.registrations,
     instantiate(scope, probe) {
       const registry = new ModuleRegistry(host, graph, scope, probe);
-      const defaultExport = (): Program => {
+      const defaultExport = (): ProgramInstance => {
         const value = registry.getterOf(module, "default")();
         if (typeof value !== "function") throw noProgram();
-        return value as Program;
+        if (nodeModule === undefined) return value as Program;
+        const NodeClass = registry.getterOf(nodeModule, "Node")();
+        return withNodeClass(value as Program, NodeClass as typeof Node);
       };
-      return registry.evaluate(module)?.then(defaultExport) ?? defaultExport();
+      // A program that imports only types does not evaluate its library.
+      const pending = [module, nodeModule]
+        .flatMap((root) => (root && registry.evaluate(root)) ?? []);
+      return pending.length === 0
+        ? defaultExport()
+        : Promise.all(pending).then(defaultExport);
     },
   };
+}
+
+function withNodeClass(
+  program: Program,
+  NodeClass: typeof Node,
+): ProgramInstance {
+  // The library of the first release has no `start`.
+  NodeClass.prototype.start ??= function (this: Node, setUp: Program): void {
+    setUp(this);
+  };
+  return Object.assign((node: Node) => program(node), { Node: NodeClass });
 }

@@ -4,8 +4,14 @@
  *
  * @module
  */
-import { type Program } from "@glomers/maelstrom";
+import { type Node, type Program } from "@glomers/maelstrom";
 import { type NodeScope } from "../globals/node_scope.ts";
+
+/** The default export of a program, for one incarnation of a node. */
+export type ProgramInstance = Program & {
+  /** The class from the program's copy of the library. @default ours */
+  readonly Node?: typeof Node;
+};
 
 /** A compiled program. */
 export interface LoadedProgram {
@@ -26,7 +32,7 @@ export interface LoadedProgram {
   instantiate(
     scope: NodeScope,
     probe?: ProgramProbe,
-  ): Program | Promise<Program>;
+  ): ProgramInstance | Promise<ProgramInstance>;
   /**
    * Compiles the same text again, with code that reports to the probe that
    * `instantiate` receives. The result is cached.

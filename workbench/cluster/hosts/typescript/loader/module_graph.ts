@@ -30,6 +30,8 @@ export type ModuleFunction = (instance: object) => Promise<void>;
 
 /** The source of a program's modules. Files are named as in stack traces. */
 export interface ModuleHost {
+  /** The file of the program whose `Node` class replaces the simulator's. */
+  readonly nodeFile?: string;
   /** Checks whether a specifier refers to the node library. */
   isLibrary(specifier: string, importer: string): boolean;
   /** Checks whether a specifier refers to a module of the runtime. */
@@ -101,7 +103,7 @@ export class ModuleGraph {
 
   constructor(
     private readonly host: ModuleHost,
-    private readonly instrumentation?: Instrumentation,
+    private instrumentation?: Instrumentation,
   ) {}
 
   /**
@@ -115,6 +117,20 @@ export class ModuleGraph {
       if ("compiled" in loaded) checkImportedNames(loaded);
     }
     return module;
+  }
+
+  /**
+   * Like {@linkcode load}, but hides the modules from breakpoints and from the
+   * recording of variables. Call it before the rest of the program is loaded.
+   */
+  async loadUninstrumented(file: string): Promise<Module> {
+    const { instrumentation } = this;
+    this.instrumentation = undefined;
+    try {
+      return await this.load(file);
+    } finally {
+      this.instrumentation = instrumentation;
+    }
   }
 
   /** Returns the module of a specifier, if its file has been loaded. */

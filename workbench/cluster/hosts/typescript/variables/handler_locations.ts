@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Body, Node, type Runtime, workloads } from "@glomers/maelstrom";
+import { type Body, type Node, workloads } from "@glomers/maelstrom";
 import { type SourceLocation } from "@glomers/checkers/findings";
 import { type Registrations } from "../loader/loaded_program.ts";
 import { frameLocation } from "../../../output/stack_traces.ts";
@@ -48,9 +48,9 @@ export class HandlerLocations {
     return location;
   }
 
-  /** Creates a node that reports the registration of its handlers. */
-  createNode(runtime: Runtime): Node {
-    const node = new Node(runtime);
+  /** Makes a node report the registration of its handlers. */
+  observe(node: Node): void {
+    const prototype: Node = Object.getPrototypeOf(node);
     const watch = <Name extends "on" | "onInit" | "serve">(
       name: Name,
       typesOf: (...parameters: Parameters<Node[Name]>) => string[],
@@ -59,16 +59,20 @@ export class HandlerLocations {
         configurable: true,
         writable: true,
         value: (...parameters: Parameters<Node[Name]>) => {
-          Reflect.apply(Node.prototype[name], node, parameters);
+          const result = Reflect.apply(prototype[name], node, parameters);
           this.#register(typesOf(...parameters));
+          return result;
         },
       });
     watch("on", (type: string | { type: string }) => [
       typeof type === "string" ? type : type.type,
     ]);
-    watch("serve", (workload) => Object.keys(workloads[workload]));
+    // A program's copy of the library may have further workloads.
+    watch(
+      "serve",
+      (name, handlers) => Object.keys(workloads[name] ?? handlers ?? {}),
+    );
     watch("onInit", () => this.#handlers.get("init") ? [] : ["init"]);
-    return node;
   }
 
   #register(types: readonly string[]): void {

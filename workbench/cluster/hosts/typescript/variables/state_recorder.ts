@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Body, type Node, type Runtime } from "@glomers/maelstrom";
+import { type Body, type Node } from "@glomers/maelstrom";
 import { type SourceLocation } from "@glomers/checkers/findings";
 import { type InstrumentedProgram } from "../loader/loaded_program.ts";
 import { HandlerLocations } from "./handler_locations.ts";
@@ -75,8 +75,8 @@ export class IncarnationRecorder {
     this.#begin({ event: "start" });
   }
 
-  createNode(runtime: Runtime): Node {
-    return this.#locations.createNode(runtime);
+  observe(node: Node): void {
+    this.#locations.observe(node);
   }
 
   /**

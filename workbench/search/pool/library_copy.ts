@@ -1,0 +1,80 @@
+/**
+ * Finds a program's own copy of the node library, if it differs from the
+ * simulator's. An identical copy needs no special treatment, and the simulator's
+ * `Node` is faster, because all nodes share its optimized code.
+ *
+ * @module
+ */
+import { readFileSync } from "node:fs";
+import { dirname, join, relative, sep } from "node:path";
+import { warn } from "@glomers/terminal";
+
+/** A copy of the library that was edited or comes from another release. */
+export interface LibraryCopy {
+  /** The absolute path of the copy, with a trailing separator. */
+  readonly folder: string;
+  /** The absolute path of the module that declares `Node`. */
+  readonly nodeFile: string;
+  /** The files that differ, relative to the folder. */
+  readonly changed: readonly string[];
+}
+
+// These declarations identify the library of every release, in any folder.
+const NODE_CLASS = /^export class Node\b/m;
+const RUNTIME_INTERFACE = /^export interface Runtime\b.*\bsetTimer\b/ms;
+
+/**
+ * @param files the absolute paths of all modules that a program imports
+ * @param original the simulator's library, with a trailing separator
+ */
+export function findChangedCopy(
+  files: readonly string[],
+  original: string,
+): LibraryCopy | undefined {
+  const own = files.filter((file) =>
+    !file.startsWith(original) && !file.includes(`${sep}node_modules${sep}`)
+  );
+  for (const nodeFile of own.filter((file) => matches(file, NODE_CLASS))) {
+    const folder = join(dirname(nodeFile), sep);
+    const members = own.filter((file) => file.startsWith(folder));
+    if (!members.some((file) => matches(file, RUNTIME_INTERFACE))) continue;
+    const changed = members.filter((file) => {
+      const expected = textOf(join(original, relative(folder, file)));
+      // An added file either belongs to the program or has a changed importer.
+      if (expected === undefined) return file === nodeFile;
+      return textOf(file) !== expected;
+    }).map((file) => relative(folder, file));
+    if (changed.length > 0) return { folder, nodeFile, changed };
+  }
+  return undefined;
+}
+
+const matches = (file: string, pattern: RegExp): boolean =>
+  pattern.test(textOf(file) ?? "");
+
+/** Returns a file's text with Unix line endings, if the file is readable. */
+function textOf(file: string): string | undefined {
+  try {
+    return readFileSync(file, "utf8").replaceAll("\r\n", "\n");
+  } catch {
+    return undefined; // The loader reports a module that it cannot read.
+  }
+}
+
+const MAX_LISTED_FILES = 3;
+
+/** The notes that this command has already printed. */
+const printed = new Set<string>();
+
+/** Prints which parts of a copy are simulated, once for each command. */
+export function reportLibraryCopy({ folder, changed }: LibraryCopy): void {
+  const files = changed.length > MAX_LISTED_FILES
+    ? `${changed.length} files`
+    : changed.join(", ");
+  const note = `Note: The nodes use your copy of the library in ${folder}, ` +
+    `which differs from this release in ${files}. Its run() is not ` +
+    "simulated, nor is its code for stdin, stdout and real files. To check " +
+    "those parts, use `test --bin`.";
+  if (!printed.has(note)) warn(note);
+  printed.add(note);
+}

@@ -1,0 +1,169 @@
+/** Tests of programs that have their own copy of the node library. */
+import assert from "node:assert/strict";
+import { INSTALLATION } from "@glomers/bundles/installation";
+import { parseTestOptions } from "@glomers/cli/commands";
+import { journalLine, type StateStep } from "@glomers/cluster";
+import { simulate } from "@glomers/cluster/run";
+import { NodeScope } from "@glomers/cluster/simulation";
+import { assertMentions, TRIES_ALL } from "@glomers/test-support";
+import {
+  folderWith,
+  Learner,
+  modulesBelow,
+} from "@glomers/test-support/system";
+import { findDependencies } from "../../pool/dependencies.ts";
+import { findChangedCopy } from "../../pool/library_copy.ts";
+import { loadProgramFile } from "../../program_file.ts";
+
+type Files = Record<string, string>;
+
+const WRONG_ECHO = `
+const { serve } = Node.prototype;
+Node.prototype.serve = function (name) {
+  serve.call(this, name, { echo: () => ({ type: "echo_ok", echo: "EDITED" }) });
+};`;
+
+const ECHO = `export default function (node) {
+  let ticks = 0;
+  node.every(100, () => void ticks++);
+  node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
+}`;
+
+const FLAGS = "-w echo --node-count 1 --time-limit 1 --rate 5";
+
+/** Returns the library in `helper/`, with text appended to some of its files. */
+function copyWith(additions: Files, newline: string = "\n"): Files {
+  return Object.fromEntries(
+    modulesBelow("lib/").map((path) => {
+      const name = path.slice("lib/".length);
+      const text = Deno.readTextFileSync(INSTALLATION + path) +
+        (additions[name] ?? "");
+      return [`helper/${name}`, text.replaceAll("\n", newline)];
+    }),
+  );
+}
+
+function changesIn(files: Files): readonly string[] | undefined {
+  using folder = folderWith(files);
+  const paths = Object.keys(files).map((name) => `${folder.path}/${name}`);
+  return findChangedCopy(paths, `${INSTALLATION}lib/`)?.changed;
+}
+
+/** Simulates an echo program that begins with the line `imports`. */
+async function runEcho(imports: string, additions: Files) {
+  using folder = folderWith({
+    ...copyWith(additions),
+    "deno.json": '{ "imports": { "glomers": "./helper/maelstrom.ts" } }',
+    "main.ts": `${imports}\n${ECHO}`,
+  });
+  const main = `${folder.path}/main.ts`;
+  const { aliases, copies } = await findDependencies(
+    [main],
+    `${INSTALLATION}deno.json`,
+  );
+  const nodeFile = copies.get(main)?.nodeFile;
+  const program = await loadProgramFile(main, undefined, { aliases, nodeFile });
+  const options = parseTestOptions(`--bin - --seed s ${FLAGS}`.split(" "));
+  const journal: string[] = [];
+  const logs: string[] = [];
+  const steps: StateStep[] = [];
+  try {
+    const { valid, explanation } = await simulate(options, program, {
+      onMessage: (event) => void journal.push(journalLine(event)),
+      onStateStep: (step) => void steps.push(step),
+      log: (_node, text) => void logs.push(text),
+    });
+    const changes = steps.map((step) => [step.location?.line, step.changes]);
+    return {
+      valid,
+      text: [...explanation, ...logs].join("\n"),
+      journal,
+      changes,
+    };
+  } finally {
+    NodeScope.leave();
+  }
+}
+
+Deno.test("library copy: line endings and added files are not changes", () => {
+  const files = { ...copyWith({}, "\r\n"), "helper/main.ts": ECHO };
+  assert.equal(changesIn(files), undefined);
+});
+
+Deno.test("library copy: an edit is found in any file of a renamed folder", () => {
+  for (const name of ["node.ts", "stdio.ts", "blocks/raft.ts"]) {
+    assert.deepEqual(changesIn(copyWith({ [name]: ";" })), [name]);
+  }
+});
+
+Deno.test("library copy: an unrelated class named Node is not a library", () => {
+  assert.equal(changesIn({ "lib/node.ts": "export class Node {}" }), undefined);
+});
+
+for (
+  const [how, imports, additions] of [
+    ["by path", 'import "./helper/maelstrom.ts";', { "node.ts": WRONG_ECHO }],
+    ["for its types", 'import type { Node } from "glomers";', {
+      "node.ts": WRONG_ECHO,
+    }],
+    ["by name", 'import "glomers"; await 0;', {
+      "maelstrom.ts": `import { Node } from "./node.ts";${WRONG_ECHO}`,
+    }],
+  ] as const
+) {
+  Deno.test(
+    `library copy: an edited copy that is imported ${how} is simulated`,
+    {
+      ignore: how !== "by name" && !TRIES_ALL,
+    },
+    async () => {
+      const { valid, text } = await runEcho(imports, additions);
+      assert.equal(valid, false);
+      assertMentions(text, "EDITED");
+    },
+  );
+}
+
+Deno.test("library copy: a harmless edit changes no message, variable or line", async () => {
+  const imports = 'import type { Node } from "glomers";';
+  const edited = await runEcho(imports, { "node.ts": "let unused = 0;" });
+  assert.equal(edited.valid, true);
+  assert.deepEqual(edited, await runEcho(imports, {}));
+});
+
+Deno.test("library copy: an exception in the copy is the node's failure", async () => {
+  const { valid, text } = await runEcho(
+    'import type { Node } from "glomers";',
+    {
+      "node.ts":
+        'Node.prototype.receive = () => { throw new Error("EDITED"); };',
+    },
+  );
+  assert.equal(valid, false);
+  assertMentions(text, "EDITED");
+});
+
+Deno.test(
+  "library copy: stages and searches use an edited copy, and name it once",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    using learner = new Learner("typescript");
+    learner.solve("echo.ts");
+    const folder = `${learner.root}/lib/`;
+    Deno.writeTextFileSync(`${folder}node.ts`, WRONG_ECHO, { append: true });
+    const flags = `${FLAGS} --program echo.ts --jobs 1`;
+    for (
+      const command of [
+        "1",
+        `simulate ${flags} --seeds 2 --quiet`,
+        `fuzz ${flags} --runs 2 --json`,
+      ]
+    ) {
+      const { code, text } = await learner.glomers(command);
+      assert.equal(code, 1, text);
+      assert.equal(text.split(folder).length - 1, 1, text);
+    }
+  },
+);
