@@ -5,20 +5,27 @@
  *
  * @module
  */
+import { type CommandLine } from "./command_line.ts";
+import { DropLog } from "./drop_log.ts";
 import { ErrorCode, RpcError } from "./errors.ts";
 import { type ExternalServer } from "./external_server.ts";
-import { type BlockedQueue, MAX_AGE } from "./late_replies.ts";
+import { type BlockedQueue } from "./late_replies.ts";
 import { type Body, type Message } from "./messages.ts";
 import { type Identity, type Runtime } from "./runtime.ts";
 import { type Tasks } from "./tasks.ts";
 
 /** The maximum number of requests that may wait for the node to be ready. */
 const MAX_HELD = 10_000;
-/** How long {@linkcode ClientRequests.inTime} waits, in ms. */
-const IN_TIME = 4000;
+/** How long Maelstrom's clients wait for a reply, in ms. */
+const DEFAULT_TIMEOUT = 5000;
+/** The part of a client's timeout that is left for unseen delays, in ms. */
+const MARGIN = 500;
 
 /** The deadlines and the waiting requests of one node. */
 export class ClientRequests {
+  readonly drops: DropLog;
+  /** The age of the oldest request that gets a reply, in ms. */
+  #maxAge = DEFAULT_TIMEOUT - MARGIN;
   #holds = 0;
   /** For each waiting request, the function that resumes it. */
   readonly #held: (() => void)[] = [];
@@ -29,7 +36,20 @@ export class ClientRequests {
     private readonly tasks: Tasks,
     private readonly queue: BlockedQueue,
     private readonly external: ExternalServer,
-  ) {}
+  ) {
+    this.drops = new DropLog(node, runtime);
+  }
+
+  /** Reads `--client-timeout`, unless the program has its own flag of that name. */
+  readTimeout(commandLine: CommandLine): void {
+    if (commandLine.isKnown("client-timeout")) return;
+    const timeout = commandLine.number("client-timeout", {
+      description: "how long clients wait for a reply, in ms",
+      default: DEFAULT_TIMEOUT,
+      min: 2 * MARGIN,
+    });
+    this.#maxAge = timeout - MARGIN;
+  }
 
   /** Whether client requests must wait. */
   get isHolding(): boolean {
@@ -55,8 +75,13 @@ export class ClientRequests {
       this.queue.fromServer();
       return Infinity;
     }
-    const paused = this.runtime.inputAge?.() ?? 0;
-    return MAX_AGE - Math.max(paused, this.queue.fromClient(request.src));
+    const { src, body, timeout } = request;
+    const paused = this.runtime.inputAge?.(src) ?? 0;
+    const age = Math.max(paused, this.queue.fromClient(src));
+    // Only glomers runs hooks or states a timeout. A late reply does it no harm,
+    // so such a request needs neither a margin nor an estimate of its age.
+    if (this.external.isHook(body.type)) return Infinity;
+    return typeof timeout === "number" ? timeout : this.#maxAge - age;
   }
 
   /**
@@ -71,11 +96,7 @@ export class ClientRequests {
     resume: (request: Message, timeLeft: number) => void,
   ): boolean {
     if (timeLeft < 0) {
-      this.runtime.log(
-        `${this.node.id}: dropped the ${request.body.type} request from ` +
-          `${request.src}, which may have timed out after waiting for ` +
-          `${Math.round(MAX_AGE - timeLeft)} ms`,
-      );
+      this.drops.add("request", request, -timeLeft);
       return false;
     }
     if (!this.isHolding || !this.#isFromClient(request)) return true;
@@ -94,10 +115,12 @@ export class ClientRequests {
     timeLeft: number,
     send: (reply: Body | void) => void,
   ): (reply: Body | void) => void {
-    if (this.external.isHook(request.body.type)) return send;
     const deadline = this.runtime.now() + timeLeft;
     return (reply) => {
-      if (this.runtime.now() <= deadline) send(reply);
+      if (reply === undefined || request.body.msg_id === undefined) return;
+      const overdue = this.runtime.now() - deadline;
+      if (overdue > 0) this.drops.add("reply", request, overdue);
+      else send(reply);
     };
   }
 
@@ -105,9 +128,12 @@ export class ClientRequests {
   inTime<T>(work: Promise<T>): Promise<T | undefined> {
     const start = this.runtime.now();
     const { promise, resolve, reject } = Promise.withResolvers<T | undefined>();
-    const timer = this.tasks.after(IN_TIME, () => resolve(undefined));
+    const timer = this.tasks.after(
+      this.#maxAge - MARGIN,
+      () => resolve(undefined),
+    );
     // If the node was paused, the timer itself may fire late.
-    const isInTime = () => this.runtime.now() - start <= MAX_AGE;
+    const isInTime = () => this.runtime.now() - start <= this.#maxAge;
     work
       .then((result) => resolve(isInTime() ? result : undefined), reject)
       .finally(() => timer.cancel());

@@ -54,12 +54,17 @@ export class CommandLine {
     return this.#args;
   }
 
+  /** Checks whether the option `--name` has been requested. */
+  isKnown(name: string): boolean {
+    return this.#known.includes(`--${name}`);
+  }
+
   /**
    * Reads a numeric option without checking its range. This method may be
    * called at any time, and more than once for the same option.
    */
   anyNumber(name: string, byDefault: number): number {
-    const isNew = !this.#ended && !this.#known.includes(`--${name}`);
+    const isNew = !this.#ended && !this.isKnown(name);
     if (isNew) this.#take(name, true);
     this.#describe(name, `NUMBER (default: ${byDefault})`);
     const again = new CommandLine(this.#args);
@@ -143,7 +148,7 @@ export class CommandLine {
    */
   #take(name: string, takesValue: boolean): string | undefined {
     const flag = `--${name}`;
-    if (this.#ended || this.#known.includes(flag)) {
+    if (this.#ended || this.isKnown(name)) {
       const when = "once, before the program function returns";
       throw new TypeError(`${flag} must be requested only ${when}`);
     }
@@ -177,9 +182,7 @@ export class CommandLine {
     if (this.#known.includes(arg.split("=")[0])) {
       throw new UsageError(`${arg} is given twice`);
     }
-    const known = this.#known.length === 0
-      ? "this program takes no arguments"
-      : `this program takes ${this.#known.join(", ")}`;
+    const known = `this program takes ${this.#known.join(", ")}`;
     throw new UsageError(`unknown argument ${arg}: ${known}`);
   }
 }

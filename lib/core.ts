@@ -95,10 +95,12 @@ export abstract class NodeCore {
    * ```
    */
   start(program: (node: this) => void): void {
+    const { clients, commandLine } = this.parts;
     this.#isSettingUp = true;
     try {
       program(this);
-      this.parts.commandLine.end();
+      clients.readTimeout(commandLine);
+      commandLine.end(); // Rejects the flags that nothing has read.
     } catch (error) {
       throw new Error(`can't start: ${formatStartupError(error)}`, {
         cause: error,
@@ -148,10 +150,10 @@ export abstract class NodeCore {
    * with {@linkcode ErrorCode.crash}. If the message type declares no reply, the
    * handler returns nothing.
    *
-   * If the reply to a client is not ready within 4.5 s, the node does not send
-   * it. Maelstrom's clients time out after 5 s, and Maelstrom stops reading a
-   * node's output if the node replies to a client that no longer exists. On a
-   * slow network, the time includes an estimate of the wait in Maelstrom's queue.
+   * If the reply to a client is not ready within 4.5 s, the node logs this and
+   * does not send it. Maelstrom's clients time out after 5 s, and Maelstrom stops
+   * reading a node that replies to a client that no longer exists. For clients
+   * that wait longer, start the node with `--client-timeout MS`.
    *
    * @throws {UsageError} if the type already has a handler
    *

@@ -1,10 +1,11 @@
 /**
- * Decides when it is too late to reply to a client.
+ * Estimates how long a client's request waited before the node read it.
  *
  * A client times out after 5 s, and Maelstrom stops reading a node that replies
- * after that. A node therefore follows one rule:
+ * after that. A node therefore follows one rule, in `client_requests.ts`:
  *
- * **A request that is more than 4.5 s old gets no reply.**
+ * **A request that is more than 4.5 s old gets no reply.** `--client-timeout`
+ * moves this deadline.
  *
  * Messages have no timestamps, so a request's age counts from its arrival. If
  * it arrives at the end of a *stall*, a period in which no input could reach
@@ -14,9 +15,6 @@
  *
  * @module
  */
-
-/** The age of the oldest request that gets a reply, in ms. */
-export const MAX_AGE = 4500;
 
 /** A period in which no input could reach the node, in ms. */
 interface Stall {
@@ -32,7 +30,7 @@ const NO_STALL: Stall = { start: -Infinity, end: -Infinity };
 const BURST = 50;
 /**
  * The part of a silence that is not counted as a stall, in ms. It fits in the
- * margin between `MAX_AGE` and the client's timeout.
+ * margin between the deadline and the client's timeout.
  */
 const ALLOWANCE = 400;
 /** The time without requests that precedes Maelstrom's final reads, in ms. */
@@ -181,6 +179,11 @@ const MIN_PAUSE = 1000;
  * during the pause, in ms.
  */
 const BACKLOG_WINDOW = 250;
+/**
+ * A read of fewer characters than this has emptied a pipe that was not full, so
+ * no older input is waiting.
+ */
+const SHORT_READ = 4096;
 
 /**
  * Estimates how long input has been waiting while the process was paused.
@@ -191,6 +194,12 @@ export class PauseDetector {
   readonly #now: () => number;
   #lastRunning: number;
   #pause = NO_STALL;
+  /** Whether the input that was queued during the pause has been read. */
+  #isDrained = false;
+  /** The recipients of the messages that have not been written yet. */
+  #recipients: string[] = [];
+  /** The recipients of the messages that were written since the pause. */
+  readonly #answered = new Set<string | undefined>();
 
   /** @param now a monotonic clock that advances during a pause, in ms */
   constructor(now: () => number) {
@@ -206,27 +215,52 @@ export class PauseDetector {
     const now = this.#now();
     if (now - this.#lastRunning >= MIN_PAUSE) {
       // A second pause can begin before the first one's backlog has been read.
-      const isDraining = this.#lastRunning - this.#pause.end < BACKLOG_WINDOW;
+      const isDraining = this.#isJustAfterPause && !this.#isDrained;
       const start = isDraining ? this.#pause.start : this.#lastRunning;
       this.#pause = { start, end: now };
+      this.#isDrained = false;
+      this.#answered.clear();
     }
     this.#lastRunning = now;
   }
 
-  /** Runs a blocking call without treating its duration as a pause. */
-  excluding(call: () => void): void {
+  /** Records that the process has read these lines in one chunk. */
+  read(lines: readonly string[]): void {
     this.observe();
-    call();
+    const size = lines.reduce((sum, { length }) => sum + length, 0);
+    this.#isDrained = size < SHORT_READ;
+  }
+
+  /** Records that the next write has a message for `dest`. */
+  queued(dest: string): void {
+    this.#recipients.push(dest);
+  }
+
+  /**
+   * Runs a write without treating its duration as a pause. A slow reader, such
+   * as a pager, blocks the write but still needs every reply.
+   */
+  writing(write: () => void): void {
+    this.observe();
+    if (this.#isJustAfterPause) {
+      for (const dest of this.#recipients) this.#answered.add(dest);
+    }
+    this.#recipients = [];
+    write();
     this.#lastRunning = this.#now();
   }
 
   /**
-   * An upper bound on how long the most recently read input waited because of a
-   * pause, in ms.
+   * Returns an upper bound on how long a request in the latest chunk waited
+   * because of a pause, in ms. A client sends one request at a time, so a request
+   * is fresh if its client has received a reply since the pause.
    */
-  get inputAge(): number {
-    const { start, end } = this.#pause;
-    const isBacklog = this.#lastRunning - end < BACKLOG_WINDOW;
-    return isBacklog ? this.#lastRunning - start : 0;
+  inputAge(client?: string): number {
+    const isBacklog = this.#isJustAfterPause && !this.#answered.has(client);
+    return isBacklog ? this.#lastRunning - this.#pause.start : 0;
+  }
+
+  get #isJustAfterPause(): boolean {
+    return this.#lastRunning - this.#pause.end < BACKLOG_WINDOW;
   }
 }

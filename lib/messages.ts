@@ -31,6 +31,11 @@ export interface Message<B = Body> {
   readonly dest: string;
   /** The content. */
   readonly body: B;
+  /**
+   * How long the sender waits for the reply, in ms. glomers adds this field if a
+   * client waits longer than usual. Maelstrom never does.
+   */
+  readonly timeout?: number;
 }
 
 /** A message to send. Call a {@linkcode MessageType} to create one. */

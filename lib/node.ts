@@ -294,15 +294,17 @@ export class Node extends NodeCore implements RpcClient {
    * }
    * ```
    */
-  settled(): Promise<void> {
-    return this.parts.tasks.settled();
+  async settled(): Promise<void> {
+    await this.parts.tasks.settled();
+    this.parts.clients.drops.flush(); // The process may be about to exit.
   }
 
   // -------------------------------------------------------------- slow answers
 
   /**
    * Delays client requests until a promise resolves. Messages from peers are
-   * still handled meanwhile. A request that has waited for 4.5 s is dropped.
+   * still handled meanwhile. A request is dropped, with a line in the log, if
+   * it has waited for 4.5 s (see `--client-timeout` in {@linkcode NodeCore.on}).
    * At most 10,000 requests can wait, and further requests are rejected with
    * {@linkcode ErrorCode.temporarilyUnavailable}. If the promise rejects, the
    * requests are held forever.
@@ -329,7 +331,7 @@ export class Node extends NodeCore implements RpcClient {
 
   /**
    * Waits up to 4 s for a promise and returns undefined if it takes longer. The
-   * limit is just below the 5 s after which clients time out. The node already
+   * limit is one second less than the node's `--client-timeout`. The node already
    * suppresses late replies, so this method is needed only if the program must
    * take some other action on a timeout.
    *

@@ -23,9 +23,10 @@ export interface Runtime {
    * Returns an upper bound on how long the current incoming message waited
    * before the node read it, in ms.
    *
+   * @param src the message's sender
    * @default the waiting time is assumed to be 0
    */
-  inputAge?(): number;
+  inputAge?(src?: string): number;
   /**
    * Returns a random number in [0, 1). A node must get a different sequence
    * each time that it starts.
@@ -47,7 +48,7 @@ export interface Runtime {
   log(text: string): void;
   /**
    * Reports a problem that no message shows: the node ignored a message without
-   * an error reply, or a service has never answered.
+   * an error reply, dropped a late request, or a service has never answered.
    */
   warn?(text: string): void;
   /**

@@ -10,24 +10,8 @@ import { openFileDisk } from "./file_disk.ts";
 import { OBSERVE_INTERVAL, PauseDetector } from "./late_replies.ts";
 import { MessageWriter, readLines, receiveLines } from "./lines.ts";
 import { Node, type Program } from "./node.ts";
+import { type Runtime } from "./runtime.ts";
 
-/**
- * Writes to stderr. If stderr is full and nonblocking, the text is dropped, so
- * that the node never waits for its log.
- */
-function log(...values: unknown[]): void {
-  try {
-    console.error(...values);
-  } catch {
-    // stderr is full.
-  }
-}
-
-/**
- * The longest delay that `setTimeout` supports, in ms. A timer with a longer
- * delay would fire immediately.
- */
-const MAX_TIMER = 2 ** 31 - 1;
 /** The time that handlers may keep running after the end of input, in ms. */
 const SHUTDOWN_TIMEOUT = 5000;
 
@@ -47,7 +31,7 @@ const SHUTDOWN_TIMEOUT = 5000;
  *
  * If the process is suspended for more than 4.5 s, it drops the client requests
  * that it reads in the first 250 ms after resuming, because their clients may
- * have timed out.
+ * have timed out. It logs these drops, and `--client-timeout` changes the limit.
  *
  * @example
  * ```ts
@@ -61,34 +45,64 @@ const SHUTDOWN_TIMEOUT = 5000;
  * ```
  */
 export async function run(program: Program): Promise<void> {
+  // A request that waited while the process was paused may be too old to answer.
   const pauses = new PauseDetector(() => performance.now());
   setInterval(() => pauses.observe(), OBSERVE_INTERVAL);
   const output = new MessageWriter(Deno.stdout, {
-    // A slow reader, such as a pager, blocks the write but still needs every
-    // reply. Exclude the blocked time from pause detection, because the node
-    // drops client requests after a long pause.
-    aroundWrite: (write) => pauses.excluding(write),
+    aroundWrite: (write) => pauses.writing(write),
     // Keep running until the end of input.
     onClosed: (error) => log(`stdout is closed: ${error}`),
   });
-  const node = new Node({
+  const node = new Node(processRuntime(output, pauses));
+  startOrExit(node, program);
+
+  try {
+    for await (const lines of readLines(Deno.stdin)) {
+      pauses.read(lines);
+      receiveLines(node, lines); // Parses each line, and calls `node.receive`.
+      output.flush();
+    }
+  } catch (error) {
+    exitWithError(`cannot read stdin: ${messageOf(error)}`);
+  }
+  // Limit the wait, because stdin is closed and a handler that is waiting for a
+  // reply may never finish.
+  await Promise.race([node.settled(), node.sleep(SHUTDOWN_TIMEOUT)]);
+  output.flush();
+  Deno.exit(0);
+}
+
+/**
+ * The longest delay that `setTimeout` supports, in ms. A timer with a longer
+ * delay would fire immediately.
+ */
+const MAX_TIMER = 2 ** 31 - 1;
+
+/** Returns the real clock, network, log and disk of this process. */
+function processRuntime(output: MessageWriter, pauses: PauseDetector): Runtime {
+  return {
+    // Every message that the node sends ends here, as a line on stdout.
+    send(src, dest, body) {
+      output.send(src, dest, body);
+      pauses.queued(dest);
+    },
     args: Deno.args,
     now: () => performance.now(),
-    inputAge: () => pauses.inputAge,
+    inputAge: (src) => pauses.inputAge(src),
     random: Math.random,
     setTimer: (callback, ms) => {
       const id = setTimeout(callback, Math.min(ms, MAX_TIMER));
       return { cancel: () => clearTimeout(id) };
     },
-    send: (src, dest, body) => output.send(src, dest, body),
     log,
     warn: log,
     openDisk: openFileDisk,
-    stop(why) {
-      log(why);
-      Deno.exit(1);
-    },
-  });
+    stop: exitWithError,
+  };
+}
+
+/** Starts a program, with its `console` and its stray errors sent to stderr. */
+function startOrExit(node: Node, program: Program): void {
   // `node.id` cannot be read while the program function runs.
   let id = "";
   node.onInit(() => void (id = node.id));
@@ -96,11 +110,11 @@ export async function run(program: Program): Promise<void> {
   redirectConsole(log, () => id);
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
-    node.log(`unhandled rejection: ${event.reason?.stack ?? event.reason}`);
+    log(`unhandled rejection: ${event.reason?.stack ?? event.reason}`);
   });
   globalThis.addEventListener("error", (event) => {
     event.preventDefault();
-    node.log(`uncaught: ${event.error?.stack ?? event.message}`);
+    log(`uncaught: ${event.error?.stack ?? event.message}`);
   });
   try {
     node.start(program);
@@ -109,23 +123,23 @@ export async function run(program: Program): Promise<void> {
       print(error.cause.message);
       Deno.exit(0);
     }
-    node.log(messageOf(error));
-    Deno.exit(1);
+    exitWithError(messageOf(error));
   }
+}
 
+function exitWithError(reason: string): never {
+  log(reason);
+  Deno.exit(1);
+}
+
+/**
+ * Writes to stderr. If stderr is full and nonblocking, the text is dropped, so
+ * that the node never waits for its log.
+ */
+function log(...values: unknown[]): void {
   try {
-    for await (const lines of readLines(Deno.stdin)) {
-      pauses.observe();
-      receiveLines(node, lines);
-      output.flush();
-    }
-  } catch (error) {
-    log(`cannot read stdin: ${messageOf(error)}`);
-    Deno.exit(1);
+    console.error(...values);
+  } catch {
+    // stderr is full.
   }
-  // Limit the wait, because stdin is closed and a handler that is waiting for a
-  // reply may never finish.
-  await Promise.race([node.settled(), node.sleep(SHUTDOWN_TIMEOUT)]);
-  output.flush();
-  Deno.exit(0);
 }

@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
-import { type Body, message, Node } from "@glomers/maelstrom";
+import {
+  type Message,
+  message,
+  type Program,
+  type Runtime,
+} from "@glomers/maelstrom";
 import { BlockedQueue, PauseDetector } from "@glomers/maelstrom/late-replies";
+import { continuations, harness } from "../support/harness.ts";
 
 /** Creates a detector of blocked queues, for a node with a manual clock. */
 function blockedQueue() {
@@ -109,7 +115,7 @@ function detector() {
   const readAfter = (ms: number) => {
     advance(ms);
     pauses.observe();
-    return pauses.inputAge;
+    return pauses.inputAge("c1");
   };
   return { pauses, advance, readAfter };
 }
@@ -132,57 +138,196 @@ Deno.test("pause detector: pauses in quick succession add up", () => {
 
 Deno.test("pause detector: a blocked write is not a pause", () => {
   const { pauses, advance, readAfter } = detector();
-  pauses.excluding(() => advance(60_000));
+  pauses.writing(() => advance(60_000));
   assert.equal(readAfter(1), 0);
 });
 
-/**
- * Sends a node one request that has waited `age` ms and takes `duration` ms.
- */
-async function handle(src: string, age: number, duration: number) {
-  let time = 0;
-  let handled = 0;
-  const sent: Body[] = [];
-  const logged: string[] = [];
-  const node = new Node({
-    args: [],
-    now: () => time,
-    inputAge: () => age,
-    random: () => 0.5,
-    setTimer: () => assert.fail("the node needs no timer"),
-    send: (_src, _dest, text) => sent.push(JSON.parse(text)),
-    log: (text) => logged.push(text),
+Deno.test("pause detector: slow handlers do not add up, unless input was waiting behind them", () => {
+  for (const [lineCount, age] of [[1, 1000], [1000, 5000]]) {
+    const { pauses, advance } = detector();
+    for (let i = 0; i < 5; i++) {
+      pauses.read(Array(lineCount).fill("a request"));
+      advance(1000);
+    }
+    pauses.read(["a request"]);
+    assert.equal(pauses.inputAge("c1"), age);
+  }
+});
+
+Deno.test("pause detector: a request is fresh if its client was answered since the pause", () => {
+  const { pauses, advance } = detector();
+  const ages = () => ["c1", "c2"].map((client) => pauses.inputAge(client));
+  pauses.queued("c1");
+  pauses.writing(() => {});
+  advance(6000);
+  pauses.queued("c2");
+  pauses.writing(() => {});
+  pauses.read(["a request"]);
+  assert.deepEqual(ages(), [6000, 0]);
+  advance(7000);
+  pauses.observe();
+  assert.deepEqual(ages(), [7000, 7000]);
+});
+
+/** Starts a node whose handler for `work` takes as long as the test says. */
+function worker(runtime: Partial<Runtime> = {}, program: Program = () => {}) {
+  const setting = harness({ runtime });
+  const { node, clock, sent } = setting;
+  let wasHandled = false;
+  node.on(message("work", {}, {}), () => {
+    wasHandled = true;
+    return Promise.resolve({ type: "work_ok" as const });
   });
-  node.on(message("work", {}, {}), async () => {
-    handled++;
-    await Promise.resolve();
-    time += duration;
-    return { type: "work_ok" as const };
-  });
-  const init = { type: "init", node_id: "n0", node_ids: ["n0", "n1"] };
-  node.receive({ src: "c0", dest: "n0", body: { ...init, msg_id: 1 } });
-  node.receive({ src, dest: "n0", body: { type: "work", msg_id: 2 } });
-  await node.settled();
-  const replies = sent.map(({ type }) => type);
-  return { handled, replies, logged: logged.length };
+  node.start(program);
+  async function outcomeAfter(
+    ms: number,
+    fields: Partial<Message> = {},
+  ): Promise<string> {
+    wasHandled = false;
+    sent.length = 0;
+    node.receive({
+      src: "c1",
+      dest: "n0",
+      body: { type: "work", msg_id: 2 },
+      ...fields,
+    });
+    clock.now += ms;
+    await continuations();
+    if (!wasHandled) return "not handled";
+    return sent.length > 0 ? "answered" : "not answered";
+  }
+  return { ...setting, outcomeAfter };
 }
 
-Deno.test("lib: a client request that waited too long is dropped and logged", async () => {
-  assert.deepEqual(await handle("c1", 4501, 0), {
-    handled: 0,
-    replies: ["init_ok"],
-    logged: 1,
+Deno.test("deadline: a request that waited too long is dropped and logged", async () => {
+  assert.equal(
+    await worker({ inputAge: () => 4500 }).outcomeAfter(0),
+    "answered",
+  );
+  const { outcomeAfter, logged } = worker({ inputAge: () => 4507 });
+  assert.equal(await outcomeAfter(0), "not handled");
+  assert.match(logged.join(), /n0.*work.*c1.* 7 ms.*--client-timeout/);
+  assert.doesNotMatch(logged.join(), /reply/);
+});
+
+Deno.test("deadline: time spent waiting counts, and a dropped reply is logged", async () => {
+  const { outcomeAfter, logged } = worker({ inputAge: () => 3000 });
+  assert.equal(await outcomeAfter(1500), "answered");
+  assert.equal(logged.length, 0);
+  assert.equal(await outcomeAfter(2000), "not answered");
+  assert.match(logged.join(), /reply.*work.*c1.* 500 ms/);
+});
+
+Deno.test("deadline: nothing is logged if there was no reply to send", async () => {
+  const { node, outcomeAfter, logged } = worker();
+  node.on(message("hint", {}), () => Promise.resolve());
+  await outcomeAfter(9000, { body: { type: "work" } });
+  await outcomeAfter(9000, { body: { type: "hint", msg_id: 1 } });
+  assert.deepEqual(logged, []);
+});
+
+Deno.test("deadline: a flood of drops is counted in one line per second", async () => {
+  const warnings: string[] = [];
+  const { node, outcomeAfter, fire } = worker({
+    warn: (text) => warnings.push(text),
   });
+  for (let i = 0; i < 100; i++) await outcomeAfter(5000);
+  assert.equal(warnings.length, 1);
+  fire();
+  assert.match(warnings[1], / 99$/);
+  fire();
+  assert.equal(warnings.length, 2);
+  await outcomeAfter(5000, { src: "c7" });
+  assert.match(warnings[2], /c7/);
+  await outcomeAfter(5000);
+  await node.settled();
+  assert.match(warnings[3], / 1$/, "The last count precedes the exit.");
 });
 
-Deno.test("lib: time spent waiting counts toward the deadline for a reply", async () => {
-  const repliesAfter = async (ms: number) =>
-    (await handle("c1", 3000, ms)).replies;
-  assert.deepEqual(await repliesAfter(1000), ["init_ok", "work_ok"]);
-  assert.deepEqual(await repliesAfter(2000), ["init_ok"]);
+Deno.test("deadline: a peer's request is answered however long it waited", async () => {
+  const { outcomeAfter } = worker({ inputAge: () => 60_000 });
+  assert.equal(await outcomeAfter(60_000, { src: "n1" }), "answered");
 });
 
-Deno.test("lib: a peer's request is answered however long it waited", async () => {
-  const { replies } = await handle("n1", 60_000, 0);
-  assert.deepEqual(replies, ["init_ok", "work_ok"]);
+Deno.test("deadline: --client-timeout moves it, and cannot be mistaken for seconds", async () => {
+  const { outcomeAfter } = worker({ args: ["--client-timeout", "12000"] });
+  assert.equal(await outcomeAfter(11_500), "answered");
+  assert.equal(await outcomeAfter(11_501), "not answered");
+  assert.throws(
+    () => worker({ args: ["--client-timeout=12"] }),
+    /--client-timeout.*12/,
+  );
+});
+
+Deno.test("deadline: a program's own --client-timeout keeps its meaning", async () => {
+  const { outcomeAfter } = worker(
+    { args: ["--client-timeout=3"] },
+    (node) => assert.equal(node.option("client-timeout", { default: 1 }), 3),
+  );
+  assert.equal(await outcomeAfter(4500), "answered");
+  assert.equal(await outcomeAfter(4501), "not answered");
+});
+
+Deno.test("deadline: a request that states its timeout is answered until then", async () => {
+  const { outcomeAfter } = worker({ inputAge: () => 6000 });
+  assert.equal(await outcomeAfter(8000, { timeout: 8000 }), "answered");
+  assert.equal(await outcomeAfter(8001, { timeout: 8000 }), "not answered");
+});
+
+Deno.test("deadline: the hooks of an external server are exempt, even while requests are held", async () => {
+  const { node, receive, sent, clock, fire } = worker();
+  node.external({ setup() {}, teardown() {} });
+  node.holdRequests(node.sleep(6000));
+  for (const type of ["setup", "work", "teardown"]) {
+    receive("c1", { type, msg_id: 1 });
+  }
+  clock.now = 6000;
+  fire();
+  await node.settled();
+  assert.deepEqual(sent.map(({ body }) => body.type), [
+    "setup_ok",
+    "teardown_ok",
+  ]);
+});
+
+Deno.test("deadline: a node counts the time that a slow network blocked a request", async () => {
+  const { node, receive, sent, clock, outcomeAfter } = worker();
+  const ask = () => void node.rpc("lin-kv", { type: "read" });
+  const answer = ({ body }: Message) =>
+    receive("lin-kv", { type: "read_ok", in_reply_to: body.msg_id });
+  function outcomeAfterSilence(ms: number): Promise<string> {
+    clock.now += ms;
+    receive("n1", { type: "gossip" });
+    return outcomeAfter(0);
+  }
+  for (; clock.now < 2000; clock.now += 250) ask();
+  const [last, ...others] = sent;
+  others.forEach(answer);
+  assert.equal(await outcomeAfterSilence(10), "answered");
+  assert.equal(await outcomeAfterSilence(10_000), "not handled");
+  answer(last);
+  clock.now += 6000;
+  ask();
+  answer(sent.at(-1)!);
+  assert.equal(await outcomeAfter(0), "answered", "That reply was prompt.");
+});
+
+Deno.test("deadline: inTime gives up a second before the client does", async () => {
+  const { node, waits, fire, timers, clock } = worker({
+    args: ["--client-timeout=9000"],
+  });
+  clock.now = 50_000;
+  assert.equal(await node.inTime(Promise.resolve(1)), 1);
+  await assert.rejects(
+    node.inTime(Promise.reject(new RangeError())),
+    RangeError,
+  );
+  await continuations();
+  assert.equal(timers.size, 0);
+  const endless = node.inTime(new Promise(() => {}));
+  fire();
+  assert.deepEqual([await endless, waits.at(-1)], [undefined, 8000]);
+  const afterPause = node.inTime(Promise.resolve(1));
+  clock.now += 9000;
+  assert.equal(await afterPause, undefined);
 });

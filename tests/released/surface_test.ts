@@ -75,6 +75,7 @@ const wider: ReadonlySet<string> = new Set([
   "maelstrom.ts: Node.send(dest: string, message: Outgoing): void",
   "maelstrom.ts: Node.start(program: Program): void",
   "maelstrom.ts: ReplicatedLogOptions.readonly onIdle?: (length: number) => boolean",
+  "maelstrom.ts: Runtime.inputAge?(): number",
   "maelstrom.ts: type Arguments<B> = Record<never, never> extends B ? [fields?: B] : [fields: B]",
   "maelstrom.ts: type Flat<T> = { [K in keyof T]: T[K] }",
   "maelstrom.ts: type Handlers<W extends Workload> = { readonly [T in keyof Workloads[W]]: (body: Request<W, T>, message: Message) => Awaitable<Reply<W, T> | void>; }",

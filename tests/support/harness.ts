@@ -8,6 +8,7 @@ import {
   type Message,
   Node,
   parseMessage,
+  type Runtime,
 } from "@glomers/maelstrom";
 
 export const INIT =
@@ -15,9 +16,12 @@ export const INIT =
   '"node_id":"n0","node_ids":["n0"]}}';
 
 /** Creates a node whose clock and network the test controls. */
-export function harness({ chance = 0.5, init = true } = {}) {
+export function harness(
+  { chance = 0.5, init = true, runtime = {} as Partial<Runtime> } = {},
+) {
   const clock = { now: 0 };
   const waits: number[] = [];
+  const logged: string[] = [];
   const sent: Message[] = [];
   const timers = new Map<number, () => void>();
   let lastTimer = 0;
@@ -32,7 +36,8 @@ export function harness({ chance = 0.5, init = true } = {}) {
       return { cancel: () => timers.delete(id) };
     },
     send: (src, dest, body) => sent.push({ src, dest, body: JSON.parse(body) }),
-    log: () => {},
+    log: (text) => logged.push(text),
+    ...runtime,
   });
   if (init) node.receive(parseMessage(INIT.replace('["n0"]', '["n0","n1"]')));
   sent.length = 0;
@@ -43,5 +48,10 @@ export function harness({ chance = 0.5, init = true } = {}) {
   };
   const receive = (src: string, body: Body) =>
     node.receive({ src, dest: "n0", body });
-  return { node, sent, timers, fire, receive, clock, waits };
+  return { node, sent, timers, fire, receive, clock, waits, logged };
+}
+
+/** Lets all pending promise continuations run. */
+export async function continuations(): Promise<void> {
+  for (let i = 0; i < 50; i++) await undefined;
 }

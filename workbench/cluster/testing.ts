@@ -210,6 +210,8 @@ export class TestCluster {
         disk,
         observer: invariants.observe(id),
         random: this.random.fork(id),
+        // A warning, such as that of a dropped reply, does not fail the test.
+        warn: (text) => console.warn(text),
         log(text) {
           log?.(text, id);
           if (log === undefined || reportsAssertion(`${text}`)) {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 
 /** Matches the name of a JavaScript or TypeScript file. */
 export const JAVASCRIPT_FILE = /\.[cm]?[jt]sx?$/;
@@ -13,6 +13,15 @@ const COMMENTS = /^\s*(\/\/.*|\/\*[^]*?\*\/)/gm;
 
 /** Matches `export default` and an export list that contains `default`. */
 const DEFAULT_EXPORT = /\bexport\s*(default\b|\{[^}]*\bdefault\s*[,}])/;
+
+/** Matches an import of the node library, by one of its names or by its path. */
+const LIBRARY_IMPORT =
+  /["'](glomers|@[\w-]*glomers\/maelstrom|[^"'\n]*\/maelstrom\.ts)["']/;
+
+/** Checks whether a program is a script that imports the node library. */
+export const usesLibrary = (path: string): boolean =>
+  JAVASCRIPT_FILE.test(path) && existsSync(path) &&
+  LIBRARY_IMPORT.test(readFileSync(path, "utf8"));
 
 /** The features of a script that determine how it can be started. */
 export interface ScriptKind {

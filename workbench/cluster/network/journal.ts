@@ -32,6 +32,11 @@ export class Packet {
    * handed over without a copy.
    */
   #isExclusive = false;
+  /**
+   * @internal How long the client waits for the reply to this request, in ms, if
+   * that is longer than usual. It is not part of the journal.
+   */
+  timeout: number | undefined;
 
   /**
    * Creates a packet from a body, its JSON text, or both.
@@ -109,6 +114,18 @@ export class Packet {
     return this.#line ??= `{"id":${id},"src":${JSON.stringify(src)},"dest":${
       JSON.stringify(dest)
     },"body":${text}}`;
+  }
+
+  /**
+   * @internal Returns the line for a node's stdin. Only the node library gets
+   * the timeout, because another parser may reject an unknown field.
+   */
+  lineFor(usesLibrary: () => boolean): string {
+    const { line, timeout } = this;
+    if (timeout === undefined || !usesLibrary()) return line;
+    return `${line.slice(0, -1)},"timeout":${
+      Math.min(timeout, Number.MAX_SAFE_INTEGER)
+    }}`;
   }
 }
 

@@ -342,6 +342,18 @@ export class Network {
     this.#post(new Packet(this.#nextId, src, dest, body, text));
   }
 
+  /** Sends the request of a client that waits longer than usual, in ms. */
+  sendWithTimeout(
+    src: string,
+    dest: string,
+    body: Body,
+    timeout: number,
+  ): void {
+    const packet = new Packet(this.#nextId, src, dest, body, undefined);
+    packet.timeout = timeout;
+    this.#post(packet);
+  }
+
   /**
    * Sends a message whose body is a result of `plainCopy` that the sender no
    * longer refers to. The recipient gets that same object, unless the journal

@@ -99,7 +99,13 @@ export class RpcClient {
       });
     });
     this.#waiting = { msgId, timer, done };
-    this.network.send(this.id, dest, { ...body, msg_id: msgId });
+    const request = { ...body, msg_id: msgId };
+    // Except for `init`, the node library drops replies after the usual timeout.
+    if (timeout > CLIENT_TIMEOUT && body.type !== "init") {
+      this.network.sendWithTimeout(this.id, dest, request, timeout);
+    } else {
+      this.network.send(this.id, dest, request);
+    }
   }
 
   /**

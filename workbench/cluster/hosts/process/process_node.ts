@@ -12,6 +12,7 @@ import {
   findShebangProblem,
   startCommand,
 } from "../../executables/executable.ts";
+import { usesLibrary } from "../../executables/script_kind.ts";
 import { type Packet } from "../../network/journal.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { RunError } from "@glomers/common";
@@ -67,6 +68,7 @@ export class ProcessNode implements NodeHost {
   #wasKilled = false;
   /** The stderr of the latest incarnation. */
   #stderr: NodeStderr | undefined;
+  #usesLibrary: boolean | undefined;
   /** The stdout of the latest incarnation. */
   #output: NodeStdout;
   #streams: Promise<unknown> = Promise.resolve();
@@ -156,7 +158,9 @@ export class ProcessNode implements NodeHost {
 
   deliver(packet: Packet): void {
     if (this.#child === undefined) return;
-    const { line } = packet;
+    const line = packet.lineFor(() =>
+      this.#usesLibrary ??= usesLibrary(this.options.bin)
+    );
     this.#unread += line.length + 1;
     if (this.#unread > MAX_UNREAD) {
       return this.#fail(

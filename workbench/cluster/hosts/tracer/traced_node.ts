@@ -11,6 +11,7 @@ import { type Clock, createFaultyClock } from "../../clock/skewed_clock.ts";
 import { type KillKind } from "../../nemeses/kill_kind.ts";
 import { type Packet } from "../../network/journal.ts";
 import { findShebangProblem } from "../../executables/executable.ts";
+import { usesLibrary } from "../../executables/script_kind.ts";
 import { type HostOptions } from "../virtual_world.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
 import { NodeStderr } from "../../output/node_stderr.ts";
@@ -54,6 +55,7 @@ export class TracedNode implements NodeHost, Disposable {
   #machine: Machine | undefined;
   #stdout: NodeStdout | undefined;
   #stderr: NodeStderr | undefined;
+  #usesLibrary: boolean | undefined;
   #starts = 0;
   #isPaused = false;
   /** The lines that have been delivered since the last step. */
@@ -117,7 +119,10 @@ export class TracedNode implements NodeHost, Disposable {
     if (isClient(packet.src)) {
       this.#requests.add(packet.src, packet.body.msg_id, this.scheduler.now());
     }
-    this.#input.push(`${packet.line}\n`);
+    const line = packet.lineFor(() =>
+      this.#usesLibrary ??= usesLibrary(this.options.bin)
+    );
+    this.#input.push(`${line}\n`);
     // Messages that arrive at the same instant share one step.
     this.#stepAt(this.scheduler.now());
   }

@@ -35,11 +35,8 @@ export interface SimulatedOptions extends ClockOptions {
   readonly args: readonly string[];
   readonly random: Random;
   readonly log: (text: string) => void;
-  /**
-   * Receives warnings about ignored messages. By default, the warnings are
-   * discarded.
-   */
-  readonly warn?: (text: string) => void;
+  /** Receives warnings about ignored and dropped messages. */
+  readonly warn: (text: string) => void;
   /** The disk's properties. @default no latency, size limit or corruption */
   readonly disk?: Partial<DiskOptions>;
   /**
@@ -319,7 +316,10 @@ export class SimulatedNode implements NodeHost {
       if (this.#node !== node) return;
       const body = packet.takeBody();
       this.#recorder?.beginMessage(packet.id, body);
-      const message = { src: packet.src, dest: packet.dest, body };
+      const { src, dest, timeout } = packet;
+      const message = timeout === undefined
+        ? { src, dest, body }
+        : { src, dest, body, timeout };
       const { aroundReceive } = this.options;
       if (aroundReceive === undefined) node.receive(message);
       else aroundReceive(packet, () => node.receive(message));
