@@ -20,9 +20,14 @@ export interface KVOptions extends RpcOptions {
    * 10,000 ms. An unresponsive service receives about 30 attempts in the first
    * 10 s, and then one per second.
    *
-   * If the reply to a successful compare-and-set is lost, the next attempt
-   * finds that the value has already changed. With retries,
-   * `preconditionFailed` may therefore mean that the compare-and-set succeeded.
+   * Several attempts may take effect, even after the call has returned:
+   *
+   * - A `read` is always safe to retry.
+   * - A `write` is safe only if the key never gets another value that matters.
+   *   A delayed attempt can undo a later write, even one by the same node.
+   * - A `cas` is safe if the key never returns to `from`, as with a version
+   *   number. `preconditionFailed` may then mean that another attempt of the
+   *   same call succeeded, so read the key to find out.
    *
    * @default false
    */

@@ -99,7 +99,12 @@ export class Node extends NodeCore implements RpcClient {
 
   /**
    * Sends a request like {@linkcode rpc} and retries with exponential backoff
-   * and jitter until a reply arrives. The request must be idempotent.
+   * and jitter until a reply arrives.
+   *
+   * An attempt that timed out may still take effect, even after later requests.
+   * Retrying is therefore safe for a read, for adding to a set, and for a request
+   * whose ID or version the receiver checks. It is not safe for an increment or
+   * for overwriting a value.
    *
    * @throws {RpcError} any definite error other than
    * {@linkcode ErrorCode.temporarilyUnavailable}

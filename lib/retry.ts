@@ -46,7 +46,7 @@ export class Retry {
 
   /**
    * Sends a request repeatedly and resolves to the first reply. The request
-   * must be idempotent.
+   * must be safe to apply again at any later time.
    *
    * @param request sends one attempt with the given options
    *
