@@ -8,6 +8,11 @@ import { type KV } from "../kv.ts";
 import { type Shape } from "../shapes.ts";
 
 const retry = { retry: true };
+/**
+ * The maximum number of reads in flight. More would queue at the store until
+ * they were retried, and the retries would lengthen that queue.
+ */
+const WINDOW = 256;
 
 /**
  * A log of numbered slots under one key prefix in a linearizable store. Each
@@ -124,14 +129,13 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   }
 
   /**
-   * Reads all slots from `first` up to the first empty slot in three round
-   * trips. The first round trip reads slot `first`, the second probes the
-   * offsets 1, 2, 4, 8 and so on, and the third reads all slots up to twice the
-   * highest offset that held a value. If there are more than `expected` slots,
-   * each additional group of that size takes three more round trips.
+   * Reads all slots from `first` up to the first empty slot. The first round
+   * trip reads slot `first`, and the second probes the offsets 1, 2, 4, 8 and so
+   * on to bound the log's length. Each further round trip reads 256 slots, so a
+   * long log takes about one request per slot.
    *
-   * @param expected the maximum number of slots to read at once, which must be
-   * a power of two
+   * @param expected the number of slots that one set of probes covers, which
+   * must be a power of two
    *
    * @example
    * ```ts
@@ -153,26 +157,32 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
    */
   async readFrom(first: number, expected = 2 ** 20): Promise<(T | Other)[]> {
     const found = new Map<number, T | Other>();
-    const read = (offsets: number[]) =>
-      Promise.all(offsets.map(async (i) => {
-        const value = found.get(i) ?? await this.read(first + i);
-        if (value !== undefined) found.set(i, value);
-      }));
-    await read([0]);
-    if (found.size === 0) return [];
-    const powers = Array.from(
-      { length: Math.log2(expected) },
-      (_, i) => 2 ** i,
+    /** Reads the slot at an offset, and returns whether it has a value. */
+    const read = async (offset: number): Promise<boolean> => {
+      const value = found.get(offset) ?? await this.read(first + offset);
+      if (value !== undefined) found.set(offset, value);
+      return value !== undefined;
+    };
+    if (!await read(0)) return [];
+    await Promise.all(
+      Array.from({ length: Math.log2(expected) }, (_, i) => read(2 ** i)),
     );
-    await read(powers);
-    const end = Math.max(2 * Math.max(...found.keys()), 1);
-    await read(Array.from({ length: end }, (_, i) => i));
-    const values: (T | Other)[] = [];
-    for (let i = 0; i < end; i++) {
-      const value = found.get(i);
-      if (value === undefined) return values;
-      values.push(value);
-    }
+
+    let end = Math.max(2 * Math.max(...found.keys()), 1);
+    let next = 0;
+    const readInTurn = async (): Promise<void> => {
+      while (next < end) {
+        const offset = next++;
+        if (!await read(offset)) end = Math.min(end, offset);
+      }
+    };
+    await Promise.all(
+      Array.from({ length: Math.min(end, WINDOW) }, readInTurn),
+    );
+    const values = Array.from(
+      { length: end },
+      (_, i) => found.get(i) as T | Other,
+    );
     if (end < expected) return values;
     return values.concat(await this.readFrom(first + end, expected));
   }

@@ -52,7 +52,7 @@ export interface WriteAheadLogOptions<T> {
  *     kv: node.linKv,
  *     name: "notes",
  *     value: json,
- *     apply: (values) => messages.push(...values),
+ *     apply: (values) => values.forEach((value) => messages.push(value)),
  *   });
  *   node.serve("broadcast", {
  *     topology: () => ({ type: "topology_ok" }),
@@ -118,7 +118,7 @@ export class WriteAheadLog<T> {
    *     kv: node.linKv,
    *     name: "notes",
    *     value: string,
-   *     apply: (values) => void applied.push(...values),
+   *     apply: (values) => values.forEach((value) => applied.push(value)),
    *   });
    *   node.after(10, async () => {
    *     await log.append("a");

@@ -1,5 +1,12 @@
 import assert from "node:assert/strict";
-import { json, message, type Node, SlotLog, string } from "@glomers/maelstrom";
+import {
+  json,
+  type KV,
+  message,
+  type Node,
+  SlotLog,
+  string,
+} from "@glomers/maelstrom";
 import { Cluster } from "../../support/cluster.ts";
 
 const LATENCY = 10;
@@ -52,7 +59,7 @@ Deno.test("slots: a node recognizes its own claim after the reply is lost", asyn
 
 for (const count of [0, 1, 2, 3, 4, 5, 100, 127, 128, 129, 1000]) {
   for (const expected of [128, undefined]) {
-    Deno.test(`slots: reading ${count} slots takes three round trips per ${expected ?? "million"} slots`, async () => {
+    Deno.test(`slots: reading ${count} slots takes three round trips per ${expected ?? "million"} slots, and one more per 256`, async () => {
       const { cluster, ask, put } = createCluster();
       await cluster.ready();
       for (let i = 0; i < count; i++) await put(i, `${i}`);
@@ -63,7 +70,10 @@ for (const count of [0, 1, 2, 3, 4, 5, 100, 127, 128, 129, 1000]) {
       assert.deepEqual(slots, values);
       const rounds = 1 + Math.floor(count / (expected ?? Infinity));
       const took = cluster.now() - before;
-      assert.ok(took <= rounds * 3 * 2 * LATENCY, `${took} ms`);
+      assert.ok(
+        took <= (rounds * 3 + Math.floor(count / 256)) * 2 * LATENCY,
+        `${took} ms`,
+      );
       const last = await ask("n0", (log) => log.readFrom(count - 1));
       if (count > 0) assert.deepEqual(last, [`${count - 1}`]);
     });
@@ -78,6 +88,24 @@ Deno.test("slots: reading takes at most two requests per slot plus a small const
   await ask("n0", (log) => log.readFrom(0));
   const requests = (cluster.sent.length - before) / 2;
   assert.ok(requests <= 2 * 100 + 21, `${requests}`);
+});
+
+Deno.test("slots: a long log takes about one request per slot, with at most 256 in flight", async () => {
+  const count = 4100;
+  let [requests, inFlight, peak] = [0, 0, 0];
+  const store = {
+    async readOr(key: string): Promise<string | undefined> {
+      requests++;
+      peak = Math.max(peak, ++inFlight);
+      await undefined;
+      inFlight--;
+      return Number(key.split("/")[1]) < count ? key : undefined;
+    },
+  };
+  const log = new SlotLog(store as unknown as KV, "log", string);
+  assert.equal((await log.readFrom(0)).length, count);
+  assert.ok(requests < 1.1 * count, `${requests} requests`);
+  assert.ok(peak <= 256, `${peak} in flight`);
 });
 
 Deno.test("slots: a read that is concurrent with writes has no gaps", async () => {
