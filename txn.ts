@@ -8,12 +8,13 @@
  * delta, which contains the changes that the peer lacks. This design is a
  * delta-state CRDT (Almeida et al., JPDC 2018).
  *
- * Even under partitions, message loss, duplication, reordering and pauses,
- * every transaction is answered immediately, transactions are causally
- * consistent ("Cure", ICDCS 2016), and all copies converge. A killed node loses
- * the writes that it has not sent yet. A node restarts as a new incarnation,
- * and writes from before the kill never override later ones. If lin-tso is
- * silent for eight seconds, a node warns and serves without that guarantee.
+ * Even under partitions, message loss, duplication, reordering and pauses, a
+ * node that has started answers every transaction immediately, transactions are
+ * causally consistent ("Cure", ICDCS 2016), and all copies converge. A killed
+ * node loses the writes that no peer has received. A node restarts as a new
+ * incarnation, and writes from before the kill never override later ones. To
+ * ensure this, a starting node waits for either lin-tso or all of its peers. If
+ * it reaches neither in nine seconds, it warns and serves without that guarantee.
  *
  * The function `transactions` follows a write through three steps:
  *
@@ -27,6 +28,7 @@
  * - `reportGap` and `pollPeriodically` ask for changes that were lost.
  * - `resendLostChanges` answers those requests.
  * - `catchUpAtStartup` restores the data and the clock of a restarted node.
+ * - `fencePeers` restores the clock if lin-tso is silent.
  */
 import {
   array,
@@ -55,10 +57,12 @@ const header = { from: string, to: string, serial: integer };
 
 /**
  * A message with the sender's changes from number `since` (exclusive) to number
- * `upTo` (inclusive).
+ * `upTo` (inclusive). `seen` is the receiver's highest serial number that has
+ * reached the sender.
  */
 const delta = message("delta", {
   ...header,
+  seen: integer,
   since: integer,
   upTo: integer,
   writes: array(tuple<Write>(string, json, tuple<Time>(integer, string))),
@@ -110,11 +114,12 @@ export default function transactions(node: Node): void {
 
   // ---------------------------------------------- 3. a peer merges the changes
 
-  node.on(delta, ({ from, to, serial, since, upTo, writes }, { src }) => {
-    const link = links.select(src, from);
+  node.on(delta, ({ from, to, serial, seen, since, upTo, writes }, { src }) => {
+    const link = links.hear(src, { from, serial });
     // A delta that was addressed to an earlier incarnation of this node omits
-    // writes that the current incarnation may lack.
-    if (to !== node.incarnation && to !== UNKNOWN) {
+    // writes that the current incarnation may lack. One from before a fence may
+    // have outlived its sender.
+    if (to !== node.incarnation || seen <= links.fence) {
       return links.sendProgress(nack, link);
     }
     // Reject a delta that follows a gap, because its writes may causally depend
@@ -132,6 +137,7 @@ export default function transactions(node: Node): void {
 
   pollPeriodically(node, links);
   resendLostChanges(node, store, links);
+  answerFences(node, store, links);
   const startup = catchUpAtStartup(node, store, links);
 }
 
@@ -160,7 +166,7 @@ class Store {
   #changes: Version[] = [];
   /** The number of the latest change. */
   lastChange = 0;
-  /** Whether the node has given up waiting for lin-tso, and has no reply yet. */
+  /** Whether the node serves clients although lin-tso has not replied. */
   lacksTimestamp = false;
 
   constructor(private readonly node: Node) {
@@ -192,6 +198,10 @@ class Store {
     const version = { key, value, time, change: ++this.lastChange };
     this.#versions.set(key, version);
     this.#changes.push(version);
+  }
+
+  get clock(): number {
+    return this.#clock;
   }
 
   advanceClock(count: number): void {
@@ -245,8 +255,10 @@ class Link {
    */
   readonly shared = new Map<string, Version>();
 
-  // The remaining fields serve to recover from lost messages.
+  // The remaining fields serve to recover from faults.
 
+  /** The highest serial number that this node has received from the peer. */
+  seen = 0;
   /**
    * The serial number of the last delta that was rejected because earlier
    * changes were missing, or 0 once that gap is filled.
@@ -298,11 +310,25 @@ class Links {
    */
   readonly byPeer = new Map<string, Link[]>();
   #lastSerial = 0;
+  /** The serial number of this node's last message before its latest fence. */
+  fence = 0;
 
   constructor(private readonly node: Node) {}
 
   current(peer: string): Link {
-    return this.byPeer.get(peer)?.[0] ?? this.select(peer, UNKNOWN);
+    return this.byPeer.get(peer)?.[0] ?? this.#select(peer, UNKNOWN);
+  }
+
+  /** Records a peer's message, and returns the link to its sender. */
+  hear(peer: string, { from, serial }: { from: string; serial: number }): Link {
+    const link = this.#select(peer, from);
+    link.seen = Math.max(link.seen, serial);
+    return link;
+  }
+
+  /** Rejects each peer's deltas until that peer has heard from this node again. */
+  raiseFence(): void {
+    this.fence = this.#lastSerial;
   }
 
   /**
@@ -311,7 +337,7 @@ class Links {
    * would otherwise look like another restart and cause all data to be sent
    * again.
    */
-  select(peer: string, incarnation: string): Link {
+  #select(peer: string, incarnation: string): Link {
     const known = this.byPeer.get(peer) ?? [];
     const link = known.find((link) => link.incarnation === incarnation) ??
       new Link(peer, incarnation);
@@ -325,7 +351,8 @@ class Links {
     const head = this.#nextHeader(link);
     const writes = link.writesToSend(store, since);
     const upTo = store.lastChange;
-    this.node.send(link.peer, delta({ ...head, since, upTo, writes }));
+    const { peer, seen } = link;
+    this.node.send(peer, delta({ ...head, seen, since, upTo, writes }));
     link.sent = upTo;
     if (since === link.acknowledged) {
       const delay = resendDelay(writes);
@@ -426,7 +453,7 @@ const SMALL_DELTA = 1000;
  */
 function resendLostChanges(node: Node, store: Store, links: Links): void {
   node.on(nack, (report, { src }) => {
-    const link = links.select(src, report.from);
+    const link = links.hear(src, report);
     if (!acknowledge(link, report)) return;
     if (needsRepair(link, report.gap)) {
       links.sendDelta(link, store, link.acknowledged);
@@ -434,7 +461,7 @@ function resendLostChanges(node: Node, store: Store, links: Links): void {
   });
 
   node.on(poll, (report, { src }) => {
-    const link = links.select(src, report.from);
+    const link = links.hear(src, report);
     const isResent = acknowledge(link, report) &&
       (needsRepair(link, report.gap) || isBacklogSmall(link));
     links.sendDelta(link, store, isResent ? link.acknowledged : link.sent);
@@ -510,10 +537,15 @@ const STARTUP_POLL_INTERVAL = 200;
  */
 const STARTUP_POLLS = 5;
 /**
- * The maximum time to wait for the timestamp service, lin-tso, during startup,
- * in ms. It must be less than the 10 s that Maelstrom waits for `init_ok`.
+ * How much longer than the slowest peer lin-tso may take to reply before the node
+ * turns to its peers, in ms. A fence causes deltas to be resent.
  */
-const TIMESTAMP_TIMEOUT = 8000;
+const FENCE_DELAY = 500;
+/**
+ * The maximum time to wait for a safe clock during startup, in ms. It must be
+ * less than the 10 s that Maelstrom waits for `init_ok`.
+ */
+const CLOCK_TIMEOUT = 9000;
 /**
  * The size of the range of clock values that is reserved for each incarnation.
  * An incarnation must run fewer transactions than this.
@@ -536,15 +568,36 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
   const allSynced = Promise.withResolvers<void>();
 
   node.onInit(async () => {
-    if (node.peers.length === 0) return;
-    // Timestamps from the lin-tso service always increase, so deriving the
-    // clock from a new timestamp puts it ahead of every write made before a
-    // restart.
-    const clockIsSet = node.timestamp().then((start) => {
+    if (node.peers.length > 0) await Promise.all([setClock(), fetchData()]);
+  });
+
+  /** Puts the clock ahead of every earlier write that can still appear. */
+  async function setClock(): Promise<void> {
+    const hasTimestamp = new AbortController();
+    const { signal } = hasTimestamp;
+    // Timestamps from the lin-tso service always increase, so a clock that is
+    // derived from a new one is ahead of all other clocks.
+    const fromService = node.timestamp().then((start) => {
       store.advanceClock(start * TICKS_PER_START);
       store.lacksTimestamp = false;
-      return true;
+      hasTimestamp.abort();
     });
+    const fromPeers = allSynced.promise
+      .then(() => node.sleep(FENCE_DELAY, signal))
+      .then(() => fencePeers(node, store, links, signal));
+    const isSafe = await Promise.race([
+      Promise.any([fromService, fromPeers]).then(() => true),
+      node.sleep(CLOCK_TIMEOUT),
+    ]);
+    store.lacksTimestamp = !signal.aborted;
+    if (isSafe) return;
+    node.log(
+      "Neither lin-tso nor all peers have replied. Until they do, writes from " +
+        "before a restart may override new ones.",
+    );
+  }
+
+  async function fetchData(): Promise<void> {
     // Wait for every peer, because the last writes of this node's previous
     // incarnation may have reached only one of them. A peer's first delta on a
     // new link contains all of its data. Once all have arrived, the remaining
@@ -558,13 +611,7 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
         node.sleep(STARTUP_POLL_INTERVAL),
       ]);
     }
-    if (await Promise.race([clockIsSet, node.sleep(TIMESTAMP_TIMEOUT)])) return;
-    store.lacksTimestamp = true;
-    node.log(
-      "lin-tso has not replied. Until it does, writes from before a restart " +
-        "may override new ones.",
-    );
-  });
+  }
 
   return {
     onMerged(peer) {
@@ -572,6 +619,50 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
       if (synced.size === node.peers.length) allSynced.resolve();
     },
   };
+}
+
+// --------------------------------------- faults: a restart without a timestamp
+
+/** A request to reject all deltas that are in flight, and to report the clock. */
+const fence = message("fence", {}, { incarnation: string, clock: integer });
+
+/**
+ * Advances the clock past every write from before this node's start that can
+ * still appear. Reading the peers' clocks is not enough, because such a write
+ * may be in flight. Each peer therefore also raises a fence, and a sender passes
+ * that fence only by proving that it is still alive.
+ *
+ * A peer that restarts during a round could pass on a write without reporting
+ * it, so the rounds continue until two reach the same incarnations.
+ */
+async function fencePeers(
+  node: Node,
+  store: Store,
+  links: Links,
+  signal: AbortSignal,
+): Promise<void> {
+  let previous: string | undefined;
+  for (;;) {
+    links.raiseFence(); // A write may also be in flight to this node.
+    const replies = await Promise.all(
+      node.peers.map((peer) => node.retry(peer, fence(), { signal })),
+    );
+    for (const { clock } of replies) store.advanceClock(clock);
+    const incarnations = replies.map(({ incarnation }) => incarnation).join();
+    if (incarnations === previous) return;
+    previous = incarnations;
+  }
+}
+
+function answerFences(node: Node, store: Store, links: Links): void {
+  node.on(fence, () => {
+    links.raiseFence();
+    return {
+      type: "fence_ok",
+      incarnation: node.incarnation,
+      clock: store.clock,
+    };
+  });
 }
 
 if (import.meta.main) await run(transactions);

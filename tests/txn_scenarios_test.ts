@@ -267,7 +267,8 @@ Deno.test("txn: updates from a restarted node are not confused with its earlier 
     cluster.run("n0", "w y 1, w z 1");
     await cluster.pass(BATCH); // n1 has the first two changes of n0
     const writes = [['"x"', 1, [1, "n0.another"]]];
-    const header = { from: "n0.another", to: "", serial: 1 };
+    const to = cluster.sent.findLast(({ src }) => src === "n1")?.body.from;
+    const header = { from: "n0.another", to, serial: 1, seen: 1 };
     cluster.send("n0", "n1", {
       type: "delta",
       ...header,

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { type Body } from "@glomers/maelstrom";
 import txn from "../txn.ts";
 import { Cluster, NETWORKS, NODES } from "./support/cluster.ts";
 import {
@@ -25,7 +26,7 @@ async function transact(
     .map(([, , value]) => value);
 }
 
-Deno.test("txn: every transaction is answered immediately, transactions are causally consistent, and all copies converge", async () => {
+Deno.test("txn: a node that has started answers every transaction immediately, transactions are causally consistent, and all copies converge", async () => {
   for await (const cluster of clustersOf(txn, 4)) {
     // Each transaction reads ten keys of every node, and increases one of its own.
     const keys = [...Array(10 * cluster.ids.length).keys()];
@@ -57,7 +58,7 @@ Deno.test("txn: every transaction is answered immediately, transactions are caus
   }
 });
 
-Deno.test("txn: a killed node loses the writes that it has not sent yet", async () => {
+Deno.test("txn: a killed node loses the writes that no peer has received", async () => {
   const cluster = await Cluster.start(txn);
   await transact(cluster, "n0", write(1, 1));
   await cluster.pass(200);
@@ -261,13 +262,142 @@ Deno.test("txn: a transaction reads its own write of any falsy value", async () 
   }
 });
 
-Deno.test("txn: if lin-tso is silent for eight seconds, a node warns and serves without that guarantee", async () => {
+Deno.test("txn: if it reaches neither in nine seconds, it warns and serves without that guarantee", async () => {
   const cluster = new Cluster(txn, { nodes: 2, fault: { loss: 1 } });
   await cluster.pass(8000);
   assert.equal(cluster.isUp("n0"), false);
   await cluster.pass(1900);
   assert.equal(cluster.isUp("n0"), true);
   assert.match(cluster.log.join("\n"), /lin-tso .* may override/);
+});
+
+/** Starts a cluster, after which lin-tso stops replying. */
+async function withSilentService(nodes: number): Promise<Cluster> {
+  const cluster = new Cluster(txn, { nodes, latency: 10 });
+  await cluster.pass(100);
+  cluster.partition(["lin-tso"], cluster.ids);
+  return cluster;
+}
+
+/**
+ * Runs `action`, and withholds the deltas that `src` sends meanwhile to `dests`.
+ * Returns a function that delivers them.
+ */
+async function delayDeltas(
+  cluster: Cluster,
+  src: string,
+  dests: string[],
+  action: () => Promise<unknown>,
+): Promise<() => void> {
+  const deliveries: (() => void)[] = [];
+  cluster.isLost = (from, dest, body) => {
+    const isDelayed = from === src && dests.includes(dest) &&
+      body.type === "delta";
+    if (isDelayed) deliveries.push(() => cluster.send(src, dest, body));
+    return isDelayed;
+  };
+  await action();
+  await cluster.pass(100);
+  cluster.isLost = undefined;
+  assert.ok(deliveries.length > 0);
+  return () => deliveries.forEach((deliver) => deliver());
+}
+
+/** Gives key 1 a timestamp that is well ahead of the other nodes' clocks. */
+async function writeOldValues(cluster: Cluster, id: string): Promise<void> {
+  for (let i = 0; i < 20; i++) await transact(cluster, id, write(1, i));
+}
+
+async function assertNewWriteWins(
+  cluster: Cluster,
+  id: string,
+  deliverOld: () => void,
+): Promise<void> {
+  await transact(cluster, id, write(1, -1));
+  deliverOld();
+  await cluster.pass(2000);
+  for (const id of cluster.ids) {
+    assert.deepEqual(await transact(cluster, id, read(1)), [-1]);
+  }
+}
+
+Deno.test("txn: to ensure this, a starting node waits for either lin-tso or all of its peers", async () => {
+  const cluster = await withSilentService(3);
+  const deliver = await delayDeltas(
+    cluster,
+    "n2",
+    ["n0", "n1"],
+    () => writeOldValues(cluster, "n2"),
+  );
+  const start = cluster.now();
+  await cluster.restart(["n2"]);
+  assert.ok(cluster.now() - start < 600);
+  assert.deepEqual(cluster.log, []);
+  await assertNewWriteWins(cluster, "n2", deliver);
+});
+
+/**
+ * Restarts n2 without lin-tso. Its old writes reach only n1, and only after n2
+ * has copied the peers' data. Returns before the first fence.
+ */
+async function restartWithStraggler(): Promise<Cluster> {
+  const cluster = await withSilentService(3);
+  cluster.partition(["lin-tso", "n0"], ["n2"]);
+  const deliver = await delayDeltas(
+    cluster,
+    "n2",
+    ["n1"],
+    () => writeOldValues(cluster, "n2"),
+  );
+  cluster.partition(["lin-tso"], cluster.ids);
+  cluster.start("n2");
+  await cluster.pass(100);
+  deliver();
+  return cluster;
+}
+
+Deno.test("txn: without lin-tso, a node overtakes an old write that only one peer has", async () => {
+  const cluster = await restartWithStraggler();
+  const deliver = await delayDeltas(
+    cluster,
+    "n1",
+    ["n0", "n2"],
+    () => cluster.ready(),
+  );
+  assert.deepEqual(await transact(cluster, "n1", read(1)), [19]);
+  await assertNewWriteWins(cluster, "n2", deliver);
+});
+
+Deno.test("txn: without lin-tso, an old write cannot return through a peer that restarts meanwhile", async () => {
+  const cluster = await restartWithStraggler();
+  const delayed: [dest: string, delta: Body][] = [];
+  cluster.isLost = (src, dest, body) => {
+    if (src === "n1" && body.type === "delta") delayed.push([dest, body]);
+    return body.type === "delta" || (body.type === "fence" && dest === "n1");
+  };
+  // n1 passes the others' first fences, and dies without reporting its clock.
+  await cluster.pass(2000);
+  cluster.start("n1");
+  cluster.isLost = (src, _dest, { type }) => src === "n1" && type === "fence";
+  for (let i = 0; i < 20 && !cluster.isUp("n2"); i++) await cluster.pass(100);
+  await assertNewWriteWins(cluster, "n2", () => {
+    cluster.heal();
+    for (const [dest, delta] of delayed) cluster.send("n1", dest, delta);
+  });
+});
+
+Deno.test("txn: a node that has its timestamp requests no further fence", async () => {
+  const cluster = await withSilentService(2);
+  const fences = () =>
+    cluster.sent.filter(({ body }) => body.type === "fence").length;
+  await cluster.pass(2000);
+  assert.equal(fences(), 0);
+  cluster.isLost = (_src, _dest, { type }) => type === "fence";
+  cluster.start("n0");
+  await cluster.pass(1000);
+  cluster.heal();
+  await cluster.pass(8000);
+  assert.equal(fences(), 1);
 });
 
 Deno.test("txn: a restart advances the clock by billions of transactions", async () => {

@@ -53,8 +53,8 @@ const isOlder = (a: Write, b: Write) =>
  * - Each write that a node accepts from a client has a later timestamp than all
  *   writes that the node accepted earlier, including those before a restart.
  *   Otherwise, an old write that arrives from another node could overwrite the
- *   new write. As its guarantee states, `txn.ts` cannot ensure this across a
- *   restart while it lacks a timestamp.
+ *   new write. A node that lacks a timestamp is exempt, because it is ahead of
+ *   at most the earlier writes that its peers have.
  */
 export class TxnInvariant implements Invariant<Versions> {
   readonly #copies = new Map<string, Copy>();
