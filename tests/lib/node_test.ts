@@ -10,7 +10,7 @@ import {
   RpcError,
   string,
 } from "@glomers/maelstrom";
-import { harness, INIT } from "../support/harness.ts";
+import { continuations, harness, INIT } from "../support/harness.ts";
 
 const ping = message("ping", {}, {
   x: optional(integer),
@@ -64,6 +64,12 @@ Deno.test("lib: a periodic task survives its exceptions and runs until it is can
   timer.cancel();
   fire();
   assert.deepEqual(waits, [75, 75, 75]);
+});
+
+Deno.test("lib: the interval of a periodic task is at most 25% longer than requested", () => {
+  const { node, waits } = harness({ chance: 1 });
+  node.every(100, () => {});
+  assert.deepEqual(waits, [125]);
 });
 
 Deno.test("lib: pick can return the first and the last item", () => {
@@ -297,6 +303,111 @@ Deno.test("lib: retry continues after timeouts and stops at a definite error", a
   const in_reply_to = sent.at(-1)?.body.msg_id;
   receive("n1", { type: "error", in_reply_to, code: 14, text: "stop" });
   assert.ok(isCode(await settled, 14));
+});
+
+Deno.test("lib: the delay of retry doubles up to its maximum, with jitter, until it is aborted", async () => {
+  const { node, fire, waits } = harness({ chance: 0.25 });
+  const abort = new AbortController();
+  const options = {
+    timeout: 1,
+    minDelay: 40,
+    maxDelay: 100,
+    signal: abort.signal,
+  };
+  const reply = node.retry("n1", ping(), options);
+  for (let i = 0; i < 5; i++) {
+    fire();
+    await continuations();
+  }
+  assert.deepEqual(waits, [1, 30, 1, 60, 1, 75]);
+  abort.abort(new RangeError());
+  await assert.rejects(reply, RangeError);
+});
+
+Deno.test("lib: a signal ends a call or a sleep, which leaves no timer or listener behind", async () => {
+  const { node, fire, timers } = harness();
+  for (
+    const wait of [
+      (signal: AbortSignal) => node.rpc("n1", ping(), { signal }),
+      (signal: AbortSignal) => node.sleep(1, signal),
+    ]
+  ) {
+    const abort = new AbortController();
+    const waiting = wait(abort.signal);
+    abort.abort(new RangeError());
+    await assert.rejects(waiting, RangeError);
+    await assert.rejects(wait(abort.signal), RangeError);
+    assert.equal(timers.size, 0);
+
+    const { signal } = new AbortController();
+    const removed: string[] = [];
+    signal.removeEventListener = (type: string) => removed.push(type);
+    const finished = Promise.allSettled([wait(signal)]);
+    fire();
+    await finished;
+    assert.deepEqual(removed, ["abort"]);
+  }
+});
+
+Deno.test("lib: a failed call says what went wrong, even if the reply is incomplete", async () => {
+  const { node, sent, receive, fire } = harness();
+  for (
+    const [reply, code, message] of [
+      [{ type: "error", code: 22, text: "differs" }, 22, "differs"],
+      [{ type: "error", code: "22", text: 1 }, 13, ""],
+      [{ type: "ping_ok", x: "one" }, 13, /n1.*ping.*x: integer/],
+      [undefined, 0, /n1.*ping.*1000 ms/],
+    ] as const
+  ) {
+    const result = node.rpc("n1", ping());
+    if (reply) {
+      receive("n1", { ...reply, in_reply_to: sent.at(-1)?.body.msg_id });
+    } else fire();
+    await assert.rejects(result, { code, message });
+  }
+});
+
+Deno.test("lib: a request that declares no reply accepts any, and a plain object may have a field named body", async () => {
+  const { node, sent, receive } = harness();
+  const undeclared = message("ask", {})() as never;
+  for (const request of [undeclared, { type: "ask", body: {} }]) {
+    const reply = node.rpc("n1", request);
+    const { type, msg_id } = sent.pop()!.body;
+    receive("n1", { type: "other", in_reply_to: msg_id });
+    assert.deepEqual([type, (await reply).type], ["ask", "other"]);
+  }
+});
+
+Deno.test("lib: a late reply counts only once, and only if its call is recent", () => {
+  const { node, sent, fire, receive, clock, waits } = harness();
+  const call = () => void node.rpc("n1", ping()).catch(() => {});
+  function timeoutAfterReplyTo(index: number): number | undefined {
+    receive("n1", { type: "ping_ok", in_reply_to: sent[index].body.msg_id });
+    call();
+    return waits.at(-1);
+  }
+  for (let i = 0; i < 1500; i++) call();
+  fire();
+  clock.now = 1100;
+  assert.deepEqual([0, 1499].map(timeoutAfterReplyTo), [1000, 3300]);
+  clock.now = 60_000;
+  assert.deepEqual([1499, 1498].map(timeoutAfterReplyTo), [3300, 4000]);
+});
+
+Deno.test("lib: a node warns once about a service that never answers, but not about a peer", () => {
+  const warnings: string[] = [];
+  const warn = (text: string): unknown =>
+    warnings.push(`${clock.now}: ${text}`);
+  const { node, sent, receive, clock } = harness({ runtime: { warn } });
+  for (; clock.now < 10_000; clock.now += 1000) {
+    for (const dest of ["n1", "lin-kv", "seq-kv"]) node.rpc(dest, ping());
+    receive("seq-kv", {
+      type: "ping_ok",
+      in_reply_to: sent.at(-1)?.body.msg_id,
+    });
+  }
+  assert.equal(warnings.length, 1);
+  assert.match(warnings[0], /^3000: lin-kv.* 3 s/);
 });
 
 Deno.test("lib: the service clients follow the Maelstrom protocol", async () => {
