@@ -3,6 +3,7 @@ import kafka from "../kafka.ts";
 import { type Body } from "@glomers/maelstrom";
 import { stringify } from "@glomers/maelstrom/basics";
 import { Cluster } from "./support/cluster.ts";
+import { Revealed } from "./support/revealed.ts";
 import { sized } from "./support/sizes.ts";
 
 const LATENCY = 10;
@@ -456,4 +457,35 @@ Deno.test("kafka: a node stops waiting for an owner that has timed out", async (
   await fill(cluster, "n1", 30);
   const appends = cluster.sent.filter(({ body }) => body.type === "append");
   assert.ok(appends.length <= 5, `${appends.length}`);
+});
+
+Deno.test("kafka: a commit that advances no offset writes nothing", async () => {
+  const cluster = new Cluster(kafka);
+  await cluster.request("n0", { type: "commit_offsets", offsets: { k: 7 } });
+  cluster.sent.length = 0;
+  for (const offsets of [{ k: 7 }, { k: 3 }, {}]) {
+    await cluster.request("n0", { type: "commit_offsets", offsets });
+  }
+  assert.deepEqual(cluster.sent, []);
+});
+
+Deno.test("kafka: the error for a negative offset states the expected type", async () => {
+  const poll = { type: "poll", offsets: { k: -1 } };
+  const reply = await new Cluster(kafka).submit("n0", poll).first();
+  assert.match(`${reply?.text}`, /integer/);
+});
+
+Deno.test("kafka: a node reveals its logs and committed offsets", async () => {
+  const revealed = new Revealed();
+  const cluster = new Cluster((node) => kafka(revealed.watch(node)));
+  await fill(cluster, "n0", 2);
+  await cluster.request("n0", { type: "commit_offsets", offsets: { k: 1 } });
+  const { logs, committed } = revealed.get<Record<string, unknown>>("kafka");
+  assert.deepEqual(logs, new Map([["k", [0, 1]]]));
+  assert.deepEqual(committed, new Map([["k", 1]]));
+});
+
+Deno.test("kafka: --help states the unit of the interval", () => {
+  const help = (): Cluster => new Cluster(kafka, { args: ["--help"] });
+  assert.throws(help, /--commit-interval.*\n.*\bms\b/);
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { AntiEntropy, integer, Sequences } from "@glomers/maelstrom";
+import { AntiEntropy, ErrorCode, integer, Sequences } from "@glomers/maelstrom";
 import { Cluster } from "../../support/cluster.ts";
 
 /**
@@ -83,4 +83,67 @@ Deno.test("anti-entropy: a transfer from a dead peer is retried with another pee
     await cluster.pass(100);
   }
   assert.deepEqual(received, [{ count: 500, isBulk: true }]);
+});
+
+Deno.test("anti-entropy: replicas that agree send nothing", async () => {
+  const { cluster, at, all } = await replicas(5, 10);
+  at("n0").pull("n1", all);
+  at("n0").push("n1", all);
+  await cluster.pass(1000);
+  assert.deepEqual(cluster.sent, []);
+});
+
+Deno.test("anti-entropy: each message type is refused without its fields", async () => {
+  const { cluster } = await replicas(5, 10);
+  const types = ["digest", "offer", "repair", "transfer", "transfer_data"];
+  for (const type of types) {
+    const reply = await cluster.submit("n0", { type }, "n1").first();
+    assert.equal(reply?.code, ErrorCode.malformedRequest, type);
+  }
+});
+
+Deno.test("anti-entropy: a node runs one transfer at a time, which takes one round trip", async () => {
+  const { cluster, at, received, all } = await replicas(101, 10);
+  at("n2").pull("n0", all);
+  at("n2").pull("n1", all);
+  await cluster.pass(21);
+  assert.deepEqual(received, [{ count: 101, isBulk: true }]);
+  await cluster.pass(1000);
+  assert.equal(cluster.sent.length, 2);
+});
+
+Deno.test("anti-entropy: a request for a transfer is repeated until its own reply arrives", async () => {
+  const { cluster, at, received, all } = await replicas(101, 10);
+  cluster.partition(["n0"], ["n2"]);
+  at("n2").pull("n0", all);
+  cluster.send("n1", "n2", { type: "transfer_data", number: 7, runs: [] });
+  await cluster.pass(1000);
+  cluster.heal();
+  await cluster.pass(1000);
+  assert.deepEqual(received, [{ count: 101, isBulk: true }]);
+});
+
+Deno.test("anti-entropy: the late reply to an abandoned transfer is still used", async () => {
+  const { cluster, at, received, all } = await replicas(101, 5000);
+  at("n2").pull("n0", all);
+  await cluster.pass(11_000);
+  assert.deepEqual(received, [{ count: 101, isBulk: true }]);
+});
+
+Deno.test("anti-entropy: only a higher number or a new incarnation gets the values again", async () => {
+  const { cluster } = await replicas(1, 10);
+  async function isServed(
+    incarnation: string,
+    number: number,
+  ): Promise<boolean> {
+    const request = { type: "transfer", incarnation, number, have: {} };
+    cluster.send("n2", "n0", request);
+    await cluster.pass(50);
+    return (cluster.sent.at(-1)?.body.runs as unknown[]).length > 0;
+  }
+  assert.equal(await isServed("first", 1), true);
+  assert.equal(await isServed("first", 0), false);
+  assert.equal(await isServed("first", 1), false);
+  assert.equal(await isServed("first", 2), true);
+  assert.equal(await isServed("second", 0), true);
 });

@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
-import {
-  ErrorCode,
-  groupCommit,
-  isCode,
-  Node,
-  type Program,
-} from "@glomers/maelstrom";
+import { ErrorCode, groupCommit, Node, type Program } from "@glomers/maelstrom";
 import { Cluster } from "../../support/cluster.ts";
+import { harness } from "../../support/harness.ts";
 
 /**
  * Starts a one-node cluster that runs `program` and returns the node and the
@@ -116,7 +111,7 @@ Deno.test("groupCommit: a full queue rejects new values and still commits the qu
   const results = Array.from({ length: 100_001 }, () => commit("a"));
   await assert.rejects(
     commit("one too many"),
-    (error) => isCode(error, ErrorCode.temporarilyUnavailable),
+    { code: ErrorCode.temporarilyUnavailable, message: /100000/ },
   );
   await cluster.pass(200);
   await Promise.all(results);
@@ -222,4 +217,11 @@ Deno.test("groupCommit: a commit that returns the wrong number of results is an 
   const result = assert.rejects(commit("a"), /2\b.*\b1/);
   await cluster.pass(30);
   await result;
+});
+
+Deno.test("groupCommit: without `patience`, the interval is a commit's only timer", async () => {
+  const { node, waits } = harness();
+  waits.length = 0;
+  await groupCommit(node, 10, () => Promise.resolve())("a");
+  assert.deepEqual(waits, [10]);
 });

@@ -51,6 +51,7 @@ Deno.test("heap trees: if all trees share inner nodes, a tree with another root 
 
 Deno.test("heap trees: the index schema accepts only the indexes of existing nodes", async () => {
   const [{ index }] = await createTrees(3, 2);
+  assert.match(index.expected, /node/);
   for (const good of [0, 2]) assert(index.test(good), `${good}`);
   for (const bad of [3, -1, 0.5, "0", null, 2n ** 60n]) {
     assert(!index.test(bad), `${bad}`);

@@ -6,9 +6,11 @@ import {
   message,
   type Node,
   ReplicatedLog,
+  type ReplicatedLogOptions,
   string,
 } from "@glomers/maelstrom";
 import { Cluster } from "../../support/cluster.ts";
+import { Revealed } from "../../support/revealed.ts";
 import { sized } from "../../support/sizes.ts";
 
 const LATENCY = 10;
@@ -394,3 +396,206 @@ for (const missed of [0, 1, 2, 3, 100, 1000]) {
     assert.ok(reads <= Math.max(2 * missed, 1), `${reads} reads`);
   });
 }
+
+type Hooks = Pick<ReplicatedLogOptions<string[]>, "onRead" | "onIdle">;
+
+/** A single node's copy of a log. The test acts as the other writers. */
+class Learner {
+  readonly cluster: Cluster;
+  readonly revealed = new Revealed();
+  log!: ReplicatedLog<string[]>;
+  applied: string[] = [];
+
+  constructor(hooks: Hooks = {}, latency = LATENCY) {
+    this.cluster = new Cluster((node) => {
+      this.applied = [];
+      this.log = new ReplicatedLog(this.revealed.watch(node), "log", {
+        ...hooks,
+        shape: array(string),
+        apply: (entry) => {
+          this.applied.push(...entry);
+          return entry;
+        },
+        merge: (entries) => entries.flat(),
+      });
+    }, { latency });
+  }
+
+  static async start(hooks?: Hooks, latency?: number): Promise<Learner> {
+    const learner = new Learner(hooks, latency);
+    await learner.recovered();
+    return learner;
+  }
+
+  /** Waits until the log is ready, and forgets the messages so far. */
+  async recovered(): Promise<void> {
+    while (!this.log.isReady) await this.cluster.pass(LATENCY);
+    this.cluster.sent.length = 0;
+  }
+
+  store(key: string, value: unknown): void {
+    this.cluster.submit("lin-kv", { type: "write", key, value });
+  }
+
+  /** Fills slots in lin-kv, each with its own number as the only word. */
+  fill(slots: Iterable<number>): void {
+    for (const slot of slots) this.store(`log/${slot}`, ["other", [`${slot}`]]);
+  }
+
+  /** Reports slots that `fill` has written, as a peer would. */
+  report(...slots: number[]): void {
+    for (const slot of slots) this.log.learn(slot, [`${slot}`]);
+  }
+
+  /** Returns the keys of the requests of a type since the recovery. */
+  keys(type: "read" | "cas"): unknown[] {
+    return this.cluster.sent.filter(({ body }) => body.type === type)
+      .map(({ body }) => body.key);
+  }
+}
+
+const NEVER_POLLS: Hooks = { onIdle: () => false };
+
+Deno.test("replicated log: a node is ready only when it has applied the stored entries", async () => {
+  const learner = new Learner();
+  learner.fill([0, 1, 2]);
+  assert.equal(learner.log.isReady, false);
+  await learner.recovered();
+  assert.deepEqual(learner.applied, words(3));
+});
+
+Deno.test("replicated log: a gap causes one read for each missing slot", async () => {
+  const learner = await Learner.start(NEVER_POLLS);
+  learner.fill([0, 1, 2, 3, 4, 5]);
+  learner.report(1, 3);
+  await learner.cluster.pass(500);
+  assert.deepEqual(learner.applied, words(4));
+  learner.report(5);
+  await learner.cluster.pass(500);
+  assert.deepEqual(learner.applied, words(6));
+  assert.deepEqual(learner.keys("read"), ["log/0", "log/2", "log/4"]);
+});
+
+Deno.test("replicated log: a node waits 100 ms for a missing slot, from the time that the gap opens", async () => {
+  const learner = await Learner.start(NEVER_POLLS);
+  learner.fill([0, 1, 2]);
+  learner.report(0);
+  await learner.cluster.pass(50);
+  learner.report(0); // A duplicate opens no gap.
+  await learner.cluster.pass(10);
+  learner.report(2);
+  await learner.cluster.pass(99);
+  assert.deepEqual(learner.keys("read"), []);
+  await learner.cluster.pass(2);
+  assert.deepEqual(learner.keys("read"), ["log/1"]);
+});
+
+Deno.test("replicated log: onRead receives only the valid entries that were read after startup", async () => {
+  const read: [number, string[]][] = [];
+  const learner = new Learner({ onRead: (...args) => read.push(args) });
+  learner.fill([0]);
+  await learner.recovered();
+  learner.log.propose(["mine"]);
+  await learner.cluster.pass(100);
+  learner.fill([2, 3, 5]);
+  learner.store("log/4", "invalid");
+  learner.report(2);
+  learner.log.propose(["loses slot 3"]);
+  await learner.cluster.pass(1500);
+  assert.deepEqual(learner.applied, ["0", "mine", "2", "3", "5"]);
+  assert.deepEqual(read, [[3, ["3"]], [5, ["5"]]]);
+});
+
+Deno.test("replicated log: an idle node polls every 750 ms", async () => {
+  const learner = await Learner.start();
+  await learner.cluster.pass(LATENCY);
+  for (let polls = 0; polls < 3; polls++) {
+    await learner.cluster.pass(700);
+    assert.equal(learner.keys("read").length, polls);
+    await learner.cluster.pass(50);
+    assert.equal(learner.keys("read").length, polls + 1);
+  }
+});
+
+Deno.test("replicated log: new slots postpone the poll, but repeated reports do not", async () => {
+  const learner = await Learner.start();
+  for (let slot = 0; slot < 6; slot++) {
+    if (slot < 3) learner.report(slot);
+    else learner.log.propose(["mine"]);
+    await learner.cluster.pass(400);
+  }
+  assert.deepEqual(learner.keys("read"), []);
+  learner.report(0);
+  await learner.cluster.pass(400);
+  assert.deepEqual(learner.keys("read"), ["log/6"]);
+});
+
+Deno.test("replicated log: onIdle receives the length and the faster of the last two polls, and can prevent a poll", async () => {
+  const calls: [length: number, pollTime: number][] = [];
+  const learner = await Learner.start({
+    onIdle: (...args) => calls.push(args) <= 2,
+  });
+  learner.fill([0]); // The first poll takes two round trips, and the second one.
+  await learner.cluster.pass(2500);
+  assert.deepEqual(calls, [[0, 0], [1, 0], [1, 2 * LATENCY]]);
+  assert.deepEqual(learner.keys("read"), ["log/0", "log/1", "log/1"]);
+});
+
+Deno.test("replicated log: calls of catchUp during a read share one later read", async () => {
+  const learner = await Learner.start(NEVER_POLLS);
+  for (let i = 0; i < 5; i++) {
+    learner.log.catchUp();
+    await learner.cluster.pass(1);
+  }
+  await learner.cluster.pass(100);
+  assert.deepEqual(learner.keys("read"), ["log/0", "log/0"]);
+});
+
+Deno.test("replicated log: catchUp doubles its progress with each round trip", async () => {
+  const learner = await Learner.start(NEVER_POLLS);
+  learner.fill(Array(16).keys());
+  learner.log.catchUp();
+  await learner.cluster.pass(1);
+  for (const length of [1, 2, 4, 8, 16]) {
+    await learner.cluster.pass(2 * LATENCY);
+    assert.equal(learner.log.length, length);
+  }
+});
+
+Deno.test("replicated log: recovery reads the slots of an invalid segment, and skips invalid slots", async () => {
+  const learner = new Learner();
+  learner.store("log/segment/0", "invalid");
+  learner.store("log/1", "invalid");
+  learner.fill([0, 2]);
+  await learner.recovered();
+  assert.deepEqual(learner.applied, ["0", "2"]);
+});
+
+Deno.test("replicated log: a slot that is reported during recovery is kept unless a segment includes it", async () => {
+  const learner = new Learner(NEVER_POLLS);
+  learner.store("log/segment/0", words(128));
+  learner.report(0, 127, 128);
+  await learner.recovered();
+  assert.deepEqual(learner.applied, words(129));
+  // The discarded reports are no gap, so the next gap gets its full waiting time.
+  learner.report(129);
+  await learner.cluster.pass(60);
+  learner.report(131);
+  await learner.cluster.pass(60);
+  assert.deepEqual(learner.keys("read"), []);
+});
+
+Deno.test("replicated log: a node keeps the entries of two segments at most, until it has stored them", async () => {
+  const learner = await Learner.start(NEVER_POLLS);
+  const { name, log, unsaved } = learner.revealed.get<
+    { name: string; log: unknown; unsaved: Map<number, unknown> }
+  >("replicated-log");
+  assert.equal(name, "log");
+  assert.equal(log, learner.log);
+  learner.report(...Array(4 * 128).keys());
+  assert.deepEqual([...unsaved.keys()], [2, 3]);
+  learner.log.propose(["first of segment 4"]);
+  await learner.cluster.pass(500);
+  assert.ok(learner.keys("cas").includes("log/segment/3"));
+  assert.deepEqual([...unsaved.keys()], [4]);
+});

@@ -85,7 +85,6 @@ Deno.test("selective repeat: an item is dropped after its last attempt and can b
   sender.send([1]);
   await pass(60_000);
   assert.deepEqual(sent.map(([, , count]) => count), [undefined, 1, 2]);
-  sender.acknowledge(1); // The item was already dropped.
   sender.send([1]);
   assert.equal(sent.length, 4);
 });

@@ -59,6 +59,8 @@ Deno.test("sequences: missing returns the lowest numbers first, up to the limit"
     ["a", 0, ["0"]],
     ["a", 2, ["2"]],
   ]);
+  const last = replica.missing(peerVersions, { limit: 4 }).at(-1);
+  assert.deepEqual(last, ["b", 5, ["5"]]);
 });
 
 Deno.test("sequences: missing can be restricted to an earlier version vector", () => {
@@ -108,4 +110,70 @@ Deno.test("sequences: the message schemas reject invalid version vectors and run
   assert(runsOf(json).test([["a", 0, [null, 1]]]));
   assert(!runsOf(json).test([["a", -1, [1]]]));
   assert(!runsOf(json).test([["a", 2 ** 53, [1]]]));
+});
+
+Deno.test("sequences: sequence numbers stay below 2^52, so that the end of a run is exact", () => {
+  assert(runsOf(json).test([["a", 2 ** 52 - 1, [1]]]));
+  assert(!runsOf(json).test([["a", 2 ** 52, [1]]]));
+});
+
+Deno.test("sequences: a version vector is an object whose entries are all valid", () => {
+  assert(versionVector.test({}));
+  const bad = [null, 1, [], { a: [], b: [0] }, { a: [], "\ud800": [] }];
+  for (const vector of bad) {
+    assert(!versionVector.test(vector), JSON.stringify(vector));
+  }
+});
+
+Deno.test("sequences: the message schemas describe the numbers that they expect", () => {
+  assert.match(versionVector.expected, /integer/);
+  assert.match(runsOf(json).expected, /integer/);
+});
+
+Deno.test("sequences: append continues after the last known value, even beyond a hole", () => {
+  const replica = sequences(["a", 0, ["x"]], ["a", 5, ["y"]]);
+  assert.equal(replica.append("a", "z"), 6);
+});
+
+/** The 16 subsets of the sequence numbers 0 to 3, each in ascending order. */
+const SUBSETS: readonly number[][] = Array.from(
+  { length: 16 },
+  (_, bits) => [0, 1, 2, 3].filter((n) => bits & (1 << n)),
+);
+
+/** Creates a replica in which each value is its own sequence number. */
+function replicaOf(numbers: readonly number[]): Sequences<number> {
+  const replica = new Sequences<number>();
+  replica.add(numbers.map((n): Run<number> => ["a", n, [n]]));
+  return replica;
+}
+
+const valuesOf = (runs: readonly Run<number>[]): number[] =>
+  runs.flatMap(([, , values]) => values);
+
+Deno.test("sequences: a replica counts and receives exactly the values that it lacks", () => {
+  for (const sent of SUBSETS) {
+    for (const held of SUBSETS) {
+      const [sender, receiver] = [replicaOf(sent), replicaOf(held)];
+      const lacking = sent.filter((n) => !held.includes(n));
+      assert.equal(receiver.countLacking(sender.versions()), lacking.length);
+      const runs = sender.missing(receiver.versions());
+      assert.deepEqual(valuesOf(runs), lacking);
+      assert.deepEqual(receiver.add(sender.missing({})), runs);
+      const union = replicaOf([...held, ...lacking].toSorted());
+      assert.deepEqual(receiver.versions(), union.versions());
+    }
+  }
+});
+
+Deno.test("sequences: missing returns only the values that are both known and in `among`", () => {
+  for (const known of SUBSETS) {
+    for (const allowed of SUBSETS) {
+      const among = replicaOf(allowed).versions();
+      assert.deepEqual(
+        valuesOf(replicaOf(known).missing({}, { among })),
+        known.filter((n) => allowed.includes(n)),
+      );
+    }
+  }
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import {
   type Body,
+  ErrorCode,
   json,
   message,
   type Node,
@@ -8,6 +9,7 @@ import {
   string,
 } from "@glomers/maelstrom";
 import { type Answer, Cluster } from "../../support/cluster.ts";
+import { Revealed } from "../../support/revealed.ts";
 
 const say = message("say", { word: string }, { place: json });
 const hear = message("hear", {}, { words: json });
@@ -137,4 +139,277 @@ Deno.test("state machine: an incarnation has billions of batch numbers before th
   const [before, after] = appendsIn(cluster)
     .map(({ batch }) => (batch as [string, number])[1]);
   assert.ok(after - before >= 2 ** 32);
+});
+
+type Batch = [lane: string, number: number, words: string[]];
+
+/** A batch number beyond those that the cluster's own nodes assign. */
+const UNUSED = 2 ** 50;
+
+/** Starts a cluster, and forgets the messages of its startup. */
+async function startCluster(nodes: number): Promise<Cluster> {
+  const cluster = new Cluster(program, { nodes, latency: 1 });
+  await cluster.pass(20);
+  cluster.sent.length = 0;
+  return cluster;
+}
+
+/** Writes a slot to lin-kv, as a writer would whose reports are lost. */
+function store(cluster: Cluster, slot: number, ...batches: Batch[]): void {
+  const value = ["other", batches];
+  cluster.submit("lin-kv", { type: "write", key: `words/${slot}`, value });
+}
+
+/** Returns the sender and receiver of each message of a type. */
+const routesOf = (cluster: Cluster, type: string): string[] =>
+  cluster.sent.filter(({ body }) => body.type === type)
+    .map(({ src, dest }) => `${src} > ${dest}`);
+
+/** Returns the slot numbers in each report to a node. */
+const reportsTo = (cluster: Cluster, id: string): number[][] =>
+  cluster.sent
+    .filter(({ dest, body }) => dest === id && body.type === "written")
+    .map(({ body }) => (body.slots as [number][]).map(([slot]) => slot));
+
+/** Returns the batches of each attempt to write a slot. */
+const proposalsIn = (cluster: Cluster): Batch[][] =>
+  cluster.sent.filter(({ body }) => body.type === "cas")
+    .map(({ body }) => (body.to as [string, Batch[]])[1]);
+
+Deno.test("state machine: a node is ready and serves clients only when it has the log and a timestamp", async () => {
+  for (const service of ["lin-kv", "lin-tso"]) {
+    const revealed = new Revealed();
+    const cluster = new Cluster((node) => program(revealed.watch(node)));
+    const { machine, lanes } = revealed.get<
+      { machine: StateMachine<string, number>; lanes: Map<string, number> }
+    >("state-machine");
+    store(cluster, 0, ["n9/0", UNUSED + 7, ["a", "b"]]);
+    cluster.isLost = (src) => src === service;
+    const answer = cluster.submit("n0", hear().body);
+    await cluster.pass(200);
+    assert.deepEqual([machine.isReady, answer.replies], [false, []], service);
+    cluster.isLost = undefined;
+    assert.deepEqual((await answer.first())?.words, ["a", "b"]);
+    assert.deepEqual([machine.isReady, machine.position], [true, 1]);
+    assert.deepEqual([...lanes], [["n9/0", UNUSED + 7]]);
+  }
+});
+
+Deno.test("state machine: batches and slots from clients are refused, and so are empty slots", async () => {
+  const cluster = await startCluster(2);
+  const batch: Batch = ["n1/0", UNUSED + 1, ["a"]];
+  const cases: [src: string, Body, reason: RegExp][] = [
+    ["c1", { type: "append", batch }, /sender/],
+    ["c1", { type: "written", slots: [[0, [batch]]] }, /sender/],
+    ["n1", { type: "written", slots: [[0, []]] }, /empty/],
+    ["n1", { type: "written", slots: [[0, ["a"]]] }, /slots/],
+    ["n1", { type: "append", batch: ["n1/0", UNUSED + 1, [5]] }, /batch/],
+  ];
+  for (const [src, body, reason] of cases) {
+    const reply = await cluster.submit("n0", body, src).first();
+    assert.equal(reply?.code, ErrorCode.malformedRequest);
+    assert.match(`${reply?.text}`, reason);
+  }
+  assert.deepEqual((await cluster.call("n0", hear())).words, []);
+});
+
+Deno.test("state machine: a writer stores a repeated batch once", async () => {
+  const cluster = await startCluster(2);
+  const [a, b, c] = [1, 2, 3].map((n): Batch => [`n1/${n}`, n, [`${n}`]]);
+  for (const batches of [[a, a, b, b, c], [c]]) {
+    for (const batch of batches) {
+      cluster.send("n1", "n0", { type: "append", batch });
+    }
+    await cluster.pass(20);
+  }
+  assert.deepEqual(proposalsIn(cluster), [[a], [b, c]]);
+});
+
+Deno.test("state machine: a slow write does not hold up the next slot", async () => {
+  const cluster = await startCluster(1);
+  cluster.isLost = (src) => src === "lin-kv";
+  for (const word of ["a", "b"]) cluster.submit("n0", say({ word }).body);
+  await cluster.pass(500);
+  assert.ok(cluster.sent.some(({ body }) => body.key === "words/1"));
+});
+
+Deno.test("state machine: a slot is reported at once to its contributors, and to other nodes with later slots", async () => {
+  const cluster = await startCluster(4);
+  // n0 fills slot 0, so the batches of n1 and n2 share slot 1.
+  await cluster.requestEach((word) => say({ word }).body, ["n0", "n1", "n2"]);
+  const reports = (): number[][][] =>
+    ["n1", "n2", "n3"].map((id) => reportsTo(cluster, id));
+  assert.deepEqual(reports(), [[[0, 1]], [[0, 1]], []]);
+  await cluster.pass(100);
+  assert.deepEqual(reports(), [[[0, 1]], [[0, 1]], [[0, 1]]]);
+});
+
+Deno.test("state machine: a writer relays the slots that it had to read, once", async () => {
+  const cluster = await startCluster(2);
+  store(cluster, 0, ["n9/0", UNUSED + 1, ["a"]]);
+  store(cluster, 1, ["n9/0", UNUSED + 2, ["b"]]);
+  for (const word of ["c", "d"]) await cluster.call("n1", say({ word }));
+  assert.deepEqual(reportsTo(cluster, "n1"), [[0, 1, 2], [3]]);
+});
+
+Deno.test("state machine: a writer that was far behind relays only the latest slots", async () => {
+  const cluster = await startCluster(2);
+  cluster.kill("n1");
+  for (let slot = 0; slot < 300; slot++) {
+    store(cluster, slot, ["n9/0", UNUSED + slot, []]);
+  }
+  await cluster.call("n0", say({ word: "a" }));
+  await cluster.pass(100);
+  const [slots] = reportsTo(cluster, "n1");
+  assert.ok(slots.length < 300, `${slots.length}`);
+  assert.deepEqual(slots.slice(-2), [299, 300]);
+});
+
+/** Starts two nodes, of which n1 has reported slot 0 to n0 and then died. */
+async function clusterWithRival(): Promise<Cluster> {
+  const cluster = await startCluster(2);
+  const batch: Batch = ["n1/0", UNUSED + 1, []];
+  store(cluster, 0, batch);
+  cluster.send("n1", "n0", { type: "written", slots: [[0, [batch]]] });
+  cluster.kill("n1");
+  await cluster.pass(5);
+  return cluster;
+}
+
+Deno.test("state machine: a writer that loses a slot forwards its batch to the last writer, unless that was itself", async () => {
+  const cluster = await clusterWithRival();
+  store(cluster, 1, ["n1/0", UNUSED + 2, []]);
+  await cluster.call("n0", say({ word: "forwarded" }));
+  store(cluster, 3, ["n1/0", UNUSED + 3, []]);
+  await cluster.call("n0", say({ word: "not forwarded" }));
+  assert.deepEqual(routesOf(cluster, "append"), ["n0 > n1"]);
+  assert.deepEqual(appendsIn(cluster)[0].batch, proposalsIn(cluster)[0][0]);
+});
+
+Deno.test("state machine: a batch that the winner of its slot has written is neither forwarded nor retried", async () => {
+  const cluster = await clusterWithRival();
+  const batch: Batch = ["n1/0", UNUSED + 2, ["a"]];
+  store(cluster, 1, batch);
+  cluster.send("n1", "n0", { type: "append", batch });
+  await cluster.pass(100);
+  assert.deepEqual(routesOf(cluster, "append"), ["n1 > n0"]);
+  assert.deepEqual(proposalsIn(cluster), [[batch]]);
+});
+
+Deno.test("state machine: a follower sends nothing to lin-kv while the owner reports its batches", async () => {
+  const cluster = await startCluster(2);
+  for (let i = 0; i < 5; i++) {
+    await cluster.call("n1", say({ word: `${i}` }));
+    await cluster.pass(400);
+  }
+  assert.deepEqual(routesOf(cluster, "read"), []);
+  assert.ok(!routesOf(cluster, "cas").includes("n1 > lin-kv"));
+});
+
+Deno.test("state machine: a node looks for its batch in lin-kv before it gives up on the owner", async () => {
+  const cluster = await startCluster(2);
+  cluster.isLost = (_src, _dest, { type }) => type === "written";
+  cluster.pause("n0");
+  const answer = cluster.submit("n1", say({ word: "a" }).body);
+  await cluster.pass(950); // n1 has polled, and its timeout is about to expire.
+  cluster.resume("n0");
+  await answer.first();
+  await cluster.pass(20);
+  await cluster.call("n1", say({ word: "b" }));
+  assert.deepEqual(routesOf(cluster, "cas"), ["n0 > lin-kv", "n0 > lin-kv"]);
+});
+
+Deno.test("state machine: a segment stores the commands in order, and each lane's last batch number", async () => {
+  const cluster = await startCluster(2);
+  const words = Array.from({ length: 128 }, (_, i) => `${i}`);
+  const slots = words.map((
+    word,
+    i,
+  ) => [i, [[`n1/${i % 2}`, UNUSED + i, [word]]]]);
+  cluster.send("n1", "n0", { type: "written", slots });
+  await cluster.pass(5);
+  await cluster.call("n0", say({ word: "next" }));
+  const read = { type: "read", key: "words/segment/0" };
+  const { value } = await cluster.request("lin-kv", read);
+  assert.deepEqual(value, [["n1/0", UNUSED + 126, words], [
+    "n1/1",
+    UNUSED + 127,
+    [],
+  ]]);
+});
+
+// ---------------------------------------------------------------- idle reports
+
+/**
+ * Starts three nodes and leaves them idle. The defaults describe the fastest
+ * network that counts as slow.
+ */
+async function idleCluster(
+  { latency = 200, usualDelay = 1200 } = {},
+): Promise<Cluster> {
+  const cluster = new Cluster((node) => {
+    Object.defineProperty(node.linKv, "usualDelay", { value: usualDelay });
+    program(node);
+  }, { nodes: 3, latency });
+  await cluster.pass(5000);
+  return cluster;
+}
+
+/** Lets time pass, and returns the nodes that read from lin-kv meanwhile. */
+async function pollersDuring(cluster: Cluster, ms: number): Promise<string[]> {
+  cluster.sent.length = 0;
+  await cluster.pass(ms);
+  const reads = routesOf(cluster, "read");
+  return cluster.ids.filter((id) => reads.includes(`${id} > lin-kv`));
+}
+
+Deno.test("idle reports: a single node never polls", async () => {
+  assert.deepEqual(await pollersDuring(await startCluster(1), 3000), []);
+});
+
+Deno.test("idle reports: on a slow network, nodes exchange reports with the first node instead of polling", async () => {
+  const cluster = await idleCluster();
+  assert.deepEqual(await pollersDuring(cluster, 10_000), []);
+  assert.deepEqual(
+    new Set(routesOf(cluster, "log_idle")),
+    new Set(["n0 > n1", "n0 > n2", "n1 > n0", "n2 > n0"]),
+  );
+});
+
+Deno.test("idle reports: nodes keep polling unless both their polls and lin-kv's usual delay are slow", async () => {
+  for (const network of [{ latency: 100 }, { usualDelay: 600 }]) {
+    const cluster = await idleCluster(network);
+    assert.deepEqual(await pollersDuring(cluster, 1000), cluster.ids);
+    assert.deepEqual(routesOf(cluster, "log_idle"), []);
+  }
+});
+
+Deno.test("idle reports: a node polls when a partner's report is overdue by several usual delays", async () => {
+  const cluster = await idleCluster();
+  cluster.partition(["n0"], ["n2"]);
+  assert.deepEqual(await pollersDuring(cluster, 5500), []);
+  assert.deepEqual(await pollersDuring(cluster, 3000), ["n0", "n2"]);
+});
+
+Deno.test("idle reports: a slot whose announcements are lost reaches every node", async () => {
+  const cluster = await idleCluster();
+  const batch: Batch = ["n2/0", UNUSED + 1, ["a"]];
+  store(cluster, 0, batch);
+  cluster.send("n1", "n2", { type: "written", slots: [[0, [batch]]] });
+  assert.deepEqual(await pollersDuring(cluster, 5000), ["n0", "n1"]);
+  assert.deepEqual((await cluster.call("n1", hear())).words, ["a"]);
+});
+
+Deno.test("idle reports: a delayed report does not hide that a partner is ahead", async () => {
+  const cluster = await idleCluster();
+  cluster.send("n2", "n0", { type: "log_idle", length: 1 });
+  cluster.send("n2", "n0", { type: "log_idle", length: 0 });
+  assert.deepEqual(await pollersDuring(cluster, 1000), ["n0"]);
+});
+
+Deno.test("idle reports: a report without a valid length is refused", async () => {
+  const cluster = await startCluster(2);
+  const report = { type: "log_idle", length: -1 };
+  const reply = await cluster.submit("n0", report, "n1").first();
+  assert.equal(reply?.code, ErrorCode.malformedRequest);
 });

@@ -76,3 +76,70 @@ Deno.test("writer choice: a deputy that sends but does not receive is not chosen
   const { slowest } = await round("n3", "n4", "n3", "n4");
   assert.ok(slowest < 50, `${slowest} ms`);
 });
+
+Deno.test("writer choice: a deputy that timed out is accepted again later", async () => {
+  const { cluster, round } = await partitionedCluster();
+  cluster.isLost = (src, dest) => src === "n4" && dest === "n3";
+  await round("n4");
+  cluster.isLost = undefined;
+  await cluster.pass(2000);
+  assert.deepEqual((await round("n3", "n4")).writers, ["n3"]);
+});
+
+Deno.test("writer choice: nodes try a silent owner again after a few seconds", async () => {
+  const { cluster, round } = await partitionedCluster();
+  cluster.heal();
+  assert.deepEqual((await round("n4")).writers, ["n3"]);
+  await cluster.pass(10_000);
+  assert.deepEqual((await round("n4")).writers, ["n0"]);
+});
+
+Deno.test("writer choice: the owner keeps its role during a pause of less than a second", async () => {
+  const { cluster, round } = await partitionedCluster();
+  cluster.pause("n0");
+  const result = round("n1");
+  await cluster.pass(900);
+  cluster.resume("n0");
+  assert.deepEqual((await result).writers, ["n0"]);
+});
+
+Deno.test("writer choice: a deputy has more than lin-kv's usual delay to write a batch", async () => {
+  const { cluster, round } = await partitionedCluster();
+  cluster.pause("n3");
+  const result = round("n4");
+  await cluster.pass(90);
+  cluster.resume("n3");
+  assert.deepEqual((await result).writers, ["n3"]);
+});
+
+Deno.test("writer choice: the owner sends no batch to itself", async () => {
+  const { cluster, round } = await partitionedCluster();
+  await round("n0");
+  assert.deepEqual(cluster.sent.filter(({ src, dest }) => src === dest), []);
+});
+
+Deno.test("writer choice: a second timeout of the owner does not remove the deputy", async () => {
+  const { cluster, round } = await partitionedCluster();
+  cluster.kill("n0");
+  const early = ["n1", "n2"].map((id) => cluster.call(id, submit()));
+  await cluster.pass(500);
+  const late = cluster.call("n2", submit());
+  await Promise.all(early);
+  await round("n1"); // n1 becomes the deputy of n2.
+  await late;
+  await cluster.pass(100);
+  assert.deepEqual((await round("n2")).writers, ["n1"]);
+});
+
+Deno.test("writer choice: a deputy's late timeout does not count against the owner", async () => {
+  const { cluster, round } = await partitionedCluster();
+  cluster.kill("n3");
+  cluster.submit("n4", submit().body);
+  await cluster.pass(1);
+  cluster.pause("n4"); // until it no longer avoids the owner
+  await cluster.pass(10_000);
+  cluster.resume("n4");
+  await cluster.pass(100);
+  cluster.heal();
+  assert.deepEqual((await round("n4")).writers, ["n0"]);
+});
