@@ -1,6 +1,6 @@
 /** Tests the real disk and its lock over stubs of Deno's file functions. */
 import assert from "node:assert/strict";
-import { DiskError, Node } from "@glomers/maelstrom";
+import { DiskError, Node, type Runtime } from "@glomers/maelstrom";
 import { openFileDisk } from "@glomers/maelstrom/file-disk";
 
 const encode = (text: string) => new TextEncoder().encode(text);
@@ -274,16 +274,24 @@ Deno.test("file disk: without tryLockSync, a worker checks the lock before the n
     assert.throws(open, /DiskError.*worker.*data\/n0\/lock/);
   }));
 
+const diskless: Runtime = {
+  args: ["--data-dir", "data"],
+  now: () => 0,
+  random: () => 0,
+  setTimer: () => ({ cancel() {} }),
+  send() {},
+  log() {},
+};
+
+Deno.test("file disk: a runtime without disks refuses --data-dir", () => {
+  assert.throws(() => new Node(diskless).disk(), /--data-dir/);
+});
+
 Deno.test("file disk: a node overwrites in place if its runtime can, and otherwise replaces the file", async () => {
   for (const canOverwrite of [true, false]) {
     await withSystem(async (system) => {
       const node = new Node({
-        args: ["--data-dir", "data"],
-        now: () => 0,
-        random: () => 0,
-        setTimer: () => ({ cancel() {} }),
-        send() {},
-        log() {},
+        ...diskless,
         openDisk(folder, owner) {
           const disk = openFileDisk(folder, owner);
           return canOverwrite ? disk : { ...disk, overwrite: undefined };
