@@ -106,6 +106,29 @@ Deno.test("blocked queue: without any reply from a service, only a node that is 
   }
 });
 
+Deno.test("blocked queue: a duplicate reply or one to a long-forgotten call is no evidence", () => {
+  for (
+    const [calls, ids, isSlow] of [[3, [1, 2], true], [3, [1, 1], false], [
+      5000,
+      [1, 2],
+      false,
+    ]] as const
+  ) {
+    const { node, queue, ageAfterSilence } = blockedQueue();
+    for (let id = 1; id <= calls; id++) queue.calledService(id);
+    for (; node.now < 2000; node.now += 100) queue.fromServer();
+    for (const id of ids) queue.fromServer(id);
+    assert.equal(ageAfterSilence(6000) > 0, isSlow);
+  }
+});
+
+Deno.test("blocked queue: a clock that jumps backward ends a stall", () => {
+  const { node, queue, ageAfterSilence } = onSlowNetwork();
+  ageAfterSilence(6000);
+  node.now -= 100;
+  assert.equal(queue.fromClient("c2"), 0);
+});
+
 /** Creates a detector with a manual clock. */
 function detector() {
   let time = 0;
@@ -310,6 +333,15 @@ Deno.test("deadline: a node counts the time that a slow network blocked a reques
   ask();
   answer(sent.at(-1)!);
   assert.equal(await outcomeAfter(0), "answered", "That reply was prompt.");
+  assert.equal(await outcomeAfterSilence(10_000), "answered", "A final read.");
+});
+
+Deno.test("deadline: a node that is starting assumes that its first slow reply blocked a request", async () => {
+  const { node, receive, sent, clock, outcomeAfter } = worker();
+  node.holdRequests(node.rpc("lin-kv", { type: "read" }));
+  clock.now = 6000;
+  receive("lin-kv", { type: "read_ok", in_reply_to: sent[0].body.msg_id });
+  assert.equal(await outcomeAfter(0), "not handled");
 });
 
 Deno.test("deadline: inTime gives up a second before the client does", async () => {

@@ -22,8 +22,10 @@ export type Mutant = Awaited<
 
 export type Outcome = "killed" | "endless" | "survived" | "not covered";
 
-/** The time after which a blocked test process is ended, in ms. */
-const TIMEOUT = 300_000;
+/** Returns the time after which a test process counts as endless, in ms. */
+const timeoutFor = (tests: readonly TestCase[]): number =>
+  20_000 +
+  10 * tests.reduce((sum, { duration }) => sum + Math.ceil(duration), 0);
 
 const silentLogger = new Proxy(
   {} as ConstructorParameters<typeof Instrumenter>[0],
@@ -102,7 +104,10 @@ export class InstrumentedCopy implements AsyncDisposable {
         "dev/tools/mutation/test_process.ts",
       ],
       cwd: this.copy.folder,
-      signal: AbortSignal.any([this.signal, AbortSignal.timeout(TIMEOUT)]),
+      signal: plan.kind === "cover" ? this.signal : AbortSignal.any([
+        this.signal,
+        AbortSignal.timeout(timeoutFor(plan.tests)),
+      ]),
       stdin: "piped",
       stdout: "piped",
       stderr: "piped",

@@ -72,7 +72,7 @@ function testsFor(
   all: readonly Mutant[],
   { atLoad, tests }: Coverage,
 ): TestCase[] {
-  const reaching = (wanted: readonly Mutant[]): TestCase[] => {
+  const reaching = (wanted: readonly Mutant[]): Coverage["tests"] => {
     const ids = new Set(wanted.map(({ id }) => id));
     return tests.filter(({ mutants }) => mutants.some((id) => ids.has(id)));
   };
@@ -80,7 +80,7 @@ function testsFor(
   const chosen = atLoad.includes(mutant.id)
     ? [...new Set([...reaching(neighbors), ...tests])]
     : reaching([mutant]);
-  return chosen.map(({ file, name, steps }) => ({ file, name, steps }));
+  return chosen.map(({ mutants: _, ...test }) => test);
 }
 
 function describe(mutant: Mutant, source: string, outcome: Outcome): string {

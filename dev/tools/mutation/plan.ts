@@ -13,6 +13,8 @@ export interface TestCase {
    * a duration, this measure of work does not depend on the machine's load.
    */
   readonly steps: number;
+  /** The time that the test took without a mutant, in ms. */
+  readonly duration: number;
 }
 
 /** The job of one test process. */
@@ -27,7 +29,7 @@ export type Plan =
 /** The IDs of the mutants that are reached while modules load and in tests. */
 export interface Coverage {
   readonly atLoad: readonly string[];
-  readonly tests: (TestCase & { mutants: string[]; duration: number })[];
+  readonly tests: (TestCase & { mutants: string[] })[];
 }
 
 /** The file to which a process writes its {@linkcode Coverage}. */
