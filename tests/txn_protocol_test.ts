@@ -84,7 +84,7 @@ async function started(
   const n0 = start(size, args);
   n0.giveTimestamp();
   n0.delta();
-  await n0.during(1000);
+  await n0.during(1010);
   return n0;
 }
 
