@@ -5,7 +5,14 @@ import {
   json,
   parseMessage,
 } from "@glomers/maelstrom";
-import { mayBeInexact, parse } from "@glomers/maelstrom/basics";
+import {
+  mayBeInexact,
+  parse,
+  parseExact,
+  plainCopy,
+  rawJSON,
+  stringify,
+} from "@glomers/maelstrom/basics";
 import { accepted, receive, refused } from "../support/numbers.ts";
 
 Deno.test("json: a number is accepted only if it keeps its decimal value", () => {
@@ -66,4 +73,89 @@ Deno.test("lib: canonicalJson gives the same text only for equal values", () => 
     '{"a":12345678901234567890,"b":[1,{"x":"1","y":null}]}',
   );
   assert.equal(new Set(texts).size, texts.length);
+});
+
+Deno.test("json: a long number elsewhere in the text does not change how a number is parsed", () => {
+  const others = [
+    "0.00",
+    "0.5e1",
+    "120e-1",
+    "0.0012E3",
+    "-12.50",
+    "1e21",
+    "1e400",
+  ];
+  for (const number of [...accepted, ...others]) {
+    const text = `[${number},${2n ** 64n}]`;
+    const expected = [parse(number), 2n ** 64n];
+    assert.deepEqual([parse(text), parseExact(text)], [expected, expected]);
+  }
+});
+
+Deno.test("json: ordinary texts do not need the slower exact parser", () => {
+  const texts = [
+    '"list_committed_offsets"',
+    `${" ".repeat(20)}1e-99`,
+    '"123e4567-e89b-121e-4567-426614174a00"',
+    '["1e-400","1e-400a","node-100 "]',
+  ];
+  assert.deepEqual(texts.filter(mayBeInexact), []);
+});
+
+Deno.test("json: stringify writes bigints exactly, and refuses a cycle", () => {
+  assert.equal(stringify([2n ** 64n, "1"]), '[18446744073709551616,"1"]');
+  for (const one of [1, 1n]) assert.equal(stringify([one], 2), "[\n  1\n]");
+  const cycle: unknown[] = [];
+  cycle.push(cycle);
+  assert.throws(() => stringify(cycle), TypeError);
+});
+
+Deno.test("json: canonicalJson keeps the spelling of raw JSON", () => {
+  assert.equal(canonicalJson([rawJSON("2.0")]), "[2.0]");
+});
+
+Deno.test("plain copy: a copy is equal to the original, and independent of it", () => {
+  const scalars = [null, true, "", 0, -0.5, Number.MAX_SAFE_INTEGER];
+  const original = { scalars, rows: [{ cells: [1] }], empty: {} };
+  const [copy, expected] = [plainCopy(original), structuredClone(original)];
+  original.rows[0].cells.push(2);
+  assert.deepEqual(copy, expected);
+});
+
+Deno.test("plain copy: undefined fields and symbol keys are omitted", () => {
+  const value = { b: 0.5, gone: undefined, 900: [], 7: null, [Symbol()]: 1 };
+  const copy = plainCopy(value);
+  assert.deepEqual(copy, { b: 0.5, 900: [], 7: null });
+  assert.deepEqual(Reflect.ownKeys(copy ?? {}), ["7", "900", "b"]);
+});
+
+Deno.test("plain copy: a value that JSON would change is not copied", () => {
+  class Point {}
+  class Path extends Array {}
+  const cycle: unknown[] = [];
+  cycle.push(cycle, cycle);
+  const loop: Record<string, unknown> = {};
+  loop.next = loop;
+  const values: unknown[] = [
+    NaN,
+    Infinity,
+    -0,
+    2 ** 53,
+    1n,
+    [undefined],
+    new Array(1),
+    () => {},
+    Symbol(),
+    new Date(0),
+    new Map(),
+    new Point(),
+    new Path(),
+    rawJSON("2.0"),
+    Object.defineProperty({}, "toJSON", { value: () => 1 }),
+    Object.assign([], { toJSON: () => 1 }),
+    JSON.parse('{"__proto__": {}}'),
+    cycle,
+    loop,
+  ];
+  for (const value of values) assert.equal(plainCopy({ value }), undefined);
 });

@@ -4,11 +4,16 @@ import {
   ErrorCode,
   integer,
   isCode,
-  type KV,
+  KV,
   message,
   type Node,
+  RpcError,
+  type RpcOptions,
 } from "@glomers/maelstrom";
+import { Clock } from "../support/clock.ts";
 import { Cluster } from "../support/cluster.ts";
+import { assertNames } from "../support/facts.ts";
+import { harness } from "../support/harness.ts";
 
 /**
  * Creates a node that handles an `ask` message by calling `ask` and replying
@@ -219,7 +224,143 @@ Deno.test("kv: the error for a value of the wrong shape names the key and the va
   }
   const [error, ...others] = errors;
   assert.deepEqual(others, []);
-  for (const fact of ["TypeError", "sum", '{"n":[1152921504606846976]}']) {
-    assert.ok(`${error}`.includes(fact), fact);
+  const value = '{"n":[1152921504606846976]}';
+  assertNames(error, "TypeError", "sum", "lin-kv", value, "integer");
+});
+
+Deno.test("kv: the error for a long value of the wrong shape is brief", async () => {
+  const { error } = await runOnNode(async ({ linKv }) => {
+    await linKv.write("n", "x".repeat(5000));
+    return linKv.update("n", (n) => n, 0, integer);
+  });
+  assertNames(error, "TypeError", "xxx");
+  assert.ok(`${error}`.length < 500);
+});
+
+Deno.test("kv: a reply to a read must have a value", async () => {
+  const { node, sent, receive } = harness();
+  const read = node.linKv.read("n");
+  receive("lin-kv", { type: "read_ok", in_reply_to: sent[0].body.msg_id });
+  await assert.rejects(read, /value: any/);
+});
+
+Deno.test("kv: concurrent updates of a missing key each take effect once", async () => {
+  const { value } = await runOnNode(async ({ linKv }) => {
+    const increment = () => linKv.update("new", (n) => n + 1, 10, integer);
+    const results = await Promise.all([increment(), increment(), increment()]);
+    return [results.sort(), await linKv.read("new")];
+  });
+  assert.deepEqual(value, [[11, 12, 13], 13]);
+});
+
+/** A service whose replies the test chooses, together with its client. */
+class ScriptedService {
+  readonly clock = new Clock();
+  readonly requests: (RpcOptions & { type: string; time: number })[] = [];
+  /** The result of each of the client's random draws. */
+  chance = 0.5;
+  /** The time until a reply, in ms. */
+  delay = 0;
+  /** Returns the error code for a type of request, or undefined for success. */
+  errorFor: (type: string) => number | undefined = () => undefined;
+
+  readonly kv: KV = new KV({
+    now: () => this.clock.now,
+    random: () => this.chance,
+    after: (ms, task) => this.clock.setTimer(task, ms),
+    sleep: (ms) => this.#sleep(ms),
+    rpc: async (_dest, { body: { type }, answer }, options) => {
+      this.requests.push({ ...options, type, time: this.clock.now });
+      await this.#sleep(this.delay);
+      const code = this.errorFor(type);
+      if (code !== undefined) throw new RpcError(code, "scripted");
+      const reply = { type: `${type}_ok`, value: 7 };
+      return answer.test(reply) ? reply : assert.fail(answer.expected);
+    },
+  }, "lin-kv");
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.clock.setTimer(resolve, ms));
   }
+
+  /** Returns a call's result, or undefined if it takes more than 30 s. */
+  run<T>(call: (kv: KV) => Promise<T>): Promise<T | undefined> {
+    return this.clock.advance(30_000, call(this.kv));
+  }
+
+  /** Returns the intervals between the requests of one type, in ms. */
+  gaps(wanted: string): number[] {
+    const sent = this.requests.filter(({ type }) => type === wanted);
+    return sent.slice(1).map(({ time }, i) => Math.round(time - sent[i].time));
+  }
+}
+
+const readWithRetry = (kv: KV): Promise<number> => kv.read("n", integer, retry);
+
+Deno.test("kv: every method passes on its timeout, with or without a shape", async () => {
+  const options = { timeout: 123 };
+  const calls: ((kv: KV) => Promise<unknown>)[] = [
+    (kv) => kv.read("n", integer, options),
+    (kv) => kv.read("n", integer, { ...options, retry: true }),
+    (kv) => kv.read("n", options),
+    (kv) => kv.readOr("n", 0, undefined, options),
+    (kv) => kv.readOr("n", 0, options),
+    (kv) => kv.write("n", 1, options),
+    (kv) => kv.cas("n", 1, 2, options),
+    (kv) => kv.update("n", (n) => n, 0, integer, options),
+    (kv) => kv.update("n", (n) => n, 0, options),
+  ];
+  for (const call of calls) {
+    const service = new ScriptedService();
+    await service.run(call);
+    const timeouts = new Set(service.requests.map(({ timeout }) => timeout));
+    assert.deepEqual([...timeouts], [123], `${call}`);
+  }
+});
+
+Deno.test("kv: with retry, an attempt has 10 s by default, and none follows the reply", async () => {
+  const service = new ScriptedService();
+  assert.equal(await service.run(readWithRetry), 7);
+  await service.clock.advance(5000);
+  assert.deepEqual(service.requests.map(({ timeout }) => timeout), [10_000]);
+});
+
+Deno.test("kv: after temporary or indefinite errors, about 30 attempts are made in 10 s", async () => {
+  const { temporarilyUnavailable, crash, timeout } = ErrorCode;
+  for (const code of [temporarilyUnavailable, crash, timeout]) {
+    const service = new ScriptedService();
+    service.errorFor = () => service.clock.now < 10_000 ? code : undefined;
+    assert.equal(await service.run(readWithRetry), 7);
+    const { length } = service.requests;
+    assert.ok(length >= 25 && length <= 35, `${length}`);
+  }
+});
+
+Deno.test("kv: retries to a slow service are as far apart as its usual reply time", async () => {
+  const service = new ScriptedService();
+  service.delay = 1500;
+  for (let i = 0; i < 10; i++) await service.run(readWithRetry);
+  service.errorFor = () => ErrorCode.timeout;
+  await service.run(readWithRetry);
+  const { usualDelay } = service.kv;
+  assert.ok(usualDelay > service.delay, `${usualDelay}`);
+  assert.equal(service.gaps("read").at(-1), Math.round(usualDelay));
+});
+
+Deno.test("kv: an update that keeps losing backs off for a random time of at most a second", async () => {
+  async function longestGap(chance: number): Promise<number> {
+    const service = new ScriptedService();
+    service.chance = chance;
+    let conflicts = 15;
+    service.errorFor = (type) =>
+      type === "cas" && conflicts-- > 0
+        ? ErrorCode.preconditionFailed
+        : undefined;
+    assert.equal(await service.run((kv) => kv.update("n", () => 8, 0)), 8);
+    const gaps = service.gaps("cas");
+    assert.ok(gaps[0] < gaps[5] && gaps[5] < gaps[10], `${gaps}`);
+    return Math.max(...gaps);
+  }
+  const [low, high] = [await longestGap(0.25), await longestGap(0.99)];
+  assert.ok(low < high && high <= 1000, `${low}, ${high}`);
 });

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
+import { parseMessage } from "@glomers/maelstrom";
 import {
   MessageWriter,
   readLines,
   receiveLines,
+  writeAllSync,
 } from "@glomers/maelstrom/lines";
+import { assertNames, thrownBy } from "../support/facts.ts";
 import { harness, INIT } from "../support/harness.ts";
 import { lineOutput, Pipe } from "../support/pipe.ts";
 
@@ -44,6 +47,9 @@ Deno.test("lines: a line that is not a message is logged briefly and skipped", (
   receiveLines(node, [...invalid, "", " \r", `${INIT}\r`]);
   assert.equal(log.length, invalid.length);
   assert.ok(log[0].length < 300);
+  assertNames(log[0], "not JSON", "xxx…");
+  assertNames(log[2], "type: string");
+  assert.ok(log[2].endsWith(invalid[2]));
   assert.deepEqual(sent.map(({ body }) => body.type), ["init_ok"]);
 });
 
@@ -94,4 +100,90 @@ Deno.test("lines: a closed output is reported once", () => {
     writer.flush();
   }
   assert.equal(errors.length, 1);
+});
+
+Deno.test("lines: JSON that overflows the parser's stack is not reported as a syntax error", () => {
+  const line = `${"[".repeat(20_000)}${2n ** 64n}${"]".repeat(20_000)}`;
+  assertNames(thrownBy(() => parseMessage(line)), "TypeError", "nested");
+});
+
+Deno.test("lines: a line is delivered as soon as its newline arrives", async () => {
+  const pipe = new Pipe();
+  for (const chunk of ["a", "\n", "b\nc\nd"]) {
+    pipe.write(new TextEncoder().encode(chunk));
+  }
+  pipe.write(null);
+  assert.deepEqual(await Array.fromAsync(readLines(pipe)), [["a"], ["b", "c"], [
+    "d",
+  ]]);
+});
+
+/** Creates a writer that records the writes within each `aroundWrite` call. */
+function recordingWriter(): { writer: MessageWriter; batches: string[][] } {
+  const batches: string[][] = [];
+  const writer = new MessageWriter({
+    writeSync(bytes) {
+      batches[batches.length - 1].push(new TextDecoder().decode(bytes));
+      return bytes.length;
+    },
+  }, {
+    aroundWrite(write) {
+      batches.push([]);
+      write();
+    },
+    onClosed: assert.ifError,
+  });
+  return { writer, batches };
+}
+
+Deno.test("lines: the messages of one tick are written together at its end", async () => {
+  const { writer, batches } = recordingWriter();
+  const line = '{"src":"n0","dest":"n1","body":{}}\n';
+  for (const count of [1, 3]) {
+    for (let i = 0; i < count; i++) writer.send("n0", "n1", "{}");
+    await Promise.resolve();
+    assert.deepEqual(batches.splice(0), [[line.repeat(count)]]);
+  }
+  writer.flush();
+  assert.deepEqual(batches, []);
+});
+
+Deno.test("lines: a large burst is written before the tick ends, in pieces that end with a line", () => {
+  const { writer, batches } = recordingWriter();
+  const body = JSON.stringify({ text: "x".repeat(1000) });
+  for (let i = 0; i < 1000; i++) writer.send("n0", "n1", body);
+  assert.ok(batches.length > 0);
+  assert.ok(batches.flat().every((piece) => piece.endsWith("\n")));
+});
+
+Deno.test("lines: a write ends at its last newline, even if that is its first byte", () => {
+  const sizes: number[] = [];
+  const bytes = new TextEncoder().encode(`\n${"x".repeat(4096)}\n`);
+  writeAllSync({
+    writeSync({ length }) {
+      sizes.push(length);
+      return length;
+    },
+  }, bytes);
+  assert.deepEqual(sizes, [1, 4096, 1]);
+});
+
+Deno.test("lines: a writer sleeps between its attempts on a full pipe", () => {
+  const { wait } = Atomics;
+  const events: string[] = [];
+  try {
+    Atomics.wait = () => {
+      events.push("sleep");
+      return "timed-out";
+    };
+    writeAllSync({
+      writeSync({ length }) {
+        if (events.push("write") === 1) throw new Deno.errors.WouldBlock();
+        return length;
+      },
+    }, new Uint8Array(1));
+  } finally {
+    Atomics.wait = wait;
+  }
+  assert.deepEqual(events, ["write", "sleep", "write"]);
 });

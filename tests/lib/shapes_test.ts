@@ -16,6 +16,7 @@ import {
   string,
   tuple,
 } from "@glomers/maelstrom";
+import { assertNames, thrownBy } from "../support/facts.ts";
 
 const nested = (depth: number): unknown =>
   JSON.parse("[".repeat(depth) + "]".repeat(depth));
@@ -34,10 +35,12 @@ const EXAMPLES: Record<
   literal: [literal(null), [null], [undefined, 0]],
   array: [array(integer), [[], [1, 2]], [null, {}, [1, "2"]]],
   list: [list(integer), [null, [1]], [undefined, [1, "2"]]],
-  tuple: [tuple(integer, string), [[1, "a"]], [[1], [1, 1], [1, "a", 2]]],
+  tuple: [tuple(integer, string), [[1, "a"]], [null, [1], [1, 1], [1, "a", 2]]],
   either: [either(integer, string), [1, "a"], [null]],
   optional: [optional(integer), [undefined, 0], [null, ""]],
-  record: [record(integer), [{}, { a: 1 }], [null, [], { a: 1, b: "" }]],
+  record: [record(integer), [{}, { a: 1 }], [null, 1, [], { a: 1, b: "" }, {
+    "\ud800": 1,
+  }]],
   object: [object({ a: integer, b: string }), [{ a: 1, b: "", c: 0 }], [null, {
     a: 1,
   }, { b: "" }]],
@@ -58,4 +61,30 @@ Deno.test("lib: the integer shapes accept only exact integers", () => {
     assert.ok(!integer.test(n) && !bigInteger.test(n));
   }
   assert.ok(!integer.test(2n ** 53n) && bigInteger.test(2n ** 53n));
+});
+
+Deno.test("shapes: json checks the keys and the depth of objects", () => {
+  assert.ok(json.test({ "🐢": "🐢", a: nested(499) }));
+  assert.ok(!json.test({ a: nested(500) }));
+  assert.ok(!json.test({ "\ud800": 1 }));
+});
+
+Deno.test("shapes: a shape describes the values that it expects", () => {
+  const descriptions: [Shape<unknown>, string][] = [
+    [natural, "integer from 0 to 2^53 - 1"],
+    [list(json), "[any]"],
+    [tuple(literal("r"), bigInteger), '["r", integer]'],
+    [either(string, literal(null)), "string or null"],
+    [record(boolean), "{string: boolean}"],
+    [object({ a: integer, b: optional(string) }), "{a: integer, b: string?}"],
+  ];
+  for (const [shape, text] of descriptions) assert.equal(shape.expected, text);
+});
+
+Deno.test("shapes: the error for a field that is not a shape names the field", () => {
+  for (const total of ["number", Number, undefined, { x: json }]) {
+    // @ts-expect-error: the total is not a shape
+    const error = thrownBy(() => object({ id: string, total }));
+    assertNames(error, "TypeError", "total");
+  }
 });

@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "@glomers/test-support/fast-check";
 import { parseJson } from "@glomers/common";
-import {
-  parseExact,
-  plainCopy,
-  rawJSON,
-  stringify,
-} from "@glomers/maelstrom/basics";
+import { parseExact, plainCopy, stringify } from "@glomers/maelstrom/basics";
 
 /** Returns every object and array in a value, including the value itself. */
 function objectsIn(value: unknown): object[] {
@@ -39,39 +34,4 @@ Deno.test("plain copy: a copy equals the parsed JSON text and shares no object",
   });
   fc.assert(property, { numRuns: 2000, seed: 1 });
   assert.ok(copies > 200);
-});
-
-Deno.test("plain copy: undefined fields and symbol keys are omitted", () => {
-  const value = { b: 0.5, gone: undefined, 900: [], 7: null, [Symbol()]: 1 };
-  const copy = plainCopy(value);
-  assert.deepEqual(copy, { b: 0.5, 900: [], 7: null });
-  assert.deepEqual(Reflect.ownKeys(copy ?? {}), ["7", "900", "b"]);
-});
-
-Deno.test("plain copy: a value that JSON would change is not copied", () => {
-  class Point {}
-  class Path extends Array {}
-  const cycle: unknown[] = [];
-  cycle.push(cycle, cycle);
-  const values: unknown[] = [
-    NaN,
-    Infinity,
-    -0,
-    2 ** 53,
-    1n,
-    [undefined],
-    new Array(1),
-    () => {},
-    Symbol(),
-    new Date(0),
-    new Map(),
-    new Point(),
-    new Path(),
-    rawJSON("2.0"),
-    Object.defineProperty({}, "toJSON", { value: () => 1 }),
-    Object.assign([], { toJSON: () => 1 }),
-    JSON.parse('{"__proto__": {}}'),
-    cycle,
-  ];
-  for (const value of values) assert.equal(plainCopy({ value }), undefined);
 });

@@ -24,20 +24,6 @@ Deno.test("untyped: a request that declares no reply accepts any reply", async (
   assert.deepEqual(replies, ["news_ok"]);
 });
 
-Deno.test("untyped: the error for a field that is not a shape names the field", (t) => {
-  for (const value of ["number", Number, undefined, { x: json }]) {
-    wording.throws(
-      t, // @ts-expect-error: the value is not a shape
-      () => message("news", { value }),
-    );
-  }
-});
-
-Deno.test("untyped: a message can be declared without fields", () => {
-  // @ts-expect-error: the fields are missing
-  assert.deepEqual(message("ping")().body, { type: "ping" });
-});
-
 Deno.test("untyped: a timer called like setTimeout reports the correct argument order", async (t) => {
   for (const name of ["after", "every"] as const) {
     // @ts-expect-error: the time comes first
