@@ -174,7 +174,7 @@ Deno.test("txn protocol: a peer is not sent what it wrote or forwarded, until it
 Deno.test("txn protocol: one late message from an old incarnation does not restart a transfer", async () => {
   const n0 = await started();
   n0.write(1, LARGE);
-  const copies = [..."bbaabcdb"].map((from) =>
+  const copies = ["b", "b", "a", "a", "b", "c", "d", "b"].map((from) =>
     valuesIn(n0.report("poll", { from }))?.length
   );
   assert.deepEqual(copies, [1, 0, 1, 0, 0, 1, 1, 1]);
@@ -265,4 +265,10 @@ Deno.test("txn protocol: fences are repeated until the same incarnations answer 
   n0.giveTimestamp();
   await n0.during(1);
   assert.equal(n0.state.lacksTimestamp(), false);
+});
+
+Deno.test("txn protocol: a peer's malformed message is refused", async () => {
+  const n0 = await started();
+  assert.equal(n0.delta({ msg_id: 1, serial: "1" })?.code, 12);
+  assert.equal(n0.report("poll", { msg_id: 1, gap: null })?.code, 12);
 });

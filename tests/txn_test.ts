@@ -280,18 +280,18 @@ async function withSilentService(nodes: number): Promise<Cluster> {
 }
 
 /**
- * Runs `action`, and withholds the deltas that `src` sends meanwhile to `dests`.
+ * Runs `action`, and withholds the deltas that `src` sends meanwhile to `receivers`.
  * Returns a function that delivers them.
  */
 async function delayDeltas(
   cluster: Cluster,
   src: string,
-  dests: string[],
+  receivers: string[],
   action: () => Promise<unknown>,
 ): Promise<() => void> {
   const deliveries: (() => void)[] = [];
   cluster.isLost = (from, dest, body) => {
-    const isDelayed = from === src && dests.includes(dest) &&
+    const isDelayed = from === src && receivers.includes(dest) &&
       body.type === "delta";
     if (isDelayed) deliveries.push(() => cluster.send(src, dest, body));
     return isDelayed;

@@ -8,6 +8,7 @@ import {
   string,
 } from "@glomers/maelstrom";
 import { Cluster } from "../../support/cluster.ts";
+import { harness } from "../../support/harness.ts";
 
 const LATENCY = 10;
 const askMessage = message("ask", {}, { value: json });
@@ -172,4 +173,15 @@ Deno.test("slots: a claim never overwrites a value, even the one that an earlier
       value,
     );
   }
+});
+
+Deno.test("slots: a claim fails if the store refuses it for any reason but a conflict", async () => {
+  const { node, sent, receive } = harness();
+  const claim = new SlotLog(node.lwwKv, "log", string).claim(0, "mine");
+  receive("lww-kv", {
+    type: "error",
+    code: 10,
+    in_reply_to: sent[0].body.msg_id,
+  });
+  await assert.rejects(claim, { code: 10 });
 });
