@@ -178,6 +178,16 @@ Deno.test("errors: an RpcError is any error with that name and a numeric code", 
   }
 });
 
+Deno.test("errors: a subclass of RpcError matches only its own instances", () => {
+  class Conflict extends RpcError {}
+  const errors = [new Conflict(30, "lost"), new RpcError(0, "timed out")];
+  assert.deepEqual(errors.map((error) => error instanceof Conflict), [
+    true,
+    false,
+  ]);
+  assert.ok(errors.every((error) => error instanceof RpcError));
+});
+
 Deno.test("errors: messageOf accepts any thrown value", () => {
   const thrown = [new RpcError(14, "lost"), "text", null];
   assert.deepEqual(thrown.map(messageOf), ["lost", "text", "null"]);
