@@ -77,9 +77,9 @@ export default function broadcast(node: Node): void {
     have: optional(versionVector),
   });
 
-  // The steps use three objects from the end of this function. By default, `log`
-  // is undefined, `root` refers to n0, and the methods of `mode` are the
-  // functions of the same names below.
+  // The steps use three objects from the end of this function. By default, the
+  // write-ahead `log` is undefined, `root` refers to n0, and `mode` calls the
+  // functions `forwardHeld` and `batchDelay` below.
 
   // ------------------------------------------------- 1. a node accepts a value
 
@@ -104,7 +104,7 @@ export default function broadcast(node: Node): void {
   // --------------------------------------------- 2. the value goes to the root
 
   function forwardHeld(): void {
-    if (root.isSelf()) publishWithin(batchDelay());
+    if (root.isSelf()) publishWithin(mode.batchDelay());
     else submitHeld();
   }
 
@@ -152,7 +152,7 @@ export default function broadcast(node: Node): void {
       root.onBatchSent(have);
       sendDown(trees.self, runs, have);
     } else {
-      // This node stepped down as root after it scheduled the batch.
+      // This node is no longer the root, but it still received these values.
       sendDown(trees.self, runs);
     }
   }
@@ -166,7 +166,7 @@ export default function broadcast(node: Node): void {
 
   node.on(batch, ({ tree, runs, have }, { src }) => {
     replica.learn(runs);
-    sendDown(tree, runs, have);
+    sendDown(tree, runs, have); // A follower has children only in a deep tree.
     if (have === undefined) return; // The batch is not from a root.
     root.onHeartbeat(tree, have, src);
     if (tree === root.index()) mode.onBatch?.();

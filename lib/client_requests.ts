@@ -70,7 +70,7 @@ export class ClientRequests {
    * Records the arrival of any message but a reply, and returns the time that
    * is left to answer it, in ms. Only a client's request has a limit.
    */
-  arrived(request: Message): number {
+  timeLeftAtArrival(request: Message): number {
     if (!this.#isFromClient(request)) {
       this.queue.fromServer();
       return Infinity;

@@ -199,6 +199,7 @@ export abstract class NodeCore {
   ): void {
     const { type: name, request } = resolveMessageType(type, shape);
     if (typeof type === "string") this.#handlers.delete(name);
+    // The handler is the last argument, in both forms of the call.
     const handle = last ?? shape as Handler["handle"];
     this.#addHandler(name, { shape: request, handle });
   }
@@ -237,7 +238,7 @@ export abstract class NodeCore {
     const { in_reply_to } = message.body;
     // A reply has no handler. It completes a call that this node made.
     if (in_reply_to !== undefined) calls.settle(in_reply_to, message);
-    else this.#answer(message, clients.arrived(message));
+    else this.#answer(message, clients.timeLeftAtArrival(message));
   }
 
   /**
@@ -249,7 +250,8 @@ export abstract class NodeCore {
     const { clients, errors, tasks } = this.parts;
     let result: Awaitable<Body | void>;
     try {
-      // A client's request may come too late, or before the node is ready.
+      // A client's request is dropped if it is too old. If the node is not ready
+      // yet, `admit` keeps the request and calls this function again later.
       if (!clients.admit(request, timeLeft, this.#answer)) return;
       result = this.#runHandler(request);
     } catch (error) {
@@ -258,6 +260,7 @@ export abstract class NodeCore {
     if (!(result instanceof Promise)) return this.#reply(request, result);
 
     // The handler is async, so its client may time out before it finishes.
+    // `track` makes the process wait for the handler at the end of input.
     const replyInTime = clients.unlessLate(
       request,
       timeLeft,
@@ -273,7 +276,7 @@ export abstract class NodeCore {
     const { body } = message;
     const { type } = body;
     if (type === "init") return this.#init(body);
-    if (this.id === "") {
+    if (this.#id === "") {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
         `not initialized yet: send init before ${type}`,
@@ -334,6 +337,7 @@ export abstract class NodeCore {
    * ```
    */
   send(dest: string, message: Outgoing | Body): void {
+    // The outbox turns the body into JSON, and passes it to `runtime.send`.
     this.parts.outbox.send(this.#id, dest, outgoing(message).body);
   }
 
@@ -387,19 +391,20 @@ export abstract class NodeCore {
         `malformed init: expected ${initRequest.expected}`,
       );
     }
-    if (this.id !== "") {
+    if (this.#id !== "") {
       throw new RpcError(
         ErrorCode.preconditionFailed,
-        `already initialized as ${this.id}`,
+        `already initialized as ${this.#id}`,
       );
     }
     const { clients, external, runtime } = this.parts;
     this.#id = body.node_id;
     const word = () => Math.floor(runtime.random() * 2 ** 52).toString(36);
-    this.#incarnation = `${this.id}.${word()}.${word()}`;
+    this.#incarnation = `${this.#id}.${word()}.${word()}`;
     this.#ids = body.node_ids;
-    this.#peers = body.node_ids.filter((id) => id !== this.id);
+    this.#peers = body.node_ids.filter((id) => id !== this.#id);
     const waits = this.#initHooks.map(runHook).filter((wait) => wait);
+    // The announcement is empty unless the program has called `node.external`.
     const reply = { type: "init_ok", ...external.announcement };
     if (waits.length === 0) return reply;
     const ready = Promise.all(waits);

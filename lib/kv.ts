@@ -7,6 +7,7 @@ import { ErrorCode, isCode } from "./errors.ts";
 import { stringify } from "./json.ts";
 import { type Body, message, type OutgoingRequest } from "./messages.ts";
 import { shapeAndOptions } from "./legacy.ts";
+import { plainCopy } from "./plain_copy.ts";
 import { Retry } from "./retry.ts";
 import { type RpcClient, type RpcOptions } from "./rpc.ts";
 import { boolean, json, optional, type Shape, string } from "./shapes.ts";
@@ -349,7 +350,8 @@ export class KV {
       const from = await (shape
         ? this.readOr(key, byDefault, shape, once)
         : this.readOr(key, byDefault, undefined, once));
-      const to = change(from);
+      // `change` may modify its argument, which must not affect `from`.
+      const to = change(plainCopy(from) ?? from);
       try {
         await this.cas(key, from, to, { ...once, create: true });
         return to;

@@ -46,6 +46,7 @@ const SHUTDOWN_TIMEOUT = 5000;
  */
 export async function run(program: Program): Promise<void> {
   // A request that waited while the process was paused may be too old to answer.
+  // `pauses` only measures that wait, so a first reading can skip it.
   const pauses = new PauseDetector(() => performance.now());
   setInterval(() => pauses.observe(), OBSERVE_INTERVAL);
   const output = new MessageWriter(Deno.stdout, {
@@ -82,6 +83,7 @@ const MAX_TIMER = 2 ** 31 - 1;
 function processRuntime(output: MessageWriter, pauses: PauseDetector): Runtime {
   return {
     // Every message that the node sends ends here, as a line on stdout.
+    // The writer flushes by itself, as soon as the running code yields.
     send(src, dest, body) {
       output.send(src, dest, body);
       pauses.queued(dest);

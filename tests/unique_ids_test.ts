@@ -17,9 +17,13 @@ Deno.test("unique_ids: IDs are unique", async () => {
 
 /** Returns the IDs of a node that draws the given random numbers. */
 function generate(count: number, name: string, draws: number[]): unknown[] {
-  const { node, sent, receive } = harness({ init: false });
+  const remaining: number[] = [];
+  const { node, sent, receive } = harness({
+    init: false,
+    runtime: { random: () => remaining.shift() ?? 0 },
+  });
   node.start(uniqueIds);
-  node.random = () => draws.shift() ?? 0;
+  remaining.push(...draws); // The constructor has drawn a number already.
   node.receive(parseMessage(INIT.replaceAll("n0", name)));
   for (let i = 0; i < count; i++) {
     receive("c1", { type: "generate", msg_id: i });

@@ -364,3 +364,15 @@ Deno.test("kv: an update that keeps losing backs off for a random time of at mos
   const [low, high] = [await longestGap(0.25), await longestGap(0.99)];
   assert.ok(low < high && high <= 1000, `${low}, ${high}`);
 });
+
+Deno.test("kv: the function of an update may modify its argument", async () => {
+  function append(list: unknown): unknown {
+    (list as number[]).push(2);
+    return list;
+  }
+  const { value } = await runOnNode(async ({ linKv }) => {
+    await linKv.write("list", [1]);
+    return await linKv.update("list", append, []);
+  });
+  assert.deepEqual(value, [1, 2]);
+});

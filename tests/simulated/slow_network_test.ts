@@ -69,3 +69,14 @@ Deno.test("a valid run has a note for each hazard on Maelstrom", async () => {
   assert.ok(hazards.serviceRequestsAtEnd > 0);
   assert.equal(notes.length, 2);
 });
+
+Deno.test("a run that fails because of a slow handler quotes the node's log of the drop", async () => {
+  const slow: Program = (node) =>
+    node.serve("echo", {
+      echo: ({ echo }) =>
+        node.sleep(4700).then(() => ({ type: "echo_ok", echo })),
+    });
+  const { valid, notes } = await run(slow, "-w echo --time-limit 2 --seed a");
+  assert.notEqual(valid, true);
+  assert.match(notes.join(), /echo.*--client-timeout/);
+});

@@ -89,7 +89,7 @@ export const broadcastBugs: readonly Bug[] = [
     name: "broadcast-one-origin",
     bug: "a restarted node numbers its values from 0 again",
     file: "lib/core.ts",
-    from: "this.#incarnation = `${this.id}.${word()}.${word()}`;",
+    from: "this.#incarnation = `${this.#id}.${word()}.${word()}`;",
     to: "this.#incarnation = this.id;",
     target: "broadcast",
   },

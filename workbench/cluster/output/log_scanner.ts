@@ -37,6 +37,8 @@ const NO_HANDLER =
  */
 const MALFORMED =
   /: ignored a message from \S+: (?<text>malformed (?<type>\S+): .*)/;
+/** Matches the line that this project's library logs for a late request. */
+const DROPPED = /^\S+: dropped the .* --client-timeout /;
 /** A message's type in JSON, or in a Python or Ruby dictionary. */
 const TYPE_FIELD = /\btype["']?\s*(?::|=>)\s*["']([^"']+)["']/;
 /**
@@ -62,6 +64,8 @@ interface Log {
 
 /** Collects the problems in the logs of a run, in bounded memory. */
 export class LogScanner {
+  /** The first line which reports that a node dropped a request or its reply. */
+  firstDrop: string | undefined;
   readonly #logs = new Map<string | undefined, Log>();
   readonly #problems = new Map<
     string,
@@ -106,6 +110,7 @@ export class LogScanner {
       log.trace = { format, lines: [line], occurrence };
       return;
     }
+    if (DROPPED.test(line)) this.firstDrop ??= line;
     const refusal = refusalIn(line);
     if (refusal !== undefined) this.#record(refusal, occurrence);
     log.before.push(line);

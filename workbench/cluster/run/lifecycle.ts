@@ -52,6 +52,8 @@ export interface RunRecord extends RunSize {
   readonly unheard: readonly string[];
   /** The exceptions and rejected messages in the nodes' logs. */
   readonly logged: readonly LoggedProblem[];
+  /** The first log line about a request that was too old to answer. */
+  readonly firstDrop?: string;
   /** Notes on the faults that could not be injected, with the reasons. */
   readonly skippedFaultNotes: readonly string[];
   /** The effects of the fault script, if it has any steps. */
@@ -174,6 +176,7 @@ export async function executeRun(
     serviceRequestsAtEnd,
     unheard,
     logged: monitor.scanner.finish(),
+    firstDrop: monitor.scanner.firstDrop,
     skippedFaultNotes: [
       ...scriptRunner.notes,
       ...world.driver?.notes ?? [],

@@ -129,6 +129,10 @@ export function evaluateRun(
         )
         : [],
       ...replyNotes,
+      // Under faults, late requests are expected.
+      ...valid !== true && faultCounts.length === 0 && outcome.firstDrop
+        ? [`A node logged “${outcome.firstDrop}”`]
+        : [],
       ...valid === true && hazards ? hazardNotes(hazards) : [],
     ],
     ...replyNotes.length > 0 && { replyNotes },
