@@ -29,6 +29,7 @@ import { fileURLToPath } from "node:url";
 import { parseLadderOptions } from "../tools/ladder.ts";
 import { parseLimitsOptions } from "../tools/limits.ts";
 import { parseMutantsOptions } from "../tools/mutants.ts";
+import { syntax as mutation } from "../tools/mutation/syntax.ts";
 import { parseScenariosOptions } from "../tools/scenarios.ts";
 import { parseSoakOptions } from "../tools/soak.ts";
 import { acceptedNames, Arguments } from "@glomers/flags/command";
@@ -489,6 +490,7 @@ function checkCommand(page: string, line: readonly string[]): void {
       ),
     );
   }
+  if (command === "mutation") return void new Arguments(args, mutation);
   if (command === "soak") return void parseSoakOptions(args);
   if (command === "limits") return void parseLimitsOptions(args);
   if (command === "scenarios") return void parseScenariosOptions(args);
@@ -611,6 +613,8 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     "all", // help --all
     ...workloadFlags.flatMap(({ name, flag }) => [name, flag.alias]),
     ...Object.keys(modelFlags), // models
+    ...Object.keys(mutation.flags),
+    "client-timeout",
     "data-dir",
     "allow-read",
     "allow-write", // disks

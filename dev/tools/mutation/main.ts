@@ -8,9 +8,8 @@
 import { globSync } from "node:fs";
 import { runCommand } from "@glomers/cli";
 import { Random } from "@glomers/common/random";
-import { number, text, UsageError } from "@glomers/flags";
-import { Arguments, type Command, usage } from "@glomers/flags/command";
-import { jobsFlags } from "@glomers/search/pool";
+import { UsageError } from "@glomers/flags";
+import { Arguments, usage } from "@glomers/flags/command";
 import { inform } from "@glomers/terminal";
 import { root } from "../mutants/planting.ts";
 import {
@@ -19,32 +18,9 @@ import {
   type Outcome,
 } from "./instrumented_copy.ts";
 import { type Coverage, type TestCase } from "./plan.ts";
+import { BARE_TESTS, commandFlags, syntax } from "./syntax.ts";
 
 const SOURCES = "{echo,unique_ids,broadcast,counter,kafka,txn,lib/**/*}.ts";
-const BARE_TESTS = "tests/{,lib/,lib/blocks/}*_test.ts";
-
-const commandFlags = {
-  "sample": number("count", {
-    value: "N",
-    help: "number of mutants to draw",
-    default: 200,
-  }),
-  "seed": text({ value: "TEXT", help: "seed of the sample", defaultText: "0" }),
-  "tests": text({
-    value: "GLOB",
-    help: "test files to run",
-    defaultText: BARE_TESTS,
-  }),
-  ...jobsFlags,
-};
-
-const syntax: Command = {
-  name: "deno task mutation",
-  synopsis: "[--sample N] [--seed TEXT] [--tests GLOB] [FILE[:LINE,...] ...]",
-  description: "Lists the mutants that a bare `deno test` does not detect.",
-  flags: commandFlags,
-  takesPositionals: true,
-};
 
 function filesMatching(pattern: string): string[] {
   const files = globSync(pattern, { cwd: root }).sort();
