@@ -194,6 +194,7 @@ export class PauseDetector {
   readonly #now: () => number;
   #lastRunning: number;
   #pause = NO_STALL;
+  #hasRead = false;
   /** Whether the input that was queued during the pause has been read. */
   #isDrained = false;
   /** The recipients of the messages that have not been written yet. */
@@ -227,6 +228,9 @@ export class PauseDetector {
   /** Records that the process has read these lines in one chunk. */
   read(lines: readonly string[]): void {
     this.observe();
+    // Regular observations begin only after the first read.
+    if (!this.#hasRead) this.#pause = NO_STALL;
+    this.#hasRead = true;
     const size = lines.reduce((sum, { length }) => sum + length, 0);
     this.#isDrained = size < SHORT_READ;
   }

@@ -7,7 +7,7 @@ import { messageOf } from "./errors.ts";
 import { parseExact } from "./json.ts";
 import { type Message } from "./messages.ts";
 import { type Node } from "./node.ts";
-import { integer, object, optional, string } from "./shapes.ts";
+import { integer, isObject, string } from "./shapes.ts";
 
 /** A source of bytes, such as `Deno.stdin`. */
 export interface Input {
@@ -48,21 +48,23 @@ export function parseMessage(line: string): Message {
     const isDeep = error instanceof RangeError; // The stack overflowed.
     throw new TypeError(isDeep ? "nested too deeply" : "not JSON");
   }
-  if (!envelope.test(value)) {
-    throw new TypeError(`not a message: expected ${envelope.expected}`);
+  if (!isMessage(value)) {
+    throw new TypeError(`not a message: expected ${MESSAGE_SHAPE}`);
   }
-  return value as Message;
+  return value;
 }
 
-const envelope = object({
-  src: string,
-  dest: string,
-  body: object({
-    type: string,
-    msg_id: optional(integer),
-    in_reply_to: optional(integer),
-  }),
-});
+const MESSAGE_SHAPE = "{src: string, dest: string, " +
+  "body: {type: string, msg_id: integer?, in_reply_to: integer?}}";
+
+/** Checks the fields by name, which is much faster than an `object` shape. */
+function isMessage(value: unknown): value is Message {
+  if (!isObject(value) || !isObject(value.body)) return false;
+  const { type, msg_id = 0, in_reply_to = 0 } = value.body;
+  return string.test(value.src) && string.test(value.dest) &&
+    string.test(type) &&
+    integer.test(msg_id) && integer.test(in_reply_to);
+}
 
 /** Passes messages to a node, and logs the lines that are not messages. */
 export function receiveLines(node: Node, lines: readonly string[]): void {

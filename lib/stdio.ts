@@ -48,7 +48,7 @@ export async function run(program: Program): Promise<void> {
   // A request that waited while the process was paused may be too old to answer.
   // `pauses` only measures that wait, so a first reading can skip it.
   const pauses = new PauseDetector(() => performance.now());
-  setInterval(() => pauses.observe(), OBSERVE_INTERVAL);
+  let observer: unknown;
   const output = new MessageWriter(Deno.stdout, {
     aroundWrite: (write) => pauses.writing(write),
     // Keep running until the end of input.
@@ -62,6 +62,8 @@ export async function run(program: Program): Promise<void> {
       pauses.read(lines);
       receiveLines(node, lines); // Parses each line, and calls `node.receive`.
       output.flush();
+      // Deno is slow to create its first timer, so this one follows `init_ok`.
+      observer ??= setInterval(() => pauses.observe(), OBSERVE_INTERVAL);
     }
   } catch (error) {
     exitWithError(`cannot read stdin: ${messageOf(error)}`);

@@ -133,6 +133,7 @@ Deno.test("blocked queue: a clock that jumps backward ends a stall", () => {
 function detector() {
   let time = 0;
   const pauses = new PauseDetector(() => time);
+  pauses.read(["init"]);
   const advance = (ms: number) => void (time += ms);
   /** Returns the age of input that is read `ms` after the last observation. */
   const readAfter = (ms: number) => {

@@ -187,3 +187,21 @@ Deno.test("lines: a writer sleeps between its attempts on a full pipe", () => {
   }
   assert.deepEqual(events, ["write", "sleep", "write"]);
 });
+
+Deno.test("lines: each field of the envelope must have its type", () => {
+  const valid = { src: "c1", dest: "n0", body: { type: "read" } };
+  const bodies = [null, { type: 1 }, { type: "read", msg_id: null }, {
+    type: "read",
+    in_reply_to: 0.5,
+  }];
+  for (
+    const change of [
+      { src: 1 },
+      { dest: 1 },
+      ...bodies.map((body) => ({ body })),
+    ]
+  ) {
+    const line = JSON.stringify({ ...valid, ...change });
+    assert.throws(() => parseMessage(line), /src.*in_reply_to/, line);
+  }
+});

@@ -220,3 +220,10 @@ Deno.test("run: fresh requests are answered after handlers that block", async ()
   await process.input(request("block"));
   assert.deepEqual(await process.input(request("block")), ["block_ok"]);
 });
+
+Deno.test("run: the wait for init is not a pause", async () => {
+  using process = new StubbedProcess(echo);
+  await process.pass(6000);
+  const replies = await process.input(`${INIT}\n${request("echo")}`);
+  assert.deepEqual(replies, ["init_ok", "echo_ok"]);
+});
