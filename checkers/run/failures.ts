@@ -25,6 +25,14 @@ export function isRefused(op: Op): boolean {
     code !== ErrorCode.crash;
 }
 
+/** Checks for a transaction that writes or appends. */
+export const isWritingTransaction = ({ value }: Pick<Op, "value">): boolean =>
+  Array.isArray(value) &&
+  value.some((step) =>
+    Array.isArray(step) && step.length === 3 &&
+    (step[0] === "w" || step[0] === "append")
+  );
+
 /** Formats an error code with its name, such as `error 13, crash`. */
 export function errorTitle(code: number): string {
   if (code === ErrorCode.timeout) return "timeout";

@@ -1,8 +1,8 @@
 import { type History, NEMESIS } from "../history.ts";
 import { type CheckResult } from "../result.ts";
 import { reported } from "../findings/stories.ts";
-import { countErrors } from "./failures.ts";
-import { neverOkDraft } from "./unanswered.ts";
+import { countErrors, isWritingTransaction } from "./failures.ts";
+import { neverOkDraft, noWriteDraft } from "./unanswered.ts";
 
 /** Counts of one kind of operation. */
 interface Counts {
@@ -19,12 +19,16 @@ function addOutcome(counts: Counts, outcome: "ok" | "fail" | "info"): void {
   else counts.infoCount++;
 }
 
+const hasOnlyFailedWrites = (history: History): boolean =>
+  !history.some((op) => op.type === "ok" && isWritingTransaction(op)) &&
+  history.some((op) => op.type !== "invoke" && isWritingTransaction(op));
+
 /**
  * Counts operations by type and outcome. The verdict is unknown unless each
  * type of operation succeeded at least once, because otherwise the history has
  * too little information to check. In contrast, Jepsen reports a run as invalid
  * if some type never succeeded, and as valid if the run has no operations at
- * all.
+ * all. The transactions that write count as a type of their own.
  */
 export function checkStats(
   history: History,
@@ -46,6 +50,18 @@ export function checkStats(
   const never = [...byF].filter(([f, { okCount }]) =>
     okCount === 0 && !options.neverOk?.includes(f)
   ).map(([f]) => f);
+  const details = { ...totals, byF: Object.fromEntries(byF) };
+  if (never.length === 0 && hasOnlyFailedWrites(history)) {
+    const failedWrites = history.filter((op) =>
+      op.type !== "invoke" && isWritingTransaction(op)
+    ).length;
+    return {
+      valid: "unknown",
+      asMaelstrom: { valid: true, ignores: ["whether any write succeeded"] },
+      details: { ...details, failedWrites },
+      ...reported([noWriteDraft(history)]),
+    };
+  }
   const explanation = never.map((f) =>
     `stats: no ${f} succeeded: ${countErrors(history, f)}; ` +
     "Maelstrom reports such a run as invalid"
@@ -59,7 +75,7 @@ export function checkStats(
         valid: "unknown",
         asMaelstrom: { valid: true, ignores: ["whether anything happened"] },
       }),
-    details: { ...totals, byF: Object.fromEntries(byF) },
+    details,
     ...reported(
       never.length > 0 ? [neverOkDraft(history, never, explanation)] : [],
     ),

@@ -13,7 +13,12 @@ import { type Draft, type Step } from "../findings/finding.ts";
 import { list, say, type Sentence } from "../findings/sentence.ts";
 import { capital } from "@glomers/common";
 import { type History, type Op, type Pair, pairs, who } from "../history.ts";
-import { codeOf, describeError } from "./failures.ts";
+import {
+  codeOf,
+  countErrors,
+  describeError,
+  isWritingTransaction,
+} from "./failures.ts";
 
 /** An operation that completed without success. */
 type Failure = Required<Pair>;
@@ -89,6 +94,20 @@ export function neverOkDraft(
       : say`No ${listTypes(types, "or")} request succeeded`,
     ...describeFailures(failures),
     details,
+  };
+}
+
+/** Builds the finding for a run in which only read-only transactions succeeded. */
+export function noWriteDraft(history: History): Draft {
+  const failures = failuresIn(pairs(history)).filter(({ complete }) =>
+    isWritingTransaction(complete)
+  );
+  const ends = failures.map(({ complete }) => complete);
+  return {
+    type: "never-ok",
+    headline: say`No transaction with a write succeeded`,
+    ...describeFailures(failures),
+    details: [`stats: no write succeeded: ${countErrors(ends, ends[0].f)}`],
   };
 }
 

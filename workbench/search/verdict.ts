@@ -116,6 +116,8 @@ export interface Verdict {
    * unknown if some type of operation never succeeded.
    */
   readonly isHistoryValid?: boolean;
+  /** The number of transactions with a write, if none of them succeeded. */
+  readonly failedWrites?: number;
   /** Whether requests remained unchecked because of unusable replies. */
   readonly hasUnusableReplies?: true;
   /** The number of messages sent, including those of clients. */
@@ -185,6 +187,7 @@ export type WorkerAnswer = Verdict | Unusable | InternalErrorReport;
 /** Summarizes a simulated run. */
 export function verdictOf(run: Simulation): Verdict {
   const { valid, asMaelstrom, explanation, operations, net } = run;
+  const failedWrites = run.stats.details?.failedWrites;
   return {
     valid,
     asMaelstrom,
@@ -197,6 +200,7 @@ export function verdictOf(run: Simulation): Verdict {
       Object.entries(operationCounts(run))
         .filter(([name]) => !run.neverOk.includes(name)),
     ),
+    ...typeof failedWrites === "number" && { failedWrites },
     isHistoryValid: run.workload.valid === true,
     findings: run.findings,
     messages: net.all.msgCount,

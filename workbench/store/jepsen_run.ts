@@ -178,6 +178,16 @@ function indicesIn(value: unknown): number[] {
   return [...indices, ...Object.values(map).flatMap(indicesIn)];
 }
 
+/** Returns the last value of a flag in a command line that Jepsen logged. */
+export function flagIn(
+  command: string | undefined,
+  name: string,
+): string | undefined {
+  const [ownFlags] = (command ?? "").split(" -- ");
+  const pattern = new RegExp(` ${name}[ =]['"]?([^\\s'"]+)`, "g");
+  return [...ownFlags.matchAll(pattern)].at(-1)?.[1];
+}
+
 /**
  * Extracts the run's settings from Maelstrom's command line, if it was logged.
  */
@@ -187,7 +197,7 @@ function settingsIn(
 ) {
   if (command === undefined) return undefined;
   const flag = (name: string, otherwise: string) =>
-    new RegExp(` ${name}[ =]'?([^\\s']+)`).exec(command)?.[1] ?? otherwise;
+    flagIn(command, name) ?? otherwise;
   const nemesis = flag("--nemesis", "");
   return {
     workload,

@@ -19,7 +19,7 @@ interface Group {
 
 /** Returns why a run that did not fail is unchecked, if it is. */
 function reasonOf(verdict: Verdict): string | undefined {
-  const { valid, findings, succeeded } = verdict;
+  const { valid, findings, succeeded, failedWrites = 0 } = verdict;
   if (verdict.hasUnusableReplies) {
     return "Replies to clients were malformed or had a wrong `in_reply_to`";
   }
@@ -28,9 +28,10 @@ function reasonOf(verdict: Verdict): string | undefined {
     return "The run reached a limit of the simulator";
   }
   if (succeeded?.length === 0) return "No request succeeded";
-  const isBrief = Object.values(verdict.requests ?? {}).every((
-    { count, okCount },
-  ) => okCount > 0 || count < MIN_REQUESTS);
+  const isBrief = failedWrites < MIN_REQUESTS &&
+    Object.values(verdict.requests ?? {}).every((
+      { count, okCount },
+    ) => okCount > 0 || count < MIN_REQUESTS);
   if (verdict.isHistoryValid && isBrief) return undefined;
   return findings.length > 0
     ? plain(findings[0].headline)

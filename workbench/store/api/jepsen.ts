@@ -3,6 +3,7 @@
  *
  * @module
  */
+export { checkRequirements } from "../jepsen_requirements.ts";
 export {
   type JepsenSetup,
   readJepsenResults,

@@ -5,8 +5,13 @@
  * @module
  */
 import { CompactHistory } from "@glomers/checkers/encoding";
+import { historyOf } from "@glomers/checkers/files";
 import { reported } from "@glomers/checkers/findings";
-import { type History } from "@glomers/checkers/history";
+import {
+  type CheckResult,
+  combine,
+  type History,
+} from "@glomers/checkers/history";
 import {
   type Checker,
   checkPrepared,
@@ -51,22 +56,26 @@ export async function check(
   paths: readonly string[],
   options: CheckOptions,
 ): Promise<Checked> {
-  const [source, prepared] = await readAndPrepare(paths, options);
+  const [source, prepared, required] = await readAndPrepare(paths, options);
   const { checker, history, options: own } = prepared;
   await collectGarbageIfLong(history);
   const result = source.explaining(() => checkPrepared(prepared));
-  const verdict = verdictOn(prepared, result);
+  const verdict = verdictOn(
+    prepared,
+    required ? combine(result, required) : result,
+  );
   return await withStoredRun({ source, checker, own, history, verdict });
 }
 
 /**
- * Reads and normalizes a history. The result does not refer to the contents of
- * the file, so they can be freed before the checker runs.
+ * Reads and normalizes a history, and checks the further requirements of a run
+ * of Maelstrom. The result does not refer to the contents of the file, so they
+ * can be freed before the checker runs.
  */
 async function readAndPrepare(
   paths: readonly string[],
   options: CheckOptions,
-): Promise<[Source, Prepared]> {
+): Promise<[Source, Prepared, required?: CheckResult]> {
   showActivity(`reading ${nameOf(paths)}`);
   const [source, contents] = await readSource(paths, options);
   const notes: string[] = [];
@@ -76,10 +85,21 @@ async function readAndPrepare(
     options: requestedOptions(source, checker, options, notes),
     isExplicit: options.has(MODELS),
   };
+  const required = source.setup &&
+    (await import("@glomers/store/jepsen")).checkRequirements(
+      source.name,
+      source.setup,
+      () => source.explaining(() => historyOf(contents)),
+      checker.neverOk?.(requested.options),
+    );
   const prepared = source.explaining(() =>
     prepareContents(contents, checker, requested)
   );
-  return [source, { ...prepared, notes: [...prepared.notes, ...notes] }];
+  return [
+    source,
+    { ...prepared, notes: [...prepared.notes, ...notes] },
+    required,
+  ];
 }
 
 /** Adds the findings of a stored run that its history does not show. */
