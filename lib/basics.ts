@@ -6,6 +6,7 @@
  */
 export { formatStartupError } from "./command_line.ts";
 export { printedMessages, redirectConsole } from "./console.ts";
+export { traceOf } from "./error_reports.ts";
 export { ErrorCode, errorName, messageOf } from "./errors.ts";
 export {
   canonicalJson,

@@ -85,8 +85,10 @@ export class ErrorReports {
  * Returns an error's message and stack. The message is prepended if the stack
  * lacks it, as it does in engines other than V8.
  */
-function traceOf(error: unknown): string {
-  if (!(error instanceof Error) || !error.stack) return String(error);
+export function traceOf(error: unknown): string {
+  if (!(error instanceof Error) || !error.stack) {
+    return `${String(error)} (thrown without a stack trace)`;
+  }
   const { stack, message } = error;
   return stack.includes(message) ? stack : `${error}\n${stack}`;
 }

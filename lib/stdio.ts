@@ -5,6 +5,7 @@
  */
 import { HelpRequest } from "./command_line.ts";
 import { redirectConsole } from "./console.ts";
+import { traceOf } from "./error_reports.ts";
 import { messageOf } from "./errors.ts";
 import { openFileDisk } from "./file_disk.ts";
 import { OBSERVE_INTERVAL, PauseDetector } from "./late_replies.ts";
@@ -114,11 +115,11 @@ function startOrExit(node: Node, program: Program): void {
   redirectConsole(log, () => id);
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
-    log(`unhandled rejection: ${event.reason?.stack ?? event.reason}`);
+    log(`unhandled rejection: ${traceOf(event.reason)}`);
   });
   globalThis.addEventListener("error", (event) => {
     event.preventDefault();
-    log(`uncaught: ${event.error?.stack ?? event.message}`);
+    log(`uncaught: ${traceOf(event.error ?? event.message)}`);
   });
   try {
     node.start(program);

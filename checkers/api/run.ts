@@ -24,9 +24,12 @@ export {
 } from "../run/faults.ts";
 export { latenciesOf } from "../run/latencies.ts";
 export {
+  countUncaught,
   describeException,
   type LoggedProblem,
   type Occurrence,
+  type UncaughtCount,
+  withUncaught,
 } from "../run/logged.ts";
 export { checkRecovery, isServed } from "../run/recovery.ts";
 export { checkStats } from "../run/stats.ts";

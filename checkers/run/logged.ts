@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { counted } from "@glomers/common";
 import { type SourceLocation } from "../findings/finding.ts";
 
 /** A problem in the nodes' logs, with all of its occurrences. */
@@ -14,6 +15,11 @@ export interface LoggedProblem {
   readonly kind: "exception" | "no-handler" | "malformed";
   /** The exception's class and message, or the line that was logged. */
   readonly text: string;
+  /**
+   * Set for a programming error, which is an exception that the node's own code
+   * did not catch. A call that failed or timed out is not such an error.
+   */
+  readonly isUncaught?: true;
   /** The type of the rejected message, if the log includes it. */
   readonly messageType?: string;
   /** The innermost stack frame that belongs to the node's own code. */
@@ -43,4 +49,29 @@ export function describeException({ text, location }: LoggedProblem): string {
   if (location === undefined) return text;
   const name = location.file.split(/[\\/]/).at(-1);
   return `${text} (${name}:${location.line})`;
+}
+
+/** The part of a result that counts programming errors. */
+export interface UncaughtCount {
+  /** The number of uncaught exceptions, if there were any. */
+  readonly uncaughtExceptions?: number;
+}
+
+/** Counts the uncaught exceptions among the problems of a run. */
+export function countUncaught(
+  logged: readonly LoggedProblem[] = [],
+): UncaughtCount {
+  const uncaughtExceptions = logged.filter(({ isUncaught }) => isUncaught)
+    .reduce((sum, { count }) => sum + count, 0);
+  return uncaughtExceptions > 0 ? { uncaughtExceptions } : {};
+}
+
+/** Appends the number of uncaught exceptions, if any, to a verdict's line. */
+export function withUncaught(
+  line: string,
+  { uncaughtExceptions }: UncaughtCount,
+): string {
+  if (!uncaughtExceptions) return line;
+  const count = counted(uncaughtExceptions, "uncaught exception");
+  return `${line} The nodes threw ${count}.`.trimStart();
 }

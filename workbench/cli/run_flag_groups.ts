@@ -56,7 +56,12 @@ export const runFlagGroups: Command["flagGroups"] = {
     "p-corrupt",
     "p-crash",
   ],
-  "Checks": ["availability", "recovers-within", "failover-within"],
+  "Checks": [
+    "availability",
+    "recovers-within",
+    "failover-within",
+    "fail-on-exception",
+  ],
   "Shrinking and replay": [
     "shrink",
     "shrink-runs",

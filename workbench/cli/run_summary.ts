@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { countUncaught } from "@glomers/checkers/run";
 import { findingToJson } from "@glomers/checkers/findings";
 import {
   anomalyCountsOf,
@@ -18,6 +19,7 @@ export function summarizeRun(result: TestResult, reportPath?: string): Summary {
     valid: result.valid,
     kinds: kindsOf(result),
     anomalyCounts: anomalyCountsOf(result),
+    ...countUncaught(result.logged),
     findings: result.explanation,
     stories: result.stories && result.findings.map(findingToJson),
     notes: notesOf(result),

@@ -78,6 +78,8 @@ export interface RunOptions {
    * partition has separated it from the other nodes.
    */
   readonly failoverWithinSeconds: number | undefined;
+  /** Whether an uncaught exception makes the run invalid. */
+  readonly failOnException?: boolean;
   /** Whether to report the verdict that Maelstrom would give. */
   readonly asMaelstrom: boolean;
   readonly logStderr: boolean;

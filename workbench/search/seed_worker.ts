@@ -10,7 +10,7 @@ import { Console } from "node:console";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import process from "node:process";
-import { messageOf } from "@glomers/maelstrom/basics";
+import { messageOf, traceOf } from "@glomers/maelstrom/basics";
 import { journalLine, Random } from "@glomers/cluster";
 import { linesOf, RunError, stringifyJson } from "@glomers/common";
 import { UnsupportedError } from "@glomers/cluster/errors";
@@ -18,6 +18,7 @@ import {
   canSuspend,
   currentScope,
   hostFeatures,
+  keepReport,
   NodeScope,
   type SimulatedProgram,
   type SimulationSettings,
@@ -77,7 +78,6 @@ interface WorkerJob extends SeedJob {
   readonly imports?: ProgramImports;
 }
 
-const MAX_REJECTIONS = 1000;
 const REJECTION_TURNS = 3;
 
 /** Runs one job at a time, and caches the programs that it compiles. */
@@ -90,7 +90,7 @@ export class SeedWorker {
 
   addRejection(text: string): void {
     this.denials.scan(text);
-    if (this.#rejections.length < MAX_REJECTIONS) this.#rejections.push(text);
+    keepReport(this.#rejections, text);
   }
 
   /** Runs a seed while the host's nondeterministic APIs are blocked. */
@@ -209,11 +209,9 @@ export class SeedWorker {
         onEnd: reporter.onEnd,
         onModuleRun: reporter.onModuleRun,
         log: (_node, text) => denials.scan(text),
-        uncaught: async ({ valid }) => {
+        uncaught: async () => {
           // The engine reports rejections in a later turn of the event loop.
-          if (valid !== true || storePath !== undefined) {
-            for (let turn = 0; turn < REJECTION_TURNS; turn++) await nextTurn();
-          }
+          for (let turn = 0; turn < REJECTION_TURNS; turn++) await nextTurn();
           return this.#rejections;
         },
       });
@@ -308,7 +306,7 @@ export async function work(): Promise<void> {
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
     const { reason } = event;
-    const text = `unhandled rejection: ${reason?.stack ?? reason}`;
+    const text = `unhandled rejection: ${traceOf(reason)}`;
     worker.addRejection(text);
     console.error(text);
   });
@@ -321,7 +319,7 @@ export async function work(): Promise<void> {
       : currentScope()?.console;
     if (output === undefined) return;
     event.preventDefault();
-    const text = `uncaught: ${error?.stack ?? error}`;
+    const text = `uncaught: ${traceOf(error)}`;
     worker.denials.scan(text);
     output.error(text);
   });

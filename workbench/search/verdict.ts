@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { countUncaught, type UncaughtCount } from "@glomers/checkers/run";
 import { basename } from "pathe";
 import { type Finding, reported, textDraft } from "@glomers/checkers/findings";
 import {
@@ -75,7 +76,7 @@ export interface SeedJob extends PortableJob {
 }
 
 /** A summary of a run's result. */
-export interface Verdict {
+export interface Verdict extends UncaughtCount {
   readonly valid: Validity;
   /** The verdict that Maelstrom would give, if requested. */
   readonly asMaelstrom?: MaelstromVerdict;
@@ -193,6 +194,7 @@ export function verdictOf(run: Simulation): Verdict {
     asMaelstrom,
     kinds: kindsOf(run),
     anomalyCounts: anomalyCountsOf(run),
+    ...countUncaught(run.logged),
     explanation,
     operations,
     succeeded: succeededIn(run),

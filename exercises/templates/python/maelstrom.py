@@ -290,7 +290,7 @@ async def _repeat(seconds: float, task: Callable[[], Any]) -> None:
         await asyncio.sleep(seconds)
         try:
             await _call(task)
-        except RPCError as error:
+        except Exception as error:
             _report(error)
 
 
@@ -306,8 +306,8 @@ def _report(error: BaseException) -> None:
     Requests are expected to fail on a faulty network. Any other error is a
     bug, which could go unnoticed if the node kept running.
     """
-    if isinstance(error, RPCError):
-        log(f"A background task failed: {error}")
+    if isinstance(error, (RPCError, asyncio.TimeoutError)):
+        log(f"A background task failed: {str(error) or 'timeout'}")
         return
     traceback.print_exception(type(error), error, error.__traceback__)
     sys.stderr.flush()

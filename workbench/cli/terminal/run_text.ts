@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { countUncaught, withUncaught } from "@glomers/checkers/run";
 import { relative } from "node:path";
 import { formatFindings } from "@glomers/checkers/findings";
 import {
@@ -51,7 +52,14 @@ export function formatRun(
     ...isDetailed || report === undefined ? row("results", folder) : [],
     ...row("report", report),
     ...row("next", next),
-    formatVerdictLine(valid, kindsOf(result, explainedTypes), result.findings),
+    withUncaught(
+      formatVerdictLine(
+        valid,
+        kindsOf(result, explainedTypes),
+        result.findings,
+      ),
+      countUncaught(result.logged),
+    ),
     ...asMaelstrom ? [formatMaelstromVerdict(asMaelstrom)] : [],
   ];
   return [

@@ -24,3 +24,4 @@ export { reevaluateRun } from "../run/verdict.ts";
 export { withoutGoSignals } from "../hosts/wasi/go_signals.ts";
 export { MAX_PAGES_PER_MODULE } from "../hosts/wasi/memory_limit.ts";
 export { canSuspend } from "../hosts/wasi/wasi.ts";
+export { keepReport } from "../output/uncaught.ts";

@@ -105,6 +105,7 @@ function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
     }, {
       ...withFlagNames(run),
       orderedLinks: run.orderedLinks,
+      failOnException: run.failOnException,
       maxFailed: run.maxFailed,
     }),
     ...argumentsFor(knownWorkload(run.workload)?.flags ?? {}, run.own),

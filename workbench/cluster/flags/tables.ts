@@ -238,6 +238,11 @@ export const workbenchRunFlags = {
     see: "[recovery](#recovery)",
     default: 5,
   })),
+  "fail-on-exception": optional(toggle(
+    "make a run invalid if a node throws an uncaught exception, as the check " +
+      "of an exercise does",
+    "[exceptions](testing.md#uncaught-exceptions)",
+  )),
   "disk": toggle(
     "give each node a disk, by adding `--data-dir data` to its arguments; " +
       "`data` is a folder inside the run's folder",

@@ -7,8 +7,9 @@ import { type LoggedProblem, type Occurrence } from "@glomers/checkers/run";
 import { truncate } from "@glomers/common";
 import { withoutColors } from "./log_lines.ts";
 import { type TraceFormat, traceFormats } from "./stack_traces.ts";
+import { beginsReport, isFailedCall } from "./uncaught.ts";
 
-/** The maximum number of distinct problems to keep. */
+/** The number of distinct problems to keep, and of further uncaught ones. */
 const MAX_PROBLEMS = 20;
 /** The number of occurrences to keep for each problem. */
 const MAX_OCCURRENCES = 100;
@@ -101,7 +102,7 @@ export class LogScanner {
     const { trace } = log;
     if (trace?.format.continues(line, trace.lines)) {
       if (trace.lines.length < MAX_TRACE_LINES) trace.lines.push(line);
-      else if (!/^\s/.test(line)) trace.lines[MAX_TRACE_LINES] ??= line;
+      else if (/^\S/.test(line)) trace.lines[MAX_TRACE_LINES] = line;
       return;
     }
     this.#endTrace(log);
@@ -114,7 +115,13 @@ export class LogScanner {
     const refusal = refusalIn(line);
     if (refusal !== undefined) this.#record(refusal, occurrence);
     log.before.push(line);
-    if (log.before.length > MAX_LINES_BEFORE) log.before.shift();
+    // The message of an uncaught exception may be long, as a diff is.
+    const limit = beginsReport(log.before[0])
+      ? MAX_TRACE_LINES
+      : MAX_LINES_BEFORE;
+    if (log.before.length > limit) {
+      log.before = log.before.slice(-MAX_LINES_BEFORE);
+    }
   }
 
   #endTrace(log: Log): void {
@@ -124,25 +131,26 @@ export class LogScanner {
     log.trace = undefined;
     log.before = [];
     if (trace === undefined) return;
-    const { text, location, header } = trace;
+    const { text, location, header, hasEscaped } = trace;
     const quoted = header === undefined ? lines : [header, ...lines];
     this.#record({
       kind: "exception",
       text: truncate(text, MAX_TEXT),
+      ...hasEscaped && !isFailedCall(text) && { isUncaught: true },
       ...location && { location },
       excerpt: quoted.slice(0, MAX_EXCERPT_LINES).join("\n").trimEnd(),
     }, occurrence);
   }
 
   #record(sighting: Sighting, occurrence?: Occurrence): void {
-    const { kind, messageType, location, text } = sighting;
+    const { kind, messageType, location, text, isUncaught } = sighting;
     const key = JSON.stringify([
       kind,
+      isUncaught,
       messageType ?? location ?? text.replace(/\d+/g, ""),
     ]);
-    if (!this.#problems.has(key) && this.#problems.size === MAX_PROBLEMS) {
-      return;
-    }
+    const limit = isUncaught ? 2 * MAX_PROBLEMS : MAX_PROBLEMS;
+    if (!this.#problems.has(key) && this.#problems.size >= limit) return;
     const problem = this.#problems.getOrInsertComputed(
       key,
       () => ({ ...sighting, count: 0, occurrences: [] }),

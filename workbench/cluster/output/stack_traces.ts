@@ -5,6 +5,7 @@
  * @module
  */
 import { type SourceLocation } from "@glomers/checkers/findings";
+import { beginsReport } from "./uncaught.ts";
 
 /** The content of a stack trace. */
 interface Trace {
@@ -17,6 +18,8 @@ interface Trace {
    * the stack frames.
    */
   readonly header?: string;
+  /** Whether the log shows that the node's own code did not catch it. */
+  readonly hasEscaped?: boolean;
 }
 
 /** A language's format for stack traces. */
@@ -101,25 +104,46 @@ const javaScriptOrJvm: TraceFormat = {
     return {
       text,
       header,
+      hasEscaped: beginsReport(header),
       location: ownScriptLocation(lines) ?? ownClasses[0] ?? classes[0],
     };
   },
 };
 
+/** Matches the line that `lib/` logs for a thrown value such as a string. */
+const THROWN_VALUE =
+  /^(?:\S*: (?:handling .*?|\w+)|uncaught|unhandled rejection): (.* \(thrown without a stack trace\))$/;
+
+const thrownValue: TraceFormat = {
+  start: THROWN_VALUE,
+  continues: () => false,
+  parse: ([line]) => ({
+    text: line.replace(THROWN_VALUE, "$1"),
+    hasEscaped: true,
+  }),
+};
+
+const PYTHON_START =
+  /Traceback \(most recent call last\):$|^ {2}File ".+", line \d+$/;
+/** Matches the line between an exception and the one that it led to. */
+const PYTHON_CHAIN = /^(?:During handling of the|The) above exception\b/;
 const PYTHON_LOCATION = /^\s+File "(?<file>[^"]+)", line (?<line>\d+)/;
 const PYTHON_LIBRARY = /^<|\/lib\/python[\d.]*\/|-packages\/|\/maelstrom\.py$/;
-const isIndented = (line: string): boolean => /^\s/.test(line);
+const namesException = (line: string): boolean =>
+  /^\S/.test(line) && !PYTHON_START.test(line) && !PYTHON_CHAIN.test(line);
 
 const python: TraceFormat = {
-  start: /Traceback \(most recent call last\):$|^ {2}File ".+", line \d+$/,
-  // The first line without indentation names the exception and ends the trace.
-  continues: (_, lines) => lines.slice(1).every(isIndented),
-  parse(lines) {
-    const text = lines.slice(1).find((line) => !isIndented(line));
+  start: PYTHON_START,
+  // The name of an exception ends the trace, unless a chain continues it.
+  continues: (line, lines) =>
+    line === "" || PYTHON_CHAIN.test(line) ||
+    !namesException(lines.findLast(Boolean) ?? ""),
+  parse(lines, before) {
+    const text = lines.findLast(namesException);
     if (text === undefined) return undefined;
     const location = locationsIn(lines, PYTHON_LOCATION)
       .findLast(({ file }) => !PYTHON_LIBRARY.test(file));
-    return { text, location };
+    return { text, location, hasEscaped: before.some(beginsReport) };
   },
 };
 
@@ -148,6 +172,7 @@ const rust: TraceFormat = {
     return {
       text: message === undefined ? "panic" : `panic: ${message}`,
       location: locationsIn(lines, RUST_LOCATION)[0],
+      hasEscaped: true,
     };
   },
 };
@@ -183,6 +208,7 @@ export function locationOfReport(
 /** All formats that are recognized. */
 export const traceFormats: readonly TraceFormat[] = [
   javaScriptOrJvm,
+  thrownValue,
   python,
   go,
   rust,

@@ -22,6 +22,7 @@ import { citedOperations } from "./cited_operations.ts";
 import { evaluateRun } from "./verdict.ts";
 import { hasUnusableReplies } from "./verdict/replies.ts";
 import { isReportedBy } from "./verdict/assertion.ts";
+import { checkExceptions } from "./verdict/exceptions.ts";
 import { WorkbenchScope } from "./workbench_scope.ts";
 import { type RunOptions } from "../run_options.ts";
 import { type TestResult } from "./test_result.ts";
@@ -102,7 +103,7 @@ export interface SimulationSettings extends HostSettings {
   readonly onEnd?: () => void;
   /**
    * Returns the stack traces of the run's unhandled promise rejections. This
-   * function is called after the verdict is known.
+   * function is called after the history has been checked.
    */
   readonly uncaught?: (result: TestResult) => Promise<readonly string[]>;
   /**
@@ -132,13 +133,17 @@ export async function simulateLoaded(
   const outcome = await runCluster(workload, options, program, settings);
   const { journal, history, mainOperations, faults, skippedFaultNotes } =
     outcome;
-  const result = evaluateRun(options, outcome, storePath);
+  let result = evaluateRun(options, outcome, storePath);
   const scanner = new LogScanner();
   for (const trace of await uncaught?.(result) ?? []) {
     scanner.add(mapPaths(trace));
   }
-  const logged = [...result.logged ?? [], ...scanner.finish()]
+  const rejections = scanner.finish();
+  const logged = [...result.logged ?? [], ...rejections]
     .filter((problem) => !isReportedBy(outcome.error, problem));
+  if (!outcome.error && checkExceptions(options, rejections).length > 0) {
+    result = evaluateRun(options, { ...outcome, logged }, storePath);
+  }
   const { stateNotes = [] } = outcome;
   const hostNotes = outcome.review?.(result, history) ?? [];
   return {

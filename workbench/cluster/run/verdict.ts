@@ -38,6 +38,7 @@ import {
 } from "./verdict/aborted.ts";
 import { isAssertion, isReportedBy } from "./verdict/assertion.ts";
 import { checkRun, overall } from "./verdict/checks.ts";
+import { checkExceptions } from "./verdict/exceptions.ts";
 import { countHazards, hazardNotes } from "./verdict/hazards.ts";
 import { weakPartitionNotes } from "./verdict/mild_partitions.ts";
 import { noFaultNotes, stopNotes } from "./verdict/notes.ts";
@@ -61,6 +62,7 @@ export function evaluateRun(
   const found = spec.check(history, knowledge);
   const checked = combine(
     ...violations,
+    ...error === undefined ? checkExceptions(options, outcome.logged) : [],
     citesFaults ? withNearbyFaults(history, found) : found,
   );
   const checks = checkRun(options, history, checked, spec.neverOk);
@@ -155,7 +157,13 @@ export function reevaluateRun(
   checked: CheckResult,
   neverOk?: readonly string[],
 ): TestResult {
-  const checks = checkRun(options, history, checked, neverOk);
+  const thrown = checkExceptions(options, result.logged);
+  const checks = checkRun(
+    options,
+    history,
+    combine(...thrown, checked),
+    neverOk,
+  );
   const combined = overall(checks);
   // The stored results are in Maelstrom's format, so they cannot be passed to
   // `combine`.

@@ -17,18 +17,14 @@ import {
 } from "@glomers/store/document";
 import { runJob } from "@glomers/search/job";
 import {
+  keepReport,
   simulateLoaded,
   type Simulation,
   type SimulationSettings,
 } from "@glomers/cluster/simulation";
 import { isModulePath, type SimulatedRun } from "@glomers/cluster/options";
 import { type Workload, workloadSpecs } from "@glomers/cluster/workloads";
-import {
-  type ErrorReport,
-  type Job,
-  type JobResult,
-  MAX_LOG,
-} from "../run/protocol.ts";
+import { type ErrorReport, type Job, type JobResult } from "../run/protocol.ts";
 import { compiledIn } from "./compiled.ts";
 import * as guard from "./guard.ts";
 import { loadSource, withProgramPaths } from "./program.ts";
@@ -127,7 +123,7 @@ async function performOnce(
   const uncaught: string[] = [];
   const stopListening = listenForUncaught((text) => {
     log.addUncaught(text);
-    if (uncaught.length < MAX_LOG) uncaught.push(text);
+    keepReport(uncaught, text);
   });
   const { simulation, verdict } = await runJob(job, {
     simulate: async (settings) =>

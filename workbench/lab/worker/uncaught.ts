@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { traceOf } from "@glomers/maelstrom/basics";
 import { eventLoopTurn } from "@glomers/cluster/simulation";
 
 /** The number of event loop turns within which a browser reports an error. */
@@ -27,11 +28,11 @@ export async function afterUncaughtReports(): Promise<void> {
 export function listenForUncaught(report: (text: string) => void): () => void {
   const onRejection = (event: PromiseRejectionEvent) => {
     event.preventDefault();
-    report(`unhandled rejection: ${event.reason?.stack ?? event.reason}`);
+    report(`unhandled rejection: ${traceOf(event.reason)}`);
   };
   const onError = (event: ErrorEvent) => {
     event.preventDefault();
-    report(`uncaught: ${event.error?.stack ?? event.message}`);
+    report(`uncaught: ${traceOf(event.error ?? event.message)}`);
   };
   addEventListener("unhandledrejection", onRejection);
   addEventListener("error", onError);

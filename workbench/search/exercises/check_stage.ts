@@ -280,7 +280,9 @@ class StageChecker {
   }
 
   #jobFor(given: SimulatedRun): SeedJob {
-    const run = this.#isFlyIo ? { ...given, asMaelstrom: true } : given;
+    const run = this.#isFlyIo
+      ? { ...given, asMaelstrom: true }
+      : { ...given, failOnException: true };
     // The detector abandons a run, which would leave its processes running.
     return this.options.isExecutable
       ? { run: { ...run, isExecutable: true } }

@@ -17,21 +17,23 @@ export function describeSearch(stage: Stage): string {
     : "";
   return `The first run has a light load and no faults, and ${requirement}. ` +
     `The others have up to ${rate} requests per second from several clients ` +
-    `per node, but only briefly.${delays}`;
+    `per node, but only briefly.${delays} An uncaught exception fails a run.`;
 }
 
 /** The message for a learner whose program passes only at fly.io's level. */
 export const FLY_IO_CREDIT =
   "Your program passes fly.io's test only. Fix it, or go on for now.";
 
-/** States in one sentence what fly.io's test of a stage does not check. */
+/** States what fly.io's test of a stage does not check. */
 export function describeStrictness(stage: Stage): string {
   const { nemesis, timeLimitSeconds } = runWith(stage.claims, "-", "-");
+  const exceptions = "It also ignores uncaught exceptions.";
   if (stage.stricter === undefined) {
-    return "fly.io's test does not vary the load and the timing as our runs do.";
+    return "fly.io's test does not vary the load and the timing as our runs do. " +
+      exceptions;
   }
   const faults = nemesis.includes("partition")
     ? `, and it has no partition of ${timeLimitSeconds} s`
     : "";
-  return `fly.io's test does not check that ${stage.stricter}${faults}.`;
+  return `fly.io's test does not check that ${stage.stricter}${faults}. ${exceptions}`;
 }

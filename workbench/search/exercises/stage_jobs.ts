@@ -88,7 +88,7 @@ export function stageJob(
   const seed = `${number}`;
   if (number <= EXTREMES) {
     const run = runWith(extremeFlags(stage)[number - 1], program, seed);
-    return { run: withWorstCase(run) };
+    return { run: { ...withWorstCase(run), failOnException: true } };
   }
   const claimed = runWith(stage.claims, program, seed);
   const random = new Random(seed).fork("stage");
@@ -115,7 +115,7 @@ export function stageJob(
   );
   return {
     // The network is fast, so every run can demand the claimed availability.
-    run: { ...run, availability: claimed.availability },
+    run: { ...run, availability: claimed.availability, failOnException: true },
     faultPlan: {
       ...faultPlan,
       kinds: [...faultPlan.kinds, "delay"],

@@ -166,6 +166,9 @@ function exchangesOf(
 /** Returns the last events of the node whose own behavior is the failure. */
 function triggersOf(finding: Finding, index: MessageIndex): Moment[] {
   const { type, called = type, headline, operations } = finding;
+  if (type === "exception" && operations.length === 0) {
+    return firstException(index, Infinity);
+  }
   const isAboutNode = /^(?:assertion|crash|invariant)/.test(called);
   if (!isAboutNode && operations.length > 0) return [];
   const named: readonly string[] = plain(headline).match(/\bn\d+\b/g) ?? [];

@@ -44,6 +44,8 @@ export interface Totals {
    */
   validRuns: number;
   failedRuns: number;
+  /** The number of uncaught exceptions, if there were any. */
+  uncaughtExceptions?: number;
   /** The number of requests of each type, and how many of them succeeded. */
   readonly requests: Record<string, { count: number; okCount: number }>;
   /**
@@ -155,6 +157,10 @@ export class Statistics {
       run.recoversWithinSeconds !== undefined || run.availability !== undefined
     ) {
       totals.livenessRuns++;
+    }
+    if (verdict.uncaughtExceptions) {
+      totals.uncaughtExceptions = (totals.uncaughtExceptions ?? 0) +
+        verdict.uncaughtExceptions;
     }
     totals.operations += verdict.operations;
     totals.messages += verdict.messages;

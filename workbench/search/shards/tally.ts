@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { type UncaughtCount, withUncaught } from "@glomers/checkers/run";
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { counted } from "@glomers/common";
@@ -68,7 +69,7 @@ interface Example {
 }
 
 /** The contents of a result file. */
-export interface TallyFile {
+export interface TallyFile extends UncaughtCount {
   readonly search: Search;
   readonly shard: Shard;
   readonly cells: readonly Cell[];
@@ -96,6 +97,7 @@ export class Tally {
   #operations = 0;
   #messages = 0;
   #unreproduced = 0;
+  #uncaught = 0;
 
   constructor(readonly search: Search, readonly shard: Shard) {}
 
@@ -114,6 +116,7 @@ export class Tally {
     const { valid, kinds, operations, messages } = verdict;
     this.#operations += operations;
     this.#messages += messages;
+    this.#uncaught += verdict.uncaughtExceptions ?? 0;
     const [failed, unknown] = [
       Number(valid === false),
       Number(valid === "unknown"),
@@ -189,6 +192,7 @@ export class Tally {
       }
       merged.#operations += file.operations;
       merged.#messages += file.messages;
+      merged.#uncaught += file.uncaughtExceptions ?? 0;
       merged.#unreproduced += file.unreproduced ?? 0;
     }
     return merged;
@@ -224,9 +228,11 @@ export class Tally {
    * shown
    */
   summary(seconds?: number): string {
-    return this.search.command === "soak"
+    const text = this.search.command === "soak"
       ? this.#formatSoak(seconds)
       : this.#formatSimulation();
+    const thrown = withUncaught("", { uncaughtExceptions: this.#uncaught });
+    return [text, thrown].filter(Boolean).join("\n");
   }
 
   #formatSimulation(): string {
@@ -307,6 +313,7 @@ export class Tally {
       examples: this.#examples,
       operations: this.#operations,
       messages: this.#messages,
+      ...this.#uncaught > 0 && { uncaughtExceptions: this.#uncaught },
       ...this.#unreproduced > 0 && { unreproduced: this.#unreproduced },
     };
   }

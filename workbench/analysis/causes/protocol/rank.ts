@@ -8,6 +8,7 @@ import {
   type Draft,
   type Finding,
   mayExplainOthers,
+  plain,
   say,
 } from "@glomers/checkers/findings";
 import { type LoggedProblem } from "@glomers/checkers/run";
@@ -77,7 +78,10 @@ export function withProtocolBugs(
     logged,
     new Set(decisive.flatMap((finding) => failuresOf(run, finding, failures))),
   );
-  const leading = bugs.filter((bug) =>
+  const others = bugs.filter((bug) =>
+    !run.findings.some((finding) => isSameException(bug, finding))
+  );
+  const leading = others.filter((bug) =>
     run.findings.some((finding) => isRelevant(traffic, bug, finding, failures))
   );
   const isUrgent = (bug: Bug): boolean =>
@@ -90,6 +94,7 @@ export function withProtocolBugs(
   const own = run.findings
     .filter(({ type }) => !(isMisaddressed && type === "unexpected-reply"))
     .map((finding): Draft => {
+      if (finding.type === "exception") return withRequest(finding, bugs);
       if (finding.called === "crash" || finding.called === "assertion") {
         return withLastDeliveries(traffic, finding);
       }
@@ -104,7 +109,9 @@ export function withProtocolBugs(
       if (finding.cause !== undefined) return finding;
       return { ...finding, ...blameFaults(failuresOf(run, finding, failures)) };
     });
-  const noted = bugs.filter((bug) => bug.isNoteworthy && !leading.includes(bug))
+  const noted = others.filter((bug) =>
+    bug.isNoteworthy && !leading.includes(bug)
+  )
     .slice(0, MAX_NOTES);
   return {
     drafts: [
@@ -132,6 +139,21 @@ function mayLead(run: RunDocument, bug: Bug, finding: Finding): boolean {
   return LIVENESS_TYPES.has(finding.type) ||
     lostValueOf(run, finding) !== undefined ||
     !operationsOf(run, finding).some(({ type }) => type === "ok");
+}
+
+/** Checks whether a finding of `--fail-on-exception` is about a bug. */
+function isSameException({ draft }: Bug, finding: Finding): boolean {
+  return finding.type === "exception" &&
+    plain(finding.headline) === plain(draft.headline);
+}
+
+/** Adds the request that led to an exception to its finding. */
+function withRequest(finding: Finding, bugs: readonly Bug[]): Draft {
+  const bug = bugs.find((bug) => isSameException(bug, finding));
+  return bug === undefined ? finding : {
+    ...draftOf(bug),
+    remarks: [...bug.draft.remarks ?? [], ...finding.remarks ?? []],
+  };
 }
 
 /** Mentions a bug below the timeline of a finding. */
@@ -191,6 +213,7 @@ function isRelevant(
   const { type } = bug.draft;
   // Only the node's author knows what its assertion depends on.
   if (finding.called === "assertion") return false;
+  if (finding.type === "exception") return false;
   // A node that omits the newline after its messages only appears not to reply,
   // so no protocol bug explains this finding.
   if (finding.type === "unterminated-line") return false;

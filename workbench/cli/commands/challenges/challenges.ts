@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { countUncaught } from "@glomers/checkers/run";
 import { join, relative } from "node:path";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { counted } from "@glomers/common";
@@ -127,6 +128,7 @@ async function run(
       : formatFindings(result.findings, { verbose: true }),
     findings: result.findings,
     anomalyCounts: anomalyCountsOf(result),
+    ...countUncaught(result.logged),
     failures: result.failures,
     notes: notesOf(result),
     minorNotes: result.minorNotes,

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { counted } from "@glomers/common";
+import { type UncaughtCount } from "@glomers/checkers/run";
 import { type AnomalyCounts, verdictName } from "@glomers/checkers/history";
 import { styleText } from "node:util";
 import { type Finding } from "@glomers/checkers/findings";
@@ -19,7 +21,7 @@ import {
  * The result of running a challenge. `findings` is absent if Maelstrom ran the
  * test.
  */
-export interface ChallengeResult extends Summary {
+export interface ChallengeResult extends UncaughtCount, Summary {
   readonly findings?: readonly Finding[];
   readonly anomalyCounts?: AnomalyCounts;
   /** The table of operations that did not succeed. */
@@ -111,7 +113,9 @@ export function table(
     return [
       label(line.challenge),
       line.challenge.title,
-      line.verdict,
+      line.uncaughtExceptions
+        ? `${line.verdict}, ${counted(line.uncaughtExceptions, "exception")}`
+        : line.verdict,
       fixed(0)(line.operations),
       fixed(2)(figures.msgsPerOp),
       ms(figures.median),

@@ -95,7 +95,12 @@ async function runOnce(
   settings: CheckSettings,
 ): Promise<TestResult> {
   const options = withWorstCase(
-    parseTestOptions([...flags.split(" "), "--bin", program]),
+    parseTestOptions([
+      ...flags.split(" "),
+      "--fail-on-exception",
+      "--bin",
+      program,
+    ]),
   );
   const faults = options.faultScript ? "long partitions" : "no faults";
   inform(

@@ -69,11 +69,16 @@ export async function searchExhaustively(
     } ${scope}`,
   );
   let runs = 0;
+  let uncaughtExceptions = 0;
   const isStopped = () => !progress.allows(runs + 1);
   for await (
-    const _ of untilInterrupted(search.run(pool, isStopped), context.signal)
+    const [, verdict] of untilInterrupted(
+      search.run(pool, isStopped),
+      context.signal,
+    )
   ) {
     runs++;
+    uncaughtExceptions += verdict.uncaughtExceptions ?? 0;
     progress.show(
       () =>
         `${countOf(total("schedules"), "schedule")}, now with ${
@@ -87,7 +92,14 @@ export async function searchExhaustively(
   const { seconds } = progress;
   const isFinished = levels.every((level) => level.isFinished);
   const isComplete = isFinished && total("truncated") === 0;
-  const fields = { seconds, runs, bounds, levels, complete: isComplete };
+  const fields = {
+    seconds,
+    runs,
+    bounds,
+    levels,
+    complete: isComplete,
+    ...uncaughtExceptions > 0 && { uncaughtExceptions },
+  };
   if (failure === undefined) {
     const count = countOf(total("schedules"), "schedule");
     const time = `(${seconds.toFixed(1)} s)`;

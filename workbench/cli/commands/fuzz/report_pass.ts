@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { withUncaught } from "@glomers/checkers/run";
 import { formatFindings } from "@glomers/checkers/findings";
 import { commandFor, type SimulatedRun } from "@glomers/cluster/options";
 import { replayIntoStore } from "../../store_failure.ts";
@@ -46,13 +47,16 @@ export async function reportPass(
   const valid = gap === undefined && !signal.aborted ? true : "unknown";
   const example = gap?.example?.verdict;
   const { replay, advice } = await storeExample(context, gap);
-  const paragraphs = gap === undefined ? [headline] : [
+  const paragraphs = gap === undefined ? [withUncaught(headline, fields)] : [
     ...example?.findings.length
       ? formatFindings(example.findings, options)
       : example?.explanation ?? [],
     ...example?.replyNotes ?? [],
     advice,
-    `Unknown: ${gap.reason}, so the search has checked too little.` +
+    withUncaught(
+      `Unknown: ${gap.reason}, so the search has checked too little.`,
+      fields,
+    ) +
     (replay === undefined ? "" : `\nreplay one:  ${replay}`),
   ];
   printResult(options, {

@@ -4,7 +4,7 @@
  * @module
  */
 import { Node, type Program, type Runtime } from "@glomers/maelstrom";
-import { formatStartupError } from "@glomers/maelstrom/basics";
+import { formatStartupError, traceOf } from "@glomers/maelstrom/basics";
 import { stringifyJson } from "@glomers/common";
 import { hostFeatures } from "./globals/host_features.ts";
 import { NodeScope } from "./globals/node_scope.ts";
@@ -301,8 +301,7 @@ export class SimulatedNode implements NodeHost {
     } catch (error) {
       if (!isCopy) throw error;
       // An edited library may throw. A process would log this and continue.
-      const text = error instanceof Error ? error.stack : error;
-      this.options.log(`uncaught: ${text}`);
+      this.options.log(`uncaught: ${traceOf(error)}`);
     }
     this.#recorder?.acted();
     this.options.observer?.acted();

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { traceOf } from "@glomers/maelstrom/basics";
 import { type Runtime, type Timer } from "@glomers/maelstrom";
 
 /** The longest delay, in ms. A timer with a longer delay fires after 1 ms. */
@@ -100,8 +101,7 @@ class Timeout {
       callback();
     } catch (error) {
       // The library's `run` also logs such an error and keeps the node running.
-      const text = error instanceof Error ? error.stack : error;
-      this.#runtime.log(`uncaught: ${text}`);
+      this.#runtime.log(`uncaught: ${traceOf(error)}`);
     }
   }
 

@@ -1,0 +1,33 @@
+/** A browser test of the exceptions that fail a stage. */
+import assert from "node:assert/strict";
+import { show, Site, testPage, write } from "@glomers/test-support/browser";
+
+const echoWith = (task: string): string =>
+  `export default function (node) {
+  const task = async () => ${task};
+  node.after(10, () => void task());
+  node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
+}`;
+
+testPage(
+  "exceptions: a bug in a background task fails a stage, and a failed call does not",
+  async () => {
+    await using site = new Site();
+    await using shown = await show(site.address("#exercise/1"));
+    const { page, problems } = shown;
+    const result = page.getByRole("region", { name: "Result" });
+    const check = async (task: string, status: string): Promise<void> => {
+      await write(page, echoWith(task));
+      await page.getByRole("button", { name: "Check", exact: true }).click();
+      await result.and(page.locator(`[data-status=${status}]`)).waitFor({
+        timeout: 120_000,
+      });
+    };
+    await check("node.missing.push(1)", "failed");
+    await result.locator(".finding").getByText(/TypeError.*:2\)/).first()
+      .waitFor();
+    await check('node.linKv.cas("missing", 1, 2)', "passed");
+    assert.deepEqual(problems, []);
+  },
+  { isForCi: true },
+);
