@@ -44,6 +44,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     maxFailed: undefined,
     recoversWithinSeconds: undefined,
     failoverWithinSeconds: undefined,
+    failOnException: undefined,
     asMaelstrom: false,
     own: {},
     noReport: false,
