@@ -87,7 +87,7 @@ export class ErrorReports {
  */
 export function traceOf(error: unknown): string {
   if (!(error instanceof Error) || !error.stack) {
-    return `${String(error)} (thrown without a stack trace)`;
+    return `a value without a stack trace: ${String(error)}`;
   }
   const { stack, message } = error;
   return stack.includes(message) ? stack : `${error}\n${stack}`;

@@ -125,8 +125,8 @@ Deno.test("errors: a bug is logged with its stack and the start of its request",
     const [thrown, ending] of [
       [withStack("Error: bug\n at f"), "x: Error: bug\n at f"],
       [withStack("f@node.ts"), "x: Error: bug\nf@node.ts"], // As in Firefox.
-      [withStack(), "x: Error: bug"],
-      [null, "x: null"],
+      [withStack(), "x: a value without a stack trace: Error: bug"],
+      [null, "x: a value without a stack trace: null"],
     ] as const
   ) {
     const { node, sent, receive, logged } = harness();

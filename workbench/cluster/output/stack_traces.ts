@@ -112,7 +112,7 @@ const javaScriptOrJvm: TraceFormat = {
 
 /** Matches the line that `lib/` logs for a thrown value such as a string. */
 const THROWN_VALUE =
-  /^(?:\S*: (?:handling .*?|\w+)|uncaught|unhandled rejection): (.* \(thrown without a stack trace\))$/;
+  /^(?:\S*: (?:handling .*?|\w+)|uncaught|unhandled rejection): (a value without a stack trace:.*)$/;
 
 const thrownValue: TraceFormat = {
   start: THROWN_VALUE,
