@@ -27,6 +27,7 @@ export {
   countUncaught,
   describeException,
   type LoggedProblem,
+  type MemoryAccess,
   type Occurrence,
   type UncaughtCount,
   withUncaught,

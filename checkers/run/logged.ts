@@ -24,6 +24,8 @@ export interface LoggedProblem {
   readonly messageType?: string;
   /** The innermost stack frame that belongs to the node's own code. */
   readonly location?: SourceLocation;
+  /** The conflicting accesses, if the problem is a race detector's report. */
+  readonly accesses?: readonly MemoryAccess[];
   /** The first occurrence as it was logged. */
   readonly excerpt: string;
   /** The number of occurrences. */
@@ -33,6 +35,13 @@ export interface LoggedProblem {
    * unknown.
    */
   readonly occurrences: readonly Occurrence[];
+}
+
+/** One side of a data race. */
+export interface MemoryAccess {
+  /** The kind of access, such as `read` or `write`. */
+  readonly kind: string;
+  readonly location: SourceLocation;
 }
 
 /** The node that logged a problem, and the time in ms. */

@@ -5,6 +5,7 @@
  * @module
  */
 import { type LanguageId } from "@glomers/exercises/service-calls";
+import { withGoPauses, withRustPauses } from "./pauses.ts";
 
 /** The layout and tools of one language. Paths are relative to the project. */
 export interface Language {
@@ -19,6 +20,8 @@ export interface Language {
   readonly toolchain?: Toolchain;
   /** The build for WebAssembly, if the language has one. */
   readonly wasi?: WasiBuild;
+  /** The build that exposes races, if handlers run in threads. */
+  readonly races?: RaceBuild;
   /** The steps of a GitHub Actions job that install the toolchain. */
   readonly workflowSteps: readonly string[];
   /** Returns the file that the learner edits. */
@@ -46,6 +49,19 @@ interface WasiBuild {
   readonly threads?: RegExp;
   /** Returns the file or folder to compile. */
   input(exercise: string): string;
+}
+
+/** How a copy of a node is built for the check for races. */
+export interface RaceBuild {
+  /** The folder of the copy, which Git and the toolchain must ignore. */
+  readonly folder: string;
+  /** The pattern of the file names that a build needs. */
+  readonly inputs: RegExp;
+  /** Additional environment variables for the toolchain. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** The flag that enables the race detector, and how to get the detector. */
+  readonly detector?: { readonly flag: string; readonly advice: string };
+  withPauses(text: string, path: string, id: number): string;
 }
 
 export const languages: readonly Language[] = [
@@ -91,6 +107,17 @@ export const languages: readonly Language[] = [
         `./cmd/${exercise}`,
       ],
     },
+    races: {
+      folder: "bin/.races",
+      inputs: /\.go$|^go\.(?:mod|sum|work)$|^modules\.txt$/,
+      detector: {
+        flag: "-race",
+        advice:
+          "To get Go's race detector, install a C compiler such as gcc and set CGO_ENABLED=1. " +
+          "See https://go.dev/doc/articles/race_detector for the supported systems.",
+      },
+      withPauses: withGoPauses,
+    },
     wasi: { input: (exercise) => `cmd/${exercise}` },
     workflowSteps: [
       "- uses: actions/setup-go@v7",
@@ -116,6 +143,13 @@ export const languages: readonly Language[] = [
         "--bin",
         exercise,
       ],
+    },
+    races: {
+      folder: "target/races",
+      inputs: /\.rs$|^Cargo\.(?:toml|lock)$/,
+      // Optimizing would take longer than the run.
+      env: { CARGO_PROFILE_RELEASE_OPT_LEVEL: "0" },
+      withPauses: withRustPauses,
     },
     wasi: {
       threads: /\bNode::builder\b/,

@@ -14,21 +14,29 @@ import { type Project } from "./project.ts";
 const POLL_INTERVAL = 250;
 
 /** Matches hidden files, and folders that contain generated files. */
-const IGNORED = /^(\..*|store|target|node_modules|__pycache__|venv)$/;
+const IGNORED = /^(\..*|target|node_modules|__pycache__|venv)$/;
 
 /** Returns a text that changes whenever a source file is saved or removed. */
 export function fingerprintSources({ root, language }: Project): string {
-  return describeFiles(root, language.sourceFiles).join("\n");
+  return listFiles(root, language.sourceFiles).flatMap((path) => {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    return stats ? [`${path} ${stats.mtimeMs} ${stats.size}`] : [];
+  }).join("\n");
 }
 
-function describeFiles(folder: string, pattern: RegExp): string[] {
+/** Lists the files whose names match a pattern, except generated ones. */
+export function listFiles(
+  folder: string,
+  pattern: RegExp,
+  isRoot: boolean = true,
+): string[] {
   return entriesOf(folder).flatMap((entry) => {
     const path = join(folder, entry.name);
     if (IGNORED.test(entry.name)) return [];
-    if (entry.isDirectory()) return describeFiles(path, pattern);
-    if (!pattern.test(entry.name)) return [];
-    const stats = statSync(path, { throwIfNoEntry: false });
-    return stats ? [`${path} ${stats.mtimeMs} ${stats.size}`] : [];
+    // Below the root, `store` may be a package instead of the stored runs.
+    if (isRoot && entry.name === "store") return [];
+    if (entry.isDirectory()) return listFiles(path, pattern, false);
+    return pattern.test(entry.name) ? [path] : [];
   });
 }
 

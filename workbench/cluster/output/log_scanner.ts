@@ -6,8 +6,11 @@
 import { type LoggedProblem, type Occurrence } from "@glomers/checkers/run";
 import { truncate } from "@glomers/common";
 import { withoutColors } from "./log_lines.ts";
+import { isDataRace, raceReport } from "./race_reports.ts";
 import { type TraceFormat, traceFormats } from "./stack_traces.ts";
 import { beginsReport, isFailedCall } from "./uncaught.ts";
+
+const FORMATS: readonly TraceFormat[] = [...traceFormats, raceReport];
 
 /** The number of distinct problems to keep, and of further uncaught ones. */
 const MAX_PROBLEMS = 20;
@@ -106,7 +109,7 @@ export class LogScanner {
       return;
     }
     this.#endTrace(log);
-    const format = traceFormats.find(({ start }) => start.test(line));
+    const format = FORMATS.find(({ start }) => start.test(line));
     if (format !== undefined) {
       log.trace = { format, lines: [line], occurrence };
       return;
@@ -138,19 +141,24 @@ export class LogScanner {
       text: truncate(text, MAX_TEXT),
       ...hasEscaped && !isFailedCall(text) && { isUncaught: true },
       ...location && { location },
+      ...trace.accesses && { accesses: trace.accesses },
       excerpt: quoted.slice(0, MAX_EXCERPT_LINES).join("\n").trimEnd(),
     }, occurrence);
   }
 
   #record(sighting: Sighting, occurrence?: Occurrence): void {
     const { kind, messageType, location, text, isUncaught } = sighting;
-    const key = JSON.stringify([
+    // One missing lock causes many reports, so only the first is kept.
+    const isRace = isDataRace(sighting);
+    const key = isRace ? "race" : JSON.stringify([
       kind,
       isUncaught,
       messageType ?? location ?? text.replace(/\d+/g, ""),
     ]);
     const limit = isUncaught ? 2 * MAX_PROBLEMS : MAX_PROBLEMS;
-    if (!this.#problems.has(key) && this.#problems.size >= limit) return;
+    if (!isRace && !this.#problems.has(key) && this.#problems.size >= limit) {
+      return;
+    }
     const problem = this.#problems.getOrInsertComputed(
       key,
       () => ({ ...sighting, count: 0, occurrences: [] }),

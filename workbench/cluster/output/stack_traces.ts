@@ -5,6 +5,7 @@
  * @module
  */
 import { type SourceLocation } from "@glomers/checkers/findings";
+import { type MemoryAccess } from "@glomers/checkers/run";
 import { beginsReport } from "./uncaught.ts";
 
 /** The content of a stack trace. */
@@ -18,6 +19,7 @@ interface Trace {
    * the stack frames.
    */
   readonly header?: string;
+  readonly accesses?: readonly MemoryAccess[];
   /** Whether the log shows that the node's own code did not catch it. */
   readonly hasEscaped?: boolean;
 }

@@ -26,9 +26,12 @@ import { isAssertion } from "./verdict/assertion.ts";
 /** The prefix of the type of a finding about a violated invariant. */
 export const INVARIANT = "invariant-";
 
-/** Checks whether a finding is about an invariant of revealed state. */
+/** Checks whether a finding is about an invariant or a data race. */
 export const isViolation = ({ type }: Draft): boolean =>
-  type.startsWith(INVARIANT);
+  type.startsWith(INVARIANT) || type === DATA_RACE;
+
+/** The type of the finding for a data race, which counts as a violation. */
+export const DATA_RACE = "data-race";
 
 /** The verdict, findings and statistics of a run. */
 export interface TestResult {

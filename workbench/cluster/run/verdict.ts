@@ -38,6 +38,7 @@ import {
 } from "./verdict/aborted.ts";
 import { isAssertion, isReportedBy } from "./verdict/assertion.ts";
 import { checkRun, overall } from "./verdict/checks.ts";
+import { checkRaces } from "./verdict/data_race.ts";
 import { checkExceptions } from "./verdict/exceptions.ts";
 import { countHazards, hazardNotes } from "./verdict/hazards.ts";
 import { weakPartitionNotes } from "./verdict/mild_partitions.ts";
@@ -58,7 +59,10 @@ export function evaluateRun(
   citesFaults: boolean = false,
 ): TestResult {
   const { history, journal, spec, knowledge, error, broken = [] } = outcome;
-  const violations = broken.map(resultOf);
+  const violations = [
+    ...checkRaces(outcome.logged),
+    ...broken.map(resultOf),
+  ];
   const found = spec.check(history, knowledge);
   const checked = combine(
     ...violations,
@@ -161,7 +165,7 @@ export function reevaluateRun(
   const checks = checkRun(
     options,
     history,
-    combine(...thrown, checked),
+    combine(...checkRaces(result.logged), ...thrown, checked),
     neverOk,
   );
   const combined = overall(checks);

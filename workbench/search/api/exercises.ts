@@ -3,14 +3,19 @@
  *
  * @module
  */
-export { checkStage, scripted, seedCount } from "../exercises/check_stage.ts";
+export {
+  checkStage,
+  scripted,
+  seedCount,
+  TRACED_STAGE_SHRINK_RUNS,
+} from "../exercises/check_stage.ts";
 export {
   describeSearch,
   describeStrictness,
   FLY_IO_CREDIT,
 } from "../exercises/criterion.ts";
 export { flyIoFlags, withFlyIoLimits } from "../exercises/fly_io.ts";
-export { extremeFlags, stageJob } from "../exercises/stage_jobs.ts";
+export { burstFlags, extremeFlags, stageJob } from "../exercises/stage_jobs.ts";
 export { exceededLimits } from "../exercises/stage_figures.ts";
 export {
   type Level,

@@ -46,6 +46,12 @@ export const MAX_HOLD = 30;
 /** The number of the adversary's time scales in a drawn run. */
 const SCALES_PER_RUN = 20;
 
+/** The request rate of the burst. Larger clusters get less, because of gossip. */
+const BURST_RATE = 300;
+const BURST_NODES = 3;
+/** The duration of the burst in seconds, which includes a timer of 1 s. */
+const BURST_DURATION = 1.1;
+
 /** Returns the run that a list of `simulate` flags describes. */
 export function runWith(
   flags: string,
@@ -73,6 +79,18 @@ export function extremeFlags({ claims, calm }: Stage): string[] {
     ("keyCount" in own ? ` --key-count ${CONTENDED_KEYS}` : ""),
     `${claims} --rate ${rate}`,
   ];
+}
+
+/** Returns the flags of the run in which the threads of a node overlap. */
+export function burstFlags(stage: Stage): string {
+  const { nodeIds, failoverWithinSeconds } = runWith(stage.claims, "-", "-");
+  const [, highestLoad] = extremeFlags(stage);
+  // A cluster may need time to elect a leader.
+  const duration = failoverWithinSeconds ?? BURST_DURATION;
+  const share = Math.min(1, BURST_NODES / nodeIds.length);
+  const rate = Math.ceil(BURST_RATE * share * BURST_DURATION / duration);
+  // A fast network keeps a correct but slow protocol from falling behind.
+  return `${highestLoad} --latency 1 --rate ${rate} --time-limit ${duration} --seed races`;
 }
 
 /**

@@ -40,6 +40,8 @@ export function loggedBug(
   failures: readonly FailedRequest[],
   decisive: ReadonlySet<FailedRequest>,
 ): Bug | undefined {
+  // A race report has a finding of its own, and interrupts no handler.
+  if (problem.accesses !== undefined) return undefined;
   return problem.kind === "exception"
     ? exceptionBug(traffic, problem, rejections, failures, decisive)
     : refusalBug(traffic, problem, failures);

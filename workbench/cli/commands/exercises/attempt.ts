@@ -18,14 +18,20 @@ import {
   seedCount,
 } from "@glomers/search/exercises";
 import { inform } from "@glomers/terminal";
+import { buildForRaces } from "../../project/build_for_races.ts";
 import { buildModule } from "../../project/build_module.ts";
 import { buildCommand, buildNode } from "../../project/build_node.ts";
 import { type Project } from "../../project/project.ts";
 import { type CheckSettings } from "./failed_run.ts";
 import { suggestHelp } from "./hint.ts";
+import { checkRaces } from "./race_check.ts";
 import { checkInRealTime } from "./real_time_check.ts";
 import { nextUnsolved, type Selection } from "./select_stage.ts";
-import { checkBySimulation } from "./simulated_check.ts";
+import {
+  checkBySimulation,
+  type PooledSettings,
+  StagePools,
+} from "./simulated_check.ts";
 import { formatSuggestions, formatTitle, wrap } from "./stage_text.ts";
 
 /** The flags of every command that checks a stage. */
@@ -52,6 +58,8 @@ export interface AttemptResult {
   readonly realTime?: boolean;
   /** Whether the program could not be built or loaded. */
   readonly isBroken?: boolean;
+  /** Whether the check for races was incomplete. */
+  readonly skippedRaces?: boolean;
 }
 
 /** Returns whether a check reached the level that the learner asked for. */
@@ -147,11 +155,35 @@ export async function buildAndCheck(
   return outcome;
 }
 
+/** Checks the stage's runs, and then the races of a node that passed them. */
 async function check(
   project: Project,
   selection: Selection,
+  node: string,
+  given: AttemptOptions,
+): Promise<AttemptResult> {
+  const { exercise, stage } = selection;
+  await using pools = new StagePools(stage, given);
+  const options = { ...given, pools };
+  const outcome = await checkRuns(project, selection, node, options);
+  if (outcome.level !== "strict") return outcome;
+  const { program, warning } = await buildForRaces(
+    project,
+    exercise.id,
+    options.signal,
+  );
+  options.signal.throwIfAborted();
+  if (warning) inform(`\n${warning}`);
+  const passed = !program || await checkRaces(stage, program, options);
+  if (passed === false) return {};
+  return { ...outcome, skippedRaces: passed !== true || warning !== undefined };
+}
+
+async function checkRuns(
+  project: Project,
+  selection: Selection,
   program: string,
-  options: AttemptOptions,
+  options: AttemptOptions & PooledSettings,
 ): Promise<AttemptResult> {
   try {
     const outcome = options.realTime
@@ -177,7 +209,7 @@ async function simulate(
   project: Project,
   { exercise, stage }: Selection,
   program: string,
-  settings: CheckSettings,
+  settings: PooledSettings,
 ): Promise<AttemptResult | undefined> {
   const { isTraced } = project.language;
   try {
@@ -233,5 +265,10 @@ function formatOutcome(
       `Stage ${stage.id} failed at our stricter level${manner}.\n${FLY_IO_CREDIT}`;
   }
   const test = settings.flyIoOnly ? " fly.io's test" : "";
-  return `Stage ${stage.id} ${passed ? "passed" : "failed"}${test}${manner}.`;
+  const caveat = outcome.skippedRaces
+    ? ", but races were not fully checked"
+    : "";
+  return `Stage ${stage.id} ${
+    passed ? "passed" : "failed"
+  }${test}${manner}${caveat}.`;
 }

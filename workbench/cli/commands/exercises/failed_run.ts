@@ -59,6 +59,7 @@ export async function printFailedRun(
     logs.some((log) => endIsQuoted(log, causes));
   const sections = [
     ...causes,
+    formatRace(result),
     ...explanation,
     formatNotes(notesToPrint(notesOf(result), result, verbose)).join("\n"),
     ...isQuoted ? [] : logs.slice(0, LOGGED_NODES),
@@ -71,6 +72,18 @@ export async function printFailedRun(
   ];
   inform(`\n${sections.filter(Boolean).join("\n\n")}`);
   await reports.writeAll();
+}
+
+/** Quotes the conflicting source lines of a run's data race, if it has one. */
+function formatRace({ logged = [] }: TestResult): string {
+  return logged.flatMap(({ accesses = [] }) => accesses)
+    .filter(({ location }) => existsSync(location.file))
+    .map(({ kind, location: { file, line } }) => {
+      const text = readFileSync(file, "utf8").split("\n")[line - 1] ?? "";
+      return `The ${kind} at ${relative("", file)}:${line}:\n${
+        indent(text.trim())
+      }`;
+    }).join("\n");
 }
 
 /** Returns whether the last line of a log is also a line of a finding. */

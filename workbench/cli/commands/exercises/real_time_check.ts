@@ -6,6 +6,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { type Validity } from "@glomers/checkers/history";
 import { type Figures, type Stage } from "@glomers/exercises";
 import { formatFaultScript } from "@glomers/cluster/faults";
 import { inform } from "@glomers/terminal";
@@ -27,6 +28,9 @@ import {
 } from "../test.ts";
 import { type CheckSettings, printFailedRun } from "./failed_run.ts";
 import { formatFigures } from "./stage_text.ts";
+
+const MAY_NOT_REPEAT =
+  "This failure was found in real time, so it may not repeat.";
 
 /**
  * Runs the extremes of a stage's claims, and its benchmark if the stage has
@@ -54,6 +58,26 @@ export async function checkInRealTime(
   return withFlyIoLimits(stage).benchmark.limits ? undefined : await tryFlyIo();
 }
 
+/** Runs the burst of the check for races, and returns its verdict. */
+export async function burstInRealTime(
+  flags: string,
+  program: string,
+  settings: CheckSettings,
+): Promise<Validity> {
+  const options: TestOptions = {
+    ...parseTestOptions([...flags.split(" "), "--bin", program]),
+    // A timeout on a busy machine is not a race.
+    availability: undefined,
+  };
+  const result = await runWithProgress(options, settings.signal);
+  settings.signal.throwIfAborted();
+  if (result.valid !== false) return result.valid;
+  await printFailedRun(result, testCommandFor(options), settings, [
+    MAY_NOT_REPEAT,
+  ]);
+  return false;
+}
+
 /** Runs fly.io's test, if there is one, and returns its level if it passes. */
 async function runFlyIoTest(
   stage: Stage,
@@ -73,7 +97,9 @@ async function runFlyIoTest(
     return meetsLimits(withFlyIoLimits(stage), result) ? "fly.io" : undefined;
   }
   if (settings.flyIoOnly) {
-    await printFailedRun(result, testCommandFor(options), settings);
+    await printFailedRun(result, testCommandFor(options), settings, [
+      MAY_NOT_REPEAT,
+    ]);
   } else inform("That test failed too.");
   return undefined;
 }
@@ -112,7 +138,7 @@ async function runOnce(
   if (result.valid === true) inform("The run was valid.");
   else {
     const replay = testCommandFor(withSavedScript(options, result.storePath));
-    await printFailedRun(result, replay, settings);
+    await printFailedRun(result, replay, settings, [MAY_NOT_REPEAT]);
   }
   return result;
 }

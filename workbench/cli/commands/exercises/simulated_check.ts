@@ -13,8 +13,13 @@ import {
   type Level,
   levelOf,
   type StageResult,
+  TRACED_STAGE_SHRINK_RUNS,
 } from "@glomers/search/exercises";
-import { commandFor } from "@glomers/cluster/options";
+import {
+  commandFor,
+  parseRun,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 import {
   ignoringLimits,
   NOT_DETERMINISTIC,
@@ -46,6 +51,50 @@ import { formatFigures } from "./stage_text.ts";
  */
 const SMALL_RUN_TIMEOUT = 20;
 
+/** The worker processes of one check, which all of its executables share. */
+export class StagePools implements AsyncDisposable {
+  /** The pools, by whether they trace executables. */
+  readonly #pools = new Map<boolean, SeedRunner & AsyncDisposable>();
+
+  constructor(
+    private readonly stage: Stage,
+    private readonly settings: CheckSettings,
+  ) {}
+
+  /** Returns the pool for a program, and a function that opens more like it. */
+  open(
+    program: string,
+    isExecutable: boolean,
+  ): { pool: SeedRunner; openPool: PoolOpener } {
+    const { stage, settings } = this;
+    if (isExecutable) requireTracer(program);
+    const openPool: PoolOpener = (overrides) =>
+      new SeedPool({
+        size: settings.jobs,
+        programs: isExecutable ? [] : [program],
+        tracesExecutables: isExecutable,
+        timeout: stage.benchmark.limits || settings.flyIoOnly
+          ? SEED_TIMEOUT
+          : SMALL_RUN_TIMEOUT,
+        signal: settings.signal,
+        ...overrides,
+      });
+    const pool = this.#pools.getOrInsertComputed(
+      isExecutable,
+      () => openPool(),
+    );
+    return { pool, openPool };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const pool of this.#pools.values()) await pool[Symbol.asyncDispose]();
+  }
+}
+
+export interface PooledSettings extends CheckSettings {
+  readonly pools: StagePools;
+}
+
 /**
  * Simulates the seeds of a stage, and returns the level that passed, if any.
  *
@@ -56,21 +105,9 @@ export async function checkBySimulation(
   stage: Stage,
   program: string,
   isExecutable: boolean,
-  settings: CheckSettings,
+  settings: PooledSettings,
 ): Promise<Level | undefined> {
-  if (isExecutable) requireTracer(program);
-  const openPool: PoolOpener = (overrides) =>
-    new SeedPool({
-      size: settings.jobs,
-      programs: isExecutable ? [] : [program],
-      tracesExecutables: isExecutable,
-      timeout: stage.benchmark.limits || settings.flyIoOnly
-        ? SEED_TIMEOUT
-        : SMALL_RUN_TIMEOUT,
-      signal: settings.signal,
-      ...overrides,
-    });
-  await using pool = openPool();
+  const { pool, openPool } = settings.pools.open(program, isExecutable);
   const result = await runSeeds(
     stage,
     program,
@@ -89,6 +126,46 @@ export async function checkBySimulation(
   }
   for (const note of result.notes ?? []) inform(`\nNote: ${note}`);
   return levelOf(result);
+}
+
+/**
+ * Simulates the burst of the check for races, and returns whether it passed.
+ *
+ * @throws {UnsupportedError} if the program cannot be simulated here
+ */
+export async function simulateBurst(
+  flags: string,
+  program: string,
+  settings: PooledSettings,
+): Promise<boolean> {
+  const { signal, pools } = settings;
+  const { pool, openPool } = pools.open(program, true);
+  const run: SimulatedRun = {
+    ...parseRun([...flags.split(" "), "--program", program]),
+    isExecutable: true,
+  };
+  const outcomes = await Array.fromAsync(pool.all([{ run }]));
+  signal.throwIfAborted();
+  const [[, verdict]] = outcomes;
+  // Under contention, some type of request may never succeed.
+  if (verdict.valid === "unknown" ? verdict.isHistoryValid : verdict.valid) {
+    return true;
+  }
+  const investigate = await secureFailure(
+    { run, verdict },
+    "\nThe run failed",
+    {
+      pool,
+      openPool,
+      // The detector's report needs no smaller run.
+      runs: verdict.kinds.includes("data-race") ? 0 : TRACED_STAGE_SHRINK_RUNS,
+      signal,
+    },
+  );
+  const smallest = await investigate();
+  if (signal.reason !== SOURCE_CHANGED) await printFailure(smallest, settings);
+  signal.throwIfAborted();
+  return false;
 }
 
 async function runSeeds(

@@ -77,6 +77,8 @@ export function formatTask(
     stage.needsMessaging && project?.language.id === "typescript" &&
     formatMessaging(),
     formatCriterion(stage, seedCount(stage, project?.language.isTraced)),
+    project?.language.races &&
+    wrap("One more run checks for races between your node's threads."),
     project && formatSuggestions([
       [stage.id, `Edit ${project.sourceOf(exercise.id)}, then check it`],
     ]),
