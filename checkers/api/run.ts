@@ -14,10 +14,12 @@ export {
 } from "../run/failures.ts";
 export {
   countFaults,
+  effectiveFaults,
   exitReasonOf,
   type FaultPeriod,
   faultPeriods,
   instantFaultOf,
+  isEmptyFault,
   meanwhile,
   unheardBy,
   victimsOf,

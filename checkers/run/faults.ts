@@ -203,15 +203,43 @@ const nouns = new Map([
   ["skew", ["clock change", "clock changes"]],
 ]);
 
+/** Checks whether a built-in fault lists no node or blocks no link. */
+export function isEmptyFault({ f, value }: Pick<Op, "f" | "value">): boolean {
+  return ends.has(f) && typeof value === "object" && value !== null &&
+    Object.values(value).flat().length === 0;
+}
+
+/**
+ * Returns the first event of each fault that is known to have had an effect.
+ * That excludes empty faults, unacknowledged or repeated removals, and kills or
+ * pauses of nodes that were already dead.
+ */
+export function effectiveFaults(history: History): Op[] {
+  const begins = new Set<Op>();
+  let active: FaultPeriod[] = [];
+  for (const period of faultPeriods(history)) {
+    const { f, begin, isUnsure } = period;
+    if (isUnsure || isEmptyFault(begin)) continue;
+    active = active.filter(({ end }) => !end || end.index > begin.index);
+    const preventedBy = f === "pause" ? "kill" : f;
+    const gone = active.filter(({ f }) => f === preventedBy).flatMap(victimsOf);
+    const nodes = victimsOf(period);
+    if (nodes.length === 0 || nodes.some((node) => !gone.includes(node))) {
+      begins.add(begin);
+    }
+    if (f === "kill" || f === REMOVAL) active.push(period);
+  }
+  return [...begins];
+}
+
 /**
  * Counts the faults of each kind, in order of first occurrence. Returns strings
  * such as `2 partitions`, `1 kill` or, for a custom nemesis, `3 x slow-disk`.
- * Manual faults are counted separately.
+ * Manual faults are counted separately, and faults without an effect not at all.
  */
 export function countFaults(history: History): string[] {
-  const begins = new Set(faultPeriods(history).map(({ begin }) => begin));
   const groups = Map.groupBy(
-    begins,
+    effectiveFaults(history),
     (begin) => `${begin.byHand === true} ${kindOfFault(begin)}`,
   );
   return [...groups.values()].map((group) => {

@@ -40,6 +40,7 @@ const RECOVERY_TIMEOUT = 60_000;
 interface Verdict {
   readonly valid: boolean | "unknown";
   readonly kinds: readonly string[];
+  readonly missingFaults?: readonly string[];
   readonly notes: readonly string[];
   readonly stories?: readonly {
     readonly called?: string;
@@ -100,9 +101,9 @@ async function testUntil(
 }
 
 /** Accepts a valid run without notes, such as those about a weak test. */
-function isValid({ valid, kinds, notes }: Verdict): boolean {
+function isValid({ valid, kinds, notes, missingFaults }: Verdict): boolean {
   assert.notEqual(valid, false, `found ${kinds}`);
-  return valid === true && notes.length === 0;
+  return valid === true && notes.length === 0 && !missingFaults;
 }
 
 const finds = (name: string) => ({ stories = [] }: Verdict): boolean =>

@@ -188,6 +188,7 @@ export async function soak(
   using progress = new Progress(size);
   const tally = new Tally({
     command: "soak",
+    nemesisSchedule: "guaranteed",
     base,
     seeds,
     keepGoing: true,

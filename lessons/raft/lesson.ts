@@ -165,7 +165,7 @@ export const raft: Lesson = {
           title: "The store stays linearizable",
           flags: `${lossyNetwork} --nemesis partition,pause,kill --disk ` +
             "--p-duplicate 0.05",
-          seed: "raft",
+          seed: "faults",
           valid: 20,
         },
       ],

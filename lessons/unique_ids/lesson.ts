@@ -105,7 +105,7 @@ export const uniqueIds: Lesson = {
           trial: "Partition the network",
           title: "A node that cannot reach n0 cannot generate IDs",
           flags: partitioned,
-          seed: "lesson/1",
+          seed: "ring/1",
           fails: "unavailable",
         },
         {

@@ -43,6 +43,7 @@ export const runFlagGroups: Command["flagGroups"] = {
   "Faults": [
     "nemesis",
     "nemesis-interval",
+    "nemesis-schedule",
     "max-failed",
     "clock-skew",
     "fault-script",

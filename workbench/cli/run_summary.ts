@@ -26,6 +26,7 @@ export function summarizeRun(result: TestResult, reportPath?: string): Summary {
     seed: result.seed,
     operations: result.operations,
     faults: result.faultCounts,
+    missingFaults: result.missingFaults,
     messagesPerOperation: result.net.servers.msgsPerOp,
     latency: { median: result.latencies["0.5"], max: result.latencies["1"] },
     results: result.storePath || undefined,

@@ -62,6 +62,8 @@ export interface RunOptions {
   readonly nemesis: readonly string[];
   /** Mean seconds between faults. */
   readonly nemesisIntervalSeconds: number;
+  /** Whether every nemesis is certain to inject a fault that has an effect. */
+  readonly nemesisSchedule: "guaranteed" | "random";
   /**
    * The largest number of nodes that are down, or have not served a client
    * since their restart. @default unlimited
@@ -142,6 +144,19 @@ export interface SimulatedRun extends RunOptions {
   readonly program: string;
   /** Whether `program` is an executable from `--bin`, which runs traced. */
   readonly isExecutable?: true;
+}
+
+/**
+ * Returns the nemesis schedule of a stored run. Earlier releases had only the
+ * random one and did not record it. Without a nemesis it makes no difference,
+ * so the default keeps the flag out of the replay command.
+ */
+export function storedSchedule(
+  { nemesis = [], nemesisSchedule }: Partial<
+    Pick<RunOptions, "nemesis" | "nemesisSchedule">
+  >,
+): RunOptions["nemesisSchedule"] {
+  return nemesisSchedule ?? (nemesis.length > 0 ? "random" : "guaranteed");
 }
 
 /** Converts a bound to a number, with Infinity for "unbounded". */

@@ -129,6 +129,8 @@ export interface Verdict extends UncaughtCount {
   readonly citedOperations?: readonly number[];
   /** The number of faults that were injected. */
   readonly faults: number;
+  /** The requested nemeses that had no effect, if there are any. */
+  readonly missingFaults?: readonly string[];
   /** Notes on the faults that could not be injected, with the reasons. */
   readonly skippedFaultNotes?: readonly string[];
   /** The effects of the fault script, if it has any steps. */
@@ -208,6 +210,7 @@ export function verdictOf(run: Simulation): Verdict {
     messages: net.all.msgCount,
     mainOperations: run.mainOperations,
     faults: run.faults,
+    ...run.missingFaults && { missingFaults: run.missingFaults },
     ...run.skippedFaultNotes.length > 0 &&
       { skippedFaultNotes: run.skippedFaultNotes },
     ...run.hasUnusableReplies && { hasUnusableReplies: true },

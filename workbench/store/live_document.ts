@@ -33,7 +33,10 @@ import {
 } from "@glomers/cluster";
 import { slowestStory } from "@glomers/analysis/queries";
 import { combine, type History, type Op } from "@glomers/checkers/history";
-import { type FaultScript } from "@glomers/cluster/faults";
+import {
+  describeMissingFaults,
+  type FaultScript,
+} from "@glomers/cluster/faults";
 import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
 import { excusedLossesIn, figuresOf, type Measured } from "./figures.ts";
 import { isLongAndValid } from "./long_runs.ts";
@@ -141,7 +144,7 @@ export class LiveDocument {
       findings: result.findings,
       logged: result.logged,
       evidence,
-      notes: result.notes,
+      notes: reportNotes(result),
       isolation: result.isUnfinished ? undefined : workload.isolation,
       forgiven: excusedLossesIn(workload.details),
       figures: figuresOf(measured(result), options),
@@ -212,6 +215,19 @@ export function settingsOf(options: RunOptions): Setting[] {
           : JSON.stringify(value),
       }]
   );
+}
+
+/** Returns a report's notes, including the remark in a valid verdict's line. */
+export function reportNotes(
+  { valid, notes, missingFaults }: Pick<
+    TestResult,
+    "valid" | "notes" | "missingFaults"
+  >,
+): string[] {
+  const remarks = valid === true && missingFaults
+    ? [`The run is valid, but ${describeMissingFaults(missingFaults)}.`]
+    : [];
+  return [...remarks, ...notes];
 }
 
 /**

@@ -15,7 +15,11 @@
  * @module
  */
 import { type History, NEMESIS } from "@glomers/checkers/history";
-import { fromStoredNames, type RunOptions } from "@glomers/cluster/options";
+import {
+  fromStoredNames,
+  type RunOptions,
+  storedSchedule,
+} from "@glomers/cluster/options";
 
 /** The format that this version writes. */
 export const FORMAT = 3;
@@ -51,9 +55,13 @@ function withoutFormat({ format = 2, ...stored }: Stored): Stored {
  */
 export function storedOptions(stored: Stored): RunOptions {
   const options = withoutFormat(stored);
-  return fromStoredNames(
+  const run = fromStoredNames(
     "own" in options ? options : upgradeFormat1(options),
   ) as unknown as RunOptions;
+  // The options of a checked history have no nemeses.
+  return "nemesis" in options
+    ? { ...run, nemesisSchedule: storedSchedule(run) }
+    : run;
 }
 
 /** Upgrades format 1, in which every run had the flags of all workloads. */

@@ -42,7 +42,13 @@ import { type Author, authorOf, dateOf, filesOf } from "./run_folder.ts";
 import { parseVariables } from "./variables.ts";
 import { readJepsenRun } from "./jepsen_run.ts";
 import { excusedLossesIn, figuresOf } from "./figures.ts";
-import { measured, parseOp, parseStored, settingsOf } from "./live_document.ts";
+import {
+  measured,
+  parseOp,
+  parseStored,
+  reportNotes,
+  settingsOf,
+} from "./live_document.ts";
 import { parseExplanation } from "./explanation.ts";
 
 /**
@@ -112,7 +118,7 @@ async function readRun(
   result: StoredResult,
   context: ReportContext,
 ): Promise<RunDocument> {
-  const notes: string[] = [...result.notes];
+  const notes = reportNotes(result);
   const history: Op[] = [];
   const lost = await eachLine(`${folder}/history.jsonl`, (line) => {
     const op = opIn(line);

@@ -40,6 +40,20 @@ Deno.test("faults: each kind is counted, and custom faults keep their names", (t
   wording.assert(t, counts.join("\n"));
 });
 
+Deno.test("faults: a pause of a dead node and a repeated removal are not counted", () => {
+  const removal = { node: "n1", asked: "n2" };
+  const counts = countFaults([
+    { ...fault("kill", 0), value: ["n0"] },
+    { ...fault("pause", 1), value: ["n0"] },
+    ...[undefined, "info", undefined, "ok"].map((ended) => ({
+      ...fault("remove-member", 2),
+      value: removal,
+      ended,
+    })),
+  ]);
+  assert.deepEqual(counts.map((text) => parseInt(text)), [1, 1]);
+});
+
 Deno.test("faults: the cleanup events at the end of a run are not counted", () => {
   const ends = [
     "start",

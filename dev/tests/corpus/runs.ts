@@ -50,7 +50,12 @@ const OVERRIDES: Readonly<Record<string, string>> = {
 function brokenNodeCase(
   ...[name, flags, load]: Parameters<typeof runCase>
 ): RunCase {
-  return runCase(name, `${flags} ${OVERRIDES[name] ?? ""}`, load);
+  // The recorded data also shows that the earlier schedule stays the same.
+  return runCase(
+    name,
+    `--nemesis-schedule random ${flags} ${OVERRIDES[name] ?? ""}`,
+    load,
+  );
 }
 
 function transactionalCases(workload: Workload): RunCase[] {

@@ -121,7 +121,8 @@ function runOf(subject: Subject, setting: Setting): SimulatedRun {
   const words = `${flags} --node-count ${nodes} --concurrency 2n ` +
     `--rate ${RATE} --time-limit ${TIME_LIMIT} ` +
     `--latency ${latency} --latency-dist ${spread} ` +
-    `--nemesis-interval ${NEMESIS_INTERVAL} ${flagsOfFaults[fault]}`;
+    `--nemesis-interval ${NEMESIS_INTERVAL} --nemesis-schedule random ` +
+    flagsOfFaults[fault];
   return parseRun([
     ...words.trim().split(" "),
     ...(nodeArguments.length > 0 ? ["--", ...nodeArguments] : []),

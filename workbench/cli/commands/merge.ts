@@ -11,6 +11,7 @@ import { messageOf } from "@glomers/maelstrom/basics";
 import { UsageError } from "@glomers/flags";
 import {
   differenceBetween,
+  lacksSchedule,
   relocateReplay,
   Tally,
   type TallyFile,
@@ -78,9 +79,12 @@ export function merge(paths: readonly string[]): number {
 }
 
 function withLocalReplays(file: TallyFile): TallyFile {
+  const flags = lacksSchedule(file.search)
+    ? ["--nemesis-schedule", "random"]
+    : [];
   const examples = file.examples.map((example) => ({
     ...example,
-    text: relocateReplay(example.text, file.origin),
+    text: relocateReplay(example.text, file.origin, flags),
   }));
   return { ...file, examples };
 }

@@ -57,6 +57,7 @@ export function formatRun(
         valid,
         kindsOf(result, explainedTypes),
         result.findings,
+        result.missingFaults,
       ),
       countUncaught(result.logged),
     ),

@@ -5,6 +5,7 @@
  */
 import { type Finding } from "@glomers/checkers/findings";
 import { type Quantiles, type Validity } from "@glomers/checkers/history";
+import { describeMissingFaults } from "@glomers/cluster/faults";
 
 const LABEL_WIDTH = 14;
 
@@ -36,12 +37,17 @@ function whyUnknown(findings: readonly Pick<Finding, "type">[]): string {
  *
  * @param kinds the types of anomaly that make the verdict invalid
  * @param findings the findings, which may explain an unknown verdict
+ * @param missingFaults the requested nemeses that had no effect
  */
 export function formatVerdictLine(
   valid: Validity,
   kinds: readonly string[],
   findings: readonly Pick<Finding, "type" | "called">[] = [],
+  missingFaults?: readonly string[],
 ): string {
+  if (valid === true && missingFaults) {
+    return `Valid, but ${describeMissingFaults(missingFaults)}.`;
+  }
   if (valid === true) return "Valid: all checks passed.";
   if (valid === "unknown") {
     return `Unknown: ${whyUnknown(findings)}; see above.`;

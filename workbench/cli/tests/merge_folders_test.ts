@@ -163,3 +163,16 @@ Deno.test("merge: result files of release d4a792c still merge", async () => {
   assert.equal(code, 1);
   assert.match(text, /^replay it: .* --seed old\/1 /m);
 });
+
+Deno.test("merge: an earlier release's search with a nemesis keeps its schedule", async () => {
+  const shard = (index: number, more: string = ""): string =>
+    Deno.readTextFileSync(
+      new URL(`released_shards/simulate-${index}-of-2.json`, import.meta.url),
+    )
+      .replace('"nemesis": []', `"nemesis": ["kill"]${more}`);
+  using folder = folderWith({ "1.json": shard(1), "2.json": shard(2) });
+  const { text } = await printed(() => merge([folder.path]));
+  assert.match(text, / simulate --nemesis-schedule random /);
+  const current = JSON.parse(shard(2, ', "nemesisSchedule": "guaranteed"'));
+  assert.ok(differenceBetween(JSON.parse(shard(1)), current));
+});

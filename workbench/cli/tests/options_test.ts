@@ -34,6 +34,7 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     fileSystem: undefined,
     pCrash: undefined,
     requestMix: undefined,
+    nemesisSchedule: "guaranteed",
     freshReads: undefined,
     timedRandomness: undefined,
     pDuplicate: 0,

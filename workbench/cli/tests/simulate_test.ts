@@ -241,7 +241,7 @@ Deno.test("simulate: --shrink never ends with more faults or operations than it 
   // Another seed could fail through a partition instead of message loss, but
   // that run would not be smaller.
   const { code, json: { before, after, anomalyCounts } } = await simulateJson(
-    `${FAILING} --nemesis partition,pause --seed c --shrink`,
+    `${FAILING} --nemesis partition,pause --nemesis-schedule random --seed c --shrink`,
   );
   assert.equal(code, 1);
   assert.deepEqual([before.faults, after.faults], [0, 0]);

@@ -34,3 +34,4 @@ export {
   parseScheduleStep,
   type ScheduleStep,
 } from "../schedule_steps.ts";
+export { describeMissingFaults } from "../run/verdict/missing_faults.ts";

@@ -47,5 +47,6 @@ export {
   minNodeCount,
   type RunOptions,
   type SimulatedRun,
+  storedSchedule,
 } from "../run_options.ts";
 export { isModulePath, objectsWith } from "../user_file.ts";

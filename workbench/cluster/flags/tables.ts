@@ -185,6 +185,13 @@ export const workbenchRunFlags = {
       defaultText: "`maelstrom`",
     }),
   ),
+  "nemesis-schedule": oneOf(["guaranteed", "random"], {
+    value: "NAME",
+    help: "with `guaranteed`, every kind of fault happens, however short the " +
+      "run; `random` repeats the faults that a seed had in earlier releases",
+    see: "[faults](#faults)",
+    default: "guaranteed",
+  }),
   "delivery": oneOf(["maelstrom", "independent"], {
     value: "NAME",
     help: "delivery order: with `maelstrom`, a message waits for earlier " +

@@ -5,7 +5,7 @@
  * @module
  */
 import { type Random } from "@glomers/common/random";
-import { membership } from "./membership.ts";
+import { membership, persistentMembership } from "./membership.ts";
 import { type FaultCycle, type Nemesis, type Victim } from "./nemesis.ts";
 import { oneWay } from "./one_way.ts";
 import { partition } from "./partition.ts";
@@ -13,6 +13,7 @@ import { kill, pause } from "./kill_and_pause.ts";
 import { Choices } from "../choices.ts";
 import { type RunError } from "@glomers/common";
 import { UnusableError } from "../errors.ts";
+import { type RunOptions } from "../run_options.ts";
 import { guardCycle } from "./guard_cycle.ts";
 
 const EXAMPLE =
@@ -38,10 +39,15 @@ export const nemeses = new Choices<Nemesis>({
 /** The names of the built-in nemeses. */
 export const faults: readonly string[] = nemeses.names;
 
+/** Sorts nemeses: first the built-in ones, in the order of `nemeses`. */
+export const inCycleOrder = (kinds: readonly string[]): string[] => [
+  ...faults.filter((kind) => kinds.includes(kind)),
+  ...kinds.filter((kind) => !faults.includes(kind)),
+];
+
 /**
  * Creates a fault cycle (an object that repeatedly begins and ends a fault) for
- * each nemesis in `kinds`. The built-in nemeses come first, in the order in
- * which `nemeses` lists them.
+ * each nemesis in `kinds`, in the order of {@linkcode inCycleOrder}.
  *
  * @param fail ends the run when a user-defined fault throws
  * @throws {UnusableError} if a user-defined nemesis throws or does not return a
@@ -52,12 +58,9 @@ export function faultCycles(
   victim: Victim,
   random: Random,
   fail?: (error: RunError) => void,
+  schedule?: RunOptions["nemesisSchedule"],
 ): FaultCycle[] {
-  const chosen = [
-    ...faults.filter((kind) => kinds.includes(kind)),
-    ...kinds.filter((kind) => !faults.includes(kind)),
-  ];
-  return chosen.map((kind) => {
+  return inCycleOrder(kinds).map((kind) => {
     const refuse = (problem: string): never => {
       throw new UnusableError(
         `${kind}: the exported function ${problem}. --nemesis requires a ` +
@@ -66,7 +69,10 @@ export function faultCycles(
     };
     let cycle: unknown;
     try {
-      cycle = nemeses.get(kind)(victim, random);
+      const nemesis = kind === "membership" && schedule === "guaranteed"
+        ? persistentMembership
+        : nemeses.get(kind);
+      cycle = nemesis(victim, random);
     } catch (error) {
       return refuse(`throws ${error}`);
     }

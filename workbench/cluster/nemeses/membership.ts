@@ -27,6 +27,9 @@ import { majority } from "./kill_and_pause.ts";
 /** The delay before retrying a failed `add_member`, in ms. */
 const RETRY_DELAY = 250;
 
+/** The delay before retrying a failed `remove_member`, in ms. */
+const REMOVAL_RETRY_DELAY = 50;
+
 /**
  * How long to wait before adding a node back after a removal with an
  * indeterminate outcome, in ms. This gives the removal time to take effect.
@@ -40,6 +43,13 @@ type Change = "add_member" | "remove_member";
  */
 export const membership: Nemesis = (victim, random) =>
   new Membership(victim, random.fork("membership"));
+
+/**
+ * Like {@linkcode membership}, but retries until a first removal succeeds,
+ * because many programs accept one only at their leader.
+ */
+export const persistentMembership: Nemesis = (victim, random) =>
+  new Membership(victim, random.fork("membership"), true);
 
 /**
  * Returns the number of nodes that must remain members. This is normally a
@@ -95,6 +105,7 @@ export class Membership implements FaultCycle {
   constructor(
     private readonly victim: Victim,
     private readonly random: Random,
+    private mustRemove: boolean = false,
   ) {
     const { nodeIds } = victim;
     this.#targetRandom = random.fork("asked");
@@ -126,6 +137,8 @@ export class Membership implements FaultCycle {
 
   end(): FaultOperation | undefined {
     const missing = this.#missing();
+    // Stop retrying a removal, even if there is no node to add back.
+    if (this.mustRemove && missing.length === 0) this.#sequence++;
     if (this.#unsupported !== undefined || missing.length === 0) {
       return undefined;
     }
@@ -200,8 +213,13 @@ export class Membership implements FaultCycle {
   #remove(nodes: readonly string[], record: Tell, sequence: number): void {
     const [node, ...others] = nodes;
     if (node === undefined) return;
-    this.#ask("remove_member", node, record, sequence, () => {
-      this.#remove(others, record, sequence);
+    this.#ask("remove_member", node, record, sequence, (isDone) => {
+      if (isDone) this.mustRemove = false;
+      if (!this.mustRemove) return this.#remove(others, record, sequence);
+      this.victim.after(
+        REMOVAL_RETRY_DELAY,
+        () => this.#remove(nodes, record, sequence),
+      );
     });
   }
 

@@ -39,6 +39,8 @@ export interface RunRecord extends RunSize {
   readonly history: History;
   /** The length of the history when each of the first main operations was due. */
   readonly operationStarts: readonly number[];
+  /** The nemesis of each fault, by the number of the fault. */
+  readonly faultKinds: readonly string[];
   readonly journal: Journal;
   readonly spec: WorkloadSpec;
   readonly knowledge: Knowledge | undefined;
@@ -126,7 +128,13 @@ export async function executeRun(
     interpreter = createInterpreter(options, scheduler, spec, parts);
     if (parts.limit) parts.limit.history = interpreter.history;
     world.watch?.(interpreter.history);
-    cycles = faultCycles(options.nemesis, cluster, faultRandom, fail);
+    cycles = faultCycles(
+      options.nemesis,
+      cluster,
+      faultRandom,
+      fail,
+      options.nemesisSchedule,
+    );
     world.adversary?.begin(network, scriptRunner, launcher.idle);
     await load(
       options,
@@ -139,7 +147,12 @@ export async function executeRun(
       size,
     );
   };
-  const size = { mainOperations: 0, faults: 0, operationStarts: [] };
+  const size = {
+    mainOperations: 0,
+    faults: 0,
+    operationStarts: [],
+    faultKinds: [],
+  };
   let error: RunError | undefined;
   let unheard: string[] = [];
   let serviceRequestsAtEnd = 0;

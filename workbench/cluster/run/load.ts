@@ -7,6 +7,8 @@ import { FaultScriptRunner } from "../nemeses/run_fault_script.ts";
 import { Interpreter, type Pace } from "./interpreter.ts";
 import { killMark } from "../nemeses/kill_kind.ts";
 import { type FaultCycle, type FaultOperation } from "../nemeses/nemesis.ts";
+import { inCycleOrder } from "../nemeses/by_name.ts";
+import { drawFault, faultDelays } from "../nemeses/schedule.ts";
 import { type RunOptions } from "../run_options.ts";
 import { Random } from "@glomers/common/random";
 import { CLIENT_TIMEOUT } from "../network/rpc_client.ts";
@@ -46,7 +48,10 @@ export async function load(
   interpreter: Interpreter,
   spec: WorkloadSpec,
   scriptRunner: FaultScriptRunner,
-  size: Record<keyof RunSize, number> & { operationStarts: number[] },
+  size: Record<keyof RunSize, number> & {
+    operationStarts: number[];
+    faultKinds: string[];
+  },
 ): Promise<void> {
   let over = false;
   const perform = (operation: FaultOperation, fault: number | undefined) => {
@@ -62,19 +67,22 @@ export async function load(
   const keptFaults = options.keepFaults && new Set(options.keepFaults);
   /** The number of the active fault in each cycle. */
   const activeFaults = new Map<FaultCycle, number>();
-  for (const cycle of cycles) {
+  for (const [i, kind] of inCycleOrder(options.nemesis).entries()) {
+    const cycle = cycles[i];
+    const delays = faultDelays(kind, options, idle, faultRandom);
     let active = false;
     let isKept = true;
     const next = () => {
-      const gap = faultRandom.float() * 2 * options.nemesisIntervalSeconds *
-        1000;
-      scheduler.after(gap, () => {
+      scheduler.after(delays.next().value, () => {
         if (over) return;
-        const operation = active ? cycle.end() : cycle.begin();
+        const operation = active
+          ? cycle.end()
+          : drawFault(kind, cycle, options);
         if (operation === undefined && !active) return next();
         active = !active;
         if (active) {
           const n = size.faults++;
+          size.faultKinds.push(kind);
           isKept = keptFaults?.has(n) ?? true;
           if (isKept) activeFaults.set(cycle, n);
         }

@@ -56,6 +56,8 @@ export interface TestResult {
   readonly latencies: Quantiles;
   /** Operations invoked by clients. */
   readonly operations: number;
+  /** The requested nemeses that had no effect, if there are any. */
+  readonly missingFaults?: readonly string[];
   /** The number of faults of each kind, formatted for display. */
   readonly faultCounts: readonly string[];
   /** The problems that were found, most important first. */

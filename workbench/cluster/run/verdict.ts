@@ -42,7 +42,8 @@ import { checkRaces } from "./verdict/data_race.ts";
 import { checkExceptions } from "./verdict/exceptions.ts";
 import { countHazards, hazardNotes } from "./verdict/hazards.ts";
 import { weakPartitionNotes } from "./verdict/mild_partitions.ts";
-import { noFaultNotes, stopNotes } from "./verdict/notes.ts";
+import { missingFaultsOf } from "./verdict/missing_faults.ts";
+import { stopNotes } from "./verdict/notes.ts";
 import { powerLossNotes } from "./verdict/power_losses.ts";
 import { malformedDrafts, unmatchedDraft } from "./verdict/replies.ts";
 
@@ -78,6 +79,7 @@ export function evaluateRun(
   const valid = verdict(combined.valid);
   const maelstroms = asMaelstrom([combined]);
   const faultCounts = countFaults(history);
+  const missingFaults = missingFaultsOf(options, outcome);
   const hasAssertion = error instanceof AssertionFailed;
   // An unfinished run has no final reads, so its findings would be misleading.
   const isUnfinished = error instanceof Interrupted || hasAssertion ||
@@ -119,12 +121,11 @@ export function evaluateRun(
     latencies: checks.latencies,
     operations: checks.operations,
     faultCounts,
+    ...missingFaults.length > 0 && { missingFaults },
     ...report,
     failures: summarizeFailures(history, spec.neverOk),
     notes: [
-      ...outcome.skippedFaultNotes.length > 0
-        ? outcome.skippedFaultNotes
-        : noFaultNotes(options, faultCounts, error !== undefined),
+      ...outcome.skippedFaultNotes,
       ...valid === true ? weakPartitionNotes(outcome, options) : [],
       ...stopNotes(outcome.stops),
       ...valid === false

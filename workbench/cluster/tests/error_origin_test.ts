@@ -24,10 +24,9 @@ Deno.test("error origin: an unknown destination fails the node and ends the run 
   const program: Program = (node) => {
     node.on(message("echo", {}), () => node.send("nowhere", { type: "hello" }));
   };
-  const { valid, notes } = await simulate(run, program);
+  const { valid, operations } = await simulate(run, program);
   assert.equal(valid, false);
-  assert.match(notes.join(), /ended early/);
-  assert.doesNotMatch(notes.join(), /20 s/);
+  assert.equal(operations, 1);
 });
 
 Deno.test("error origin: revealed state that cannot be checked gives no verdict", async () => {

@@ -55,6 +55,8 @@ export interface Summary {
    */
   readonly median?: number;
   readonly max?: number;
+  /** The requested nemeses that had no effect, if there are any. */
+  readonly missingFaults?: readonly string[];
   /** The number of faults of each kind, formatted for display. */
   readonly faultCounts?: readonly string[];
   /** Descriptions of the problems that were found. */

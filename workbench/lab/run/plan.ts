@@ -10,6 +10,7 @@ import { type Claim, claimArguments, type LessonStep } from "@glomers/lessons";
 import {
   parseRun,
   type SimulatedRun,
+  storedSchedule,
   wordsFor,
 } from "@glomers/cluster/options";
 import {
@@ -139,6 +140,8 @@ const views: readonly View[] = ["play", "story", "simulate", "compare"];
 const [STEPS, CODE, LESSON] = ["steps", "code", "lesson"];
 const EXPLANATION = "explanation";
 const STAGE = "stage";
+/** Marks the default nemesis schedule, which earlier releases did not have. */
+const GUARANTEED = "guaranteed";
 
 /** Translates the name that a view has in the URLs of earlier releases. */
 export const currentViewName = (name: string): string =>
@@ -148,6 +151,9 @@ export const currentViewName = (name: string): string =>
 export async function addressOf(plan: Plan): Promise<string> {
   const { run, steps, edits, view, lesson, stage, explanation } = plan;
   const parts = [wordsFor(run).map(encodeURIComponent).join("+")];
+  if (run.nemesis.length > 0 && run.nemesisSchedule === GUARANTEED) {
+    parts.push(GUARANTEED);
+  }
   if (lesson !== undefined) parts.push(`${LESSON}=${lesson}`);
   if (stage !== undefined) parts.push(`${STAGE}=${stage}`);
   if (steps.length > 0) {
@@ -184,8 +190,14 @@ export async function planIn(hash: string): Promise<Plan | undefined> {
   const stage = given.get(STAGE);
   const explanation = given.get(EXPLANATION);
   if (words === "") return undefined;
+  const flags = words.split("+").map(decodeURIComponent);
+  const { nemesis } = parseRun(flags);
+  const schedule = given.has(GUARANTEED)
+    ? GUARANTEED
+    : storedSchedule({ nemesis });
   return {
-    run: parseRun(words.split("+").map(decodeURIComponent)),
+    // If a flag appears twice, the last value wins.
+    run: parseRun(["--nemesis-schedule", schedule, ...flags]),
     steps: steps === undefined ? [] : parseFaultScript(await inflated(steps)),
     edits: code === undefined ? {} : editsIn(JSON.parse(await inflated(code))),
     view,

@@ -53,27 +53,6 @@ export function withWorkload(
 }
 
 /**
- * Sets a run's fault kinds. The first fault can take up to twice the fault
- * interval to occur. If the run could end before then, the interval is reduced
- * to a quarter of the time limit.
- */
-export function withFaults(
-  run: SimulatedRun,
-  nemesis: SimulatedRun["nemesis"],
-): SimulatedRun {
-  const { nemesisIntervalSeconds, timeLimitSeconds } = run;
-  const mayMiss = nemesis.length > 0 &&
-    2 * nemesisIntervalSeconds > timeLimitSeconds;
-  return {
-    ...run,
-    nemesis,
-    nemesisIntervalSeconds: mayMiss
-      ? timeLimitSeconds / 4
-      : nemesisIntervalSeconds,
-  };
-}
-
-/**
  * Switches a run to another program and its workload, and clears the program's
  * arguments.
  */

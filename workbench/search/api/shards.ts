@@ -9,6 +9,7 @@ export { digestOf, originOf } from "../shards/origin.ts";
 export { relocateReplay } from "../shards/relocate_replay.ts";
 export {
   inShard,
+  lacksSchedule,
   type Shard,
   sizeOf,
   Tally,

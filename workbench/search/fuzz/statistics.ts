@@ -88,6 +88,8 @@ export class Statistics {
    */
   #membershipNotes: readonly string[] | undefined;
 
+  /** The nemeses that had an effect in some run. */
+  readonly #effective = new Set<string>();
   readonly #unchecked = new UncheckedRuns();
   /** The first run with each type of request. */
   readonly #firstWith = new Map<string, FuzzResult>();
@@ -141,6 +143,21 @@ export class Statistics {
     ];
   }
 
+  /** Lists the claimed nemeses that had no effect in any run. */
+  missingFaults(claimed: readonly string[]): string[] {
+    const { cut, kill, pause } = this.totals.steps;
+    const membership = this.#membershipNotes?.length === 0;
+    const byAdversary: Record<string, unknown> = {
+      partition: cut,
+      kill,
+      pause,
+      membership,
+    };
+    return claimed.filter((kind) =>
+      !byAdversary[kind] && !this.#effective.has(kind)
+    );
+  }
+
   add(result: FuzzResult): void {
     const { number, job: { run }, verdict } = result;
     const { totals } = this;
@@ -165,6 +182,9 @@ export class Statistics {
     totals.operations += verdict.operations;
     totals.messages += verdict.messages;
     totals.otherFaults += verdict.faults;
+    for (const kind of run.nemesis) {
+      if (!verdict.missingFaults?.includes(kind)) this.#effective.add(kind);
+    }
     for (const name of keysOf(measures)) {
       const value = measures[name](run);
       const [min, max] = totals.ranges[name] ?? [value, value];

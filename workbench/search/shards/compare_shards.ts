@@ -11,7 +11,7 @@ import {
   workbenchRunFlags,
 } from "@glomers/cluster/options";
 import { type Origin } from "./origin.ts";
-import { type TallyFile } from "./tally.ts";
+import { lacksSchedule, type TallyFile } from "./tally.ts";
 
 /**
  * The default values to assume for flags that did not exist yet when a result
@@ -52,6 +52,7 @@ function settingsOf(
     ...Object.entries(run ?? {}),
     ["shards", shard.count],
   ]);
+  if (lacksSchedule(search)) settings.set("nemesisSchedule", "random");
   if (origin !== undefined) settings.delete("program");
   const hidePaths = (_key: string, value: unknown): unknown => {
     const index = origin?.inputs.findIndex(({ path }) => path === value) ?? -1;

@@ -26,14 +26,23 @@ const REPLAY =
  *
  * @param origin the shard's working directory and input files, or undefined if
  * the result file does not record them
+ * @param flags arguments that the command of an earlier release now requires
  */
 export function relocateReplay(
   description: string,
   origin: Origin | undefined,
+  flags: readonly string[] = [],
 ): string {
   return description.replace(
     REPLAY,
-    (command: string, args: string) => relocate(command, unquote(args), origin),
+    (command: string, args: string) => {
+      const words = [...flags, ...unquote(args)];
+      return relocate(
+        command.slice(0, -args.length) + quoted(words),
+        words,
+        origin,
+      );
+    },
   );
 }
 

@@ -7,9 +7,12 @@
  */
 import { type UncaughtCount, withUncaught } from "@glomers/checkers/run";
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { counted } from "@glomers/common";
 import { type Validity } from "@glomers/checkers/history";
+import { describeMissingFaults } from "@glomers/cluster/faults";
+import { type RunOptions } from "@glomers/cluster/options";
+import { isObject } from "@glomers/maelstrom/basics";
 import { aligned } from "@glomers/terminal";
 import { type Origin, originOf } from "./origin.ts";
 import { type Verdict } from "../verdict.ts";
@@ -48,6 +51,8 @@ export interface Search {
   readonly columns: readonly string[];
   /** The options of each run. Set only for `simulate`. */
   readonly run?: unknown;
+  /** Set only for `soak`, because `run` includes it. */
+  readonly nemesisSchedule?: RunOptions["nemesisSchedule"];
 }
 
 /** The seed counts for one cell of the table of results. */
@@ -83,10 +88,21 @@ export interface TallyFile extends UncaughtCount {
    * field is omitted if there were none.
    */
   readonly unreproduced?: number;
+  /** The number of valid seeds in which a nemesis had no effect, by nemesis. */
+  readonly missingFaults?: Readonly<Record<string, number>>;
   /**
    * Where the shard ran. Files from earlier releases do not have this field.
    */
   readonly origin?: Origin;
+}
+
+/** Checks whether a search had nemeses, but predates `--nemesis-schedule`. */
+export function lacksSchedule(
+  { command, run, nemesisSchedule }: Search,
+): boolean {
+  if (command === "soak") return nemesisSchedule === undefined;
+  return isObject(run) && !("nemesisSchedule" in run) &&
+    Array.isArray(run.nemesis) && run.nemesis.length > 0;
 }
 
 /** The running totals of a search or of one of its shards. */
@@ -94,6 +110,7 @@ export class Tally {
   readonly #cells: Cell[] = [];
   readonly #anomalies = new Map<string, number>();
   readonly #examples: Example[] = [];
+  readonly #missingFaults = new Map<string, number>();
   #operations = 0;
   #messages = 0;
   #unreproduced = 0;
@@ -122,7 +139,12 @@ export class Tally {
       Number(valid === "unknown"),
     ];
     this.#count({ row, column, seeds: 1, failed, unknown });
-    if (valid === true) return undefined;
+    if (valid === true) {
+      for (const kind of verdict.missingFaults ?? []) {
+        this.#countMissing(basename(kind), 1);
+      }
+      return undefined;
+    }
     const isExample = this.#isExample(valid, kinds);
     if (valid === false) {
       for (const kind of kinds) {
@@ -169,6 +191,10 @@ export class Tally {
     this.#anomalies.set(kind, (this.#anomalies.get(kind) ?? 0) + seeds);
   }
 
+  #countMissing(kind: string, seeds: number): void {
+    this.#missingFaults.set(kind, (this.#missingFaults.get(kind) ?? 0) + seeds);
+  }
+
   /** Combines the shards of one search. */
   static merge(files: readonly TallyFile[]): Tally {
     const [{ search }] = files;
@@ -189,6 +215,9 @@ export class Tally {
       file.cells.forEach((cell) => merged.#count(cell));
       for (const [kind, seeds] of Object.entries(file.anomalies)) {
         merged.#countAnomaly(kind, seeds);
+      }
+      for (const [kind, seeds] of Object.entries(file.missingFaults ?? {})) {
+        merged.#countMissing(kind, seeds);
       }
       merged.#operations += file.operations;
       merged.#messages += file.messages;
@@ -257,6 +286,11 @@ export class Tally {
       ...(unknown > 0
         ? [`${counted(unknown, "seed")} had an unknown verdict.`]
         : []),
+      ...[...this.#missingFaults].toSorted().map(([kind, seeds]) =>
+        `${counted(seeds, "seed")} passed, but ${
+          describeMissingFaults([kind])
+        }.`
+      ),
     ].join("\n");
   }
 
@@ -315,6 +349,8 @@ export class Tally {
       messages: this.#messages,
       ...this.#uncaught > 0 && { uncaughtExceptions: this.#uncaught },
       ...this.#unreproduced > 0 && { unreproduced: this.#unreproduced },
+      ...this.#missingFaults.size > 0 &&
+        { missingFaults: Object.fromEntries(this.#missingFaults) },
     };
   }
 

@@ -112,6 +112,7 @@ export function explicitRuns(
       ...convertsNemeses && {
         nemesis: [],
         nemesisIntervalSeconds: maelstromRunFlags["nemesis-interval"].default,
+        nemesisSchedule: "guaranteed",
         keepFaults: undefined,
         pCrash: undefined,
       },

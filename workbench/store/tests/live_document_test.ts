@@ -16,7 +16,7 @@ import { forgetful } from "@glomers/test-support/nodes";
 
 const faults = "--time-limit 5 --rate 20 --seed same --p-loss 0.1 " +
   "--p-duplicate 0.1 --latency 50 --nemesis partition,kill,pause " +
-  "--nemesis-interval 1";
+  "--nemesis-interval 1 --nemesis-schedule random";
 
 const steps: readonly FaultStep[] = [
   { at: 1000, do: "kill", node: "n1" },

@@ -123,6 +123,7 @@ async function run(
     median: quantiles["0.5"],
     max: quantiles["1"],
     faultCounts: result.faultCounts,
+    missingFaults: result.missingFaults,
     explanation: valid === true
       ? result.explanation
       : formatFindings(result.findings, { verbose: true }),

@@ -8,6 +8,7 @@ import { type UncaughtCount } from "@glomers/checkers/run";
 import { type AnomalyCounts, verdictName } from "@glomers/checkers/history";
 import { styleText } from "node:util";
 import { type Finding } from "@glomers/checkers/findings";
+import { describeMissingFaults } from "@glomers/cluster/faults";
 import { aligned } from "@glomers/terminal";
 import {
   type Challenge,
@@ -61,6 +62,8 @@ export function gradeChallenge(
   if (misses.length > 0) {
     const variants = misses.length < comparisons.length ? misses : [];
     verdict = ["missed", ...variants.map(({ variant }) => variant)].join(" ");
+  } else if (result.valid === true && result.missingFaults) {
+    verdict += `, but ${describeMissingFaults(result.missingFaults)}`;
   }
   const explanation = [
     ...result.explanation,

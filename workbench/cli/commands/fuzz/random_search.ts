@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { describeMissingFaults } from "@glomers/cluster/faults";
 import {
   fuzz,
   isFailure,
@@ -116,12 +117,16 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     );
     return 1;
   }
+  const missing = statistics.missingFaults(options.space.base.nemesis);
+  const remark = missing.length > 0
+    ? `, but ${describeMissingFaults(missing)}`
+    : "";
   return await reportPass(
     context,
     summary,
     `No failure found in ${countOf(totals.runs, "run")} (${
       seconds.toFixed(1)
-    } s).`,
+    } s)${remark}.`,
     gapOf(outcomes) ?? statistics.gap,
   );
 }

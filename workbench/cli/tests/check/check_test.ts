@@ -31,7 +31,8 @@ const runs: readonly (readonly [string, Program, string])[] = [
     "txn",
     txn,
     "-w txn-rw-register --consistency-models serializable --rate 200 " +
-    "--latency 50 --nemesis partition --time-limit 6",
+    // No fault is near an anomaly, which only `check` would cite.
+    "--latency 50 --nemesis partition --nemesis-schedule random --time-limit 6",
   ],
   ["lin_kv", linKv, "-w lin-kv --rate 50 --time-limit 5 --node-count 3"],
 ];

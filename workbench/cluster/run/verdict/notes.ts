@@ -1,31 +1,10 @@
 /**
- * Notes about the faults of a run.
+ * Notes about the nodes that stopped by themselves.
  *
  * @module
  */
 import { counted } from "@glomers/common";
-import { type RunOptions } from "../../run_options.ts";
 import { type Stop } from "../node_monitor.ts";
-
-/**
- * Returns a note if faults were requested but the run ended before any fault
- * was injected.
- */
-export function noFaultNotes(
-  { nemesis, nemesisIntervalSeconds, timeLimitSeconds, keepFaults }: RunOptions,
-  faultCounts: readonly string[],
-  hasEndedEarly: boolean,
-): string[] {
-  const isRequested = nemesis.length > 0 && keepFaults === undefined;
-  if (!isRequested || faultCounts.length > 0) return [];
-  const reason = hasEndedEarly
-    ? "the run ended early"
-    : `the time limit was ${timeLimitSeconds} s`;
-  return [
-    `No fault happened despite --nemesis ${nemesis.join()}. Faults occur ` +
-    `about every ${nemesisIntervalSeconds} s (--nemesis-interval), and ${reason}.`,
-  ];
-}
 
 /** The maximum number of distinct reasons for node stops to list. */
 const MAX_REASONS = 10;

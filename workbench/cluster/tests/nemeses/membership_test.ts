@@ -169,7 +169,8 @@ Deno.test(
     try {
       const parsed = parseRun(flags(
         `-w g-set --program ${path} --node-count 5 --rate 20 --time-limit 10 ` +
-          "--nemesis membership,pause --nemesis-interval 1 --seed shrink",
+          "--nemesis membership,pause --nemesis-interval 1 --seed shrink " +
+          "--nemesis-schedule random",
       ));
       await using pool = new SeedPool({ programs: [path], timeout: 60 });
       const none = await pool.run({ run: { ...parsed, keepFaults: [] } });

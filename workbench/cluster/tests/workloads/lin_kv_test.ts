@@ -3,9 +3,6 @@ import assert from "node:assert/strict";
 import { linKv } from "@glomers/solutions";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { simulate } from "../../run/run.ts";
-import { assertMentions, loadWording } from "@glomers/test-support";
-
-const wording = loadWording(import.meta.url);
 
 const run = (flags: string) =>
   simulate(
@@ -24,12 +21,3 @@ for (const concurrency of ["1", "3", "1n", "8", "2n"]) {
     }
   });
 }
-
-Deno.test("a run that ends before its first fault has a note about it", async (t) => {
-  const flags = "--time-limit 2 --rate 20 --concurrency 2n --nemesis pause";
-  const { notes } = await run(`${flags} --nemesis-interval 1000`);
-  assertMentions(notes.join("\n"), "--nemesis", "pause");
-  wording.assert(t, notes.join("\n"));
-  const { notes: none } = await run(`${flags} --nemesis-interval 0.2`);
-  assert.deepEqual(none, []);
-});

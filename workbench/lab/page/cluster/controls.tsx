@@ -12,11 +12,7 @@ import {
   workloadSpecs,
 } from "@glomers/cluster/workloads";
 import { camel, type Flag } from "@glomers/flags";
-import {
-  withChallenge,
-  withFaults,
-  withWorkload,
-} from "../../run/program_defaults.ts";
+import { withChallenge, withWorkload } from "../../run/program_defaults.ts";
 import { withNodes } from "../../run/sweep.ts";
 import { latencies, type SimulatedRun } from "@glomers/cluster/options";
 import { faults } from "@glomers/cluster/faults";
@@ -148,12 +144,11 @@ export function Controls({ run, text, change, replace }: Props) {
               type="checkbox"
               checked={nemesis.includes(kind)}
               onChange={({ currentTarget: { checked } }) =>
-                change(withFaults(
-                  run,
-                  faults.filter((other) =>
+                change({
+                  nemesis: faults.filter((other) =>
                     other === kind ? checked : nemesis.includes(other)
                   ),
-                ))}
+                })}
             />
           </div>
         ))}

@@ -29,7 +29,7 @@ testRun(
       await seeVerdict(page, "valid");
       assert.equal(await tried.locator("em:not([data-guess])").count(), 0);
       await tried.click();
-      await seeLost(page, 15);
+      await seeLost(page, 46);
       await tried.locator("em.bad").waitFor();
       assert.match(page.url(), /#lesson\/broadcast\/1_tell_all&claim=2$/);
     });

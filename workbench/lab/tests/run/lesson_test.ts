@@ -107,7 +107,7 @@ Deno.test("lesson: the time of a partition links to the run with that partition"
   for (const step of ["echo/3_ask_another", "unique_ids/4_ask_one"]) {
     const page = pageOf(`lessons/${step}.md`);
     assert.equal(firstMentionedTime(page, 0), undefined, step);
-    assert.equal(Math.round(firstMentionedTime(page, 1) ?? NaN), 2875, step);
+    assert.equal(Math.round(firstMentionedTime(page, 1) ?? NaN), 5, step);
   }
 });
 

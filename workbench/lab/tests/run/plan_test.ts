@@ -112,3 +112,12 @@ Deno.test("plan: manual faults are sorted by time and passed as a fault script",
   assert.match(commandFor(runOf(done)), / --fault-script faults\.jsonl /);
   assert.equal(runOf(plan).program, resolve("broadcast.ts"));
 });
+
+Deno.test("plan: a URL keeps its nemesis schedule, also if an earlier release wrote it", async () => {
+  const words = "-w+echo+--program+echo.ts+--nemesis+kill+--seed+a";
+  const earlier = await planIn(`#play/${words}`);
+  assert.equal(earlier?.run.nemesisSchedule, "random");
+  for (const plan of [earlier, planOf(words.split("+"))]) {
+    assert.deepEqual((await planIn(await addressOf(plan)))?.run, plan.run);
+  }
+});

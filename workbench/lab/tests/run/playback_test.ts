@@ -41,7 +41,7 @@ Deno.test("playback: a lesson opens at the first time that its text mentions", (
   const momentOf = (n: number) =>
     momentOfLesson(planOfClaim(found, found.step.claims[n]), pages);
   const at = momentOf(0) ?? NaN;
-  assert.ok(at >= 9339 && at < 9340, `${at}`);
+  assert.ok(at >= 2732 && at < 2733, `${at}`);
   assert.equal(momentOf(1), undefined);
 });
 

@@ -6,11 +6,7 @@ import { basename, resolve } from "pathe";
 import { runnablePaths } from "../../run/catalog.ts";
 import { catalog } from "../../site/lab_page.ts";
 import { planOf } from "../../run/plan.ts";
-import {
-  withChallenge,
-  withFaults,
-  withProgram,
-} from "../../run/program_defaults.ts";
+import { withChallenge, withProgram } from "../../run/program_defaults.ts";
 import { challenges } from "@glomers/cluster/workloads";
 
 const { programs } = catalog();
@@ -57,16 +53,4 @@ Deno.test("program defaults: a challenge keeps the user's program if the workloa
       resolve(workload === "broadcast" ? mine : challenge.script),
     );
   }
-});
-
-Deno.test("program defaults: the fault interval is shortened so that a fault occurs during the run", () => {
-  const after = (flags: string) => {
-    const { run } = planOf(
-      `-w echo --program echo.ts ${flags}`.split(" "),
-    );
-    return withFaults(run, ["partition"]).nemesisIntervalSeconds;
-  };
-  assert.equal(after("--time-limit 10"), 2.5);
-  assert.equal(after("--time-limit 10 --nemesis-interval 3"), 3);
-  assert.equal(after("--time-limit 60"), 10);
 });

@@ -24,6 +24,7 @@ function settingsOf(run: SimulatedRun): SavedSettings {
     ...readFields(withStoredNames(run), plainSettings),
     latencyDist: basename(run.latencyDist),
     nemesis: run.nemesis.map((name) => basename(name)),
+    nemesisSchedule: run.nemesis.length > 0 ? run.nemesisSchedule : undefined,
   };
 }
 

@@ -80,6 +80,7 @@ const settings = {
   ...plainSettings,
   latencyDist: string,
   nemesis: listOf(string),
+  nemesisSchedule: optional(oneOf("guaranteed", "random")),
 };
 
 const plan = {

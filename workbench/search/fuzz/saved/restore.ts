@@ -15,6 +15,7 @@ import {
   latencies,
   numberedNodeIds,
   type SimulatedRun,
+  storedSchedule,
 } from "@glomers/cluster/options";
 import { canonicalJson } from "@glomers/maelstrom/basics";
 import { type SeedJob } from "../../verdict.ts";
@@ -87,6 +88,7 @@ function runOf(
     nodeIds: numberedNodeIds(nodeCount),
     latencyDist: pathOf(settings.latencyDist),
     nemesis: settings.nemesis.map(pathOf),
+    nemesisSchedule: storedSchedule(settings),
     requestMix: base.requestMix ?? "probing",
     timedRandomness: true,
     fileSystem: base.fileSystem ?? (base.disk ? "posix" : undefined),

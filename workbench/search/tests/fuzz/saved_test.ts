@@ -86,3 +86,19 @@ Deno.test("runs near a saved failure keep fixed settings and add no unclaimed fa
     );
   }
 });
+
+Deno.test("a saved run with a nemesis has the random schedule unless it names another", () => {
+  for (
+    const [field, expected] of [["", "random"], [
+      ', "nemesisSchedule": "guaranteed"',
+      "guaranteed",
+    ]]
+  ) {
+    const text = FILE.replace('"nemesis": []', `"nemesis": ["kill"]${field}`);
+    const { jobs } = restoreFailure(
+      parseSavedFailure(text, "f.json"),
+      spaceOf(CLAIMS),
+    );
+    assert.equal(jobs[0].run.nemesisSchedule, expected);
+  }
+});

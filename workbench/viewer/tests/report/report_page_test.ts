@@ -29,7 +29,7 @@ const test = (name: string, perform: () => Promise<void>) =>
   testPage(`report: ${name}`, perform);
 
 const partitions = "-w broadcast --node-count 5 --rate 10 --time-limit 8" +
-  " --nemesis partition --nemesis-interval 2";
+  " --nemesis partition --nemesis-interval 2 --nemesis-schedule random";
 
 const selectionPanel = (page: Page) =>
   page.getByRole("complementary", { name: "Selection" });
@@ -305,7 +305,8 @@ interface Pair {
   readonly broken: Program;
 }
 
-const sets = "--nemesis partition --nemesis-interval 2";
+const sets =
+  "--nemesis partition --nemesis-interval 2 --nemesis-schedule random";
 const transactions = {
   flags: "--consistency-models read-committed --concurrency 4n --rate 20",
   right: txn,

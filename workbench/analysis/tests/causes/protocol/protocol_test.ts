@@ -11,7 +11,8 @@ import * as nodes from "./buggy_nodes.ts";
 
 const wording = loadWording(import.meta.url);
 
-const COMMON = "--seed a --time-limit 6 --rate 5 --latency 20";
+const COMMON =
+  "--seed a --time-limit 6 --rate 5 --latency 20 --nemesis-schedule random";
 const BROADCAST = "-w broadcast --node-count 3";
 const PARTITIONS = "--nemesis partition --nemesis-interval 1";
 const COUNTER = "-w g-counter --node-count 1";

@@ -110,7 +110,10 @@ for (const runtime of RUNTIMES) {
 
   const findLostValue = () =>
     findFailure(
-      tracedRun(runtime, `${BROADCAST} --nemesis partition -- no-retry`),
+      tracedRun(
+        runtime,
+        `${BROADCAST} --nemesis partition --nemesis-schedule random -- no-retry`,
+      ),
     );
 
   Deno.test(

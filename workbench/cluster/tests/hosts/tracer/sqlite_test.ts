@@ -8,7 +8,7 @@ import { type TestResult } from "../../../run/test_result.ts";
 const NODE = pythonNode("sqlite_node.py");
 /** A load under which many kills interrupt a commit. */
 const FLAGS = "-w g-set --node-count 1 --rate 40 --time-limit 3 --disk " +
-  "--disk-latency 5 --nemesis kill --nemesis-interval 0.3";
+  "--disk-latency 5 --nemesis kill --nemesis-schedule random --nemesis-interval 0.3";
 const SEEDS = TRIES_ALL ? 10 : 1;
 
 async function run(seed: number, pragmas: string): Promise<TestResult> {
