@@ -14,6 +14,7 @@ export {
 } from "../run/failures.ts";
 export {
   countFaults,
+  describeMissingFaults,
   effectiveFaults,
   exitReasonOf,
   type FaultPeriod,

@@ -431,3 +431,10 @@ function list(names: readonly string[]): string {
       names.length - maxNames
     } more`;
 }
+
+/** Returns a clause such as "no partition or kill fault happened". */
+export function describeMissingFaults(kinds: readonly string[]): string {
+  // A custom nemesis is named by its path.
+  const names = kinds.map((kind) => kind.split(/[\\/]/).at(-1));
+  return `no ${names.join(" or ")} fault happened`;
+}

@@ -33,10 +33,8 @@ import {
 } from "@glomers/cluster";
 import { slowestStory } from "@glomers/analysis/queries";
 import { combine, type History, type Op } from "@glomers/checkers/history";
-import {
-  describeMissingFaults,
-  type FaultScript,
-} from "@glomers/cluster/faults";
+import { describeMissingFaults } from "@glomers/checkers/run";
+import { type FaultScript } from "@glomers/cluster/faults";
 import { type RunOptions, withStoredNames } from "@glomers/cluster/options";
 import { excusedLossesIn, figuresOf, type Measured } from "./figures.ts";
 import { isLongAndValid } from "./long_runs.ts";

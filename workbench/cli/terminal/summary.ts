@@ -5,7 +5,7 @@
  */
 import { type Finding } from "@glomers/checkers/findings";
 import { type Quantiles, type Validity } from "@glomers/checkers/history";
-import { describeMissingFaults } from "@glomers/cluster/faults";
+import { describeMissingFaults } from "@glomers/checkers/run";
 
 const LABEL_WIDTH = 14;
 

@@ -34,4 +34,3 @@ export {
   parseScheduleStep,
   type ScheduleStep,
 } from "../schedule_steps.ts";
-export { describeMissingFaults } from "../run/verdict/missing_faults.ts";

@@ -5,12 +5,15 @@
  *
  * @module
  */
-import { type UncaughtCount, withUncaught } from "@glomers/checkers/run";
+import {
+  describeMissingFaults,
+  type UncaughtCount,
+  withUncaught,
+} from "@glomers/checkers/run";
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { counted } from "@glomers/common";
 import { type Validity } from "@glomers/checkers/history";
-import { describeMissingFaults } from "@glomers/cluster/faults";
 import { type RunOptions } from "@glomers/cluster/options";
 import { isObject } from "@glomers/maelstrom/basics";
 import { aligned } from "@glomers/terminal";

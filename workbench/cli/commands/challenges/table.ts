@@ -4,11 +4,13 @@
  * @module
  */
 import { counted } from "@glomers/common";
-import { type UncaughtCount } from "@glomers/checkers/run";
+import {
+  describeMissingFaults,
+  type UncaughtCount,
+} from "@glomers/checkers/run";
 import { type AnomalyCounts, verdictName } from "@glomers/checkers/history";
 import { styleText } from "node:util";
 import { type Finding } from "@glomers/checkers/findings";
-import { describeMissingFaults } from "@glomers/cluster/faults";
 import { aligned } from "@glomers/terminal";
 import {
   type Challenge,

@@ -144,7 +144,8 @@ export async function simulateBurst(
     ...parseRun([...flags.split(" "), "--program", program]),
     isExecutable: true,
   };
-  const outcomes = await Array.fromAsync(pool.all([{ run }]));
+  const outcomes = [];
+  for await (const outcome of pool.all([{ run }])) outcomes.push(outcome);
   signal.throwIfAborted();
   const [[, verdict]] = outcomes;
   // Under contention, some type of request may never succeed.

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { describeMissingFaults } from "@glomers/cluster/faults";
+import { describeMissingFaults } from "@glomers/checkers/run";
 import {
   fuzz,
   isFailure,

@@ -1,9 +1,8 @@
 /**
- * Finds and describes the requested kinds of fault that did not happen.
+ * Finds the requested kinds of fault that did not happen.
  *
  * @module
  */
-import { basename } from "pathe";
 import { effectiveFaults } from "@glomers/checkers/run";
 import { type RunOptions } from "../../run_options.ts";
 import { type RunRecord } from "../lifecycle.ts";
@@ -17,10 +16,4 @@ export function missingFaultsOf(
   const effective = new Set(effectiveFaults(history).map(({ fault }) => fault));
   const happened = new Set(faultKinds.filter((_, n) => effective.has(n)));
   return [...new Set(nemesis).difference(happened)];
-}
-
-/** Returns a clause such as "no partition or kill fault happened". */
-export function describeMissingFaults(kinds: readonly string[]): string {
-  const names = kinds.map((kind) => basename(kind));
-  return `no ${names.join(" or ")} fault happened`;
 }
