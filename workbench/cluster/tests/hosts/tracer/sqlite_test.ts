@@ -36,7 +36,7 @@ for (
     for (let seed = 0; seed < SEEDS; seed++) {
       const { valid, explanation, faultCounts } = await run(seed, pragmas);
       assert.equal(valid, true, explanation.join("\n"));
-      assertMentions(faultCounts.join(" "), "kills");
+      assert.match(faultCounts.join(" "), /\d kill/);
     }
   });
 }
