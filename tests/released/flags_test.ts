@@ -17,6 +17,7 @@ const released = [
   "ba08fa6a",
   "44478b2c",
   "f77e98e1",
+  "abb4aac6",
 ]
   .flatMap((commit) =>
     Deno.readTextFileSync(new URL(`${commit}/flags.txt`, import.meta.url))

@@ -55,6 +55,7 @@ const released = {
   "ba08fa6a": withBeyond,
   "44478b2c": withBeyond,
   "f77e98e1": withBeyond,
+  "abb4aac6": withBeyond,
 };
 
 const FAULTS =

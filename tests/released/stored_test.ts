@@ -136,6 +136,7 @@ const disks = [
   { commit: "ba08fa6a", lastWrite: 1 },
   { commit: "44478b2c", lastWrite: 1 },
   { commit: "f77e98e1", lastWrite: 0 },
+  { commit: "abb4aac6", lastWrite: 0 },
 ];
 
 for (const { commit, lastWrite } of disks) {
@@ -187,6 +188,8 @@ const runs = [
   { of: "44478b2c", name: "broadcast", operations: 18, messages: 93 },
   { of: "f77e98e1", name: "lin-kv", operations: 49, messages: 302 },
   { of: "f77e98e1", name: "broadcast", operations: 18, messages: 101 },
+  { of: "abb4aac6", name: "lin-kv", operations: 51, messages: 358 },
+  { of: "abb4aac6", name: "broadcast", operations: 13, messages: 75 },
 ];
 
 for (const { of, name, operations, messages } of runs) {
