@@ -28,16 +28,16 @@
  */
 
 // The node.
-export { run } from "./stdio.ts";
-export { type NodeCore } from "./core.ts";
-export { Node, type Program } from "./node.ts";
+export { run } from "./process/stdio.ts";
+export { type NodeCore } from "./node/core.ts";
+export { Node, type Program } from "./node/node.ts";
 
 // Messages, errors and services.
-export { type OptionRange } from "./command_line.ts";
-export { type Disk, DiskError } from "./disk.ts";
-export { ErrorCode, errorName, isCode, RpcError } from "./errors.ts";
-export { canonicalJson, exactSum } from "./json.ts";
-export { type CasOptions, KV, type KVOptions } from "./kv.ts";
+export { type OptionRange } from "./node/command_line.ts";
+export { type Disk, DiskError } from "./node/disk.ts";
+export { ErrorCode, errorName, isCode, RpcError } from "./protocol/errors.ts";
+export { canonicalJson, exactSum } from "./protocol/json.ts";
+export { type CasOptions, KV, type KVOptions } from "./rpc/kv.ts";
 export {
   type Arguments,
   type Body,
@@ -49,9 +49,13 @@ export {
   type ReplyTo,
   type RequestType,
   type Sendable,
-} from "./messages.ts";
-export { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
-export { type Runtime, type Timer } from "./runtime.ts";
+} from "./protocol/messages.ts";
+export {
+  type RetryOptions,
+  type RpcClient,
+  type RpcOptions,
+} from "./rpc/rpc.ts";
+export { type Runtime, type Timer } from "./node/runtime.ts";
 export {
   array,
   bigInteger,
@@ -73,8 +77,8 @@ export {
   type Shape,
   string,
   tuple,
-} from "./shapes.ts";
-export { parseMessage } from "./lines.ts";
+} from "./protocol/shapes.ts";
+export { parseMessage } from "./process/lines.ts";
 export {
   type AppendOp,
   type Awaitable,
@@ -89,7 +93,7 @@ export {
   type Workload,
   type Workloads,
   workloads,
-} from "./workloads.ts";
+} from "./protocol/workloads.ts";
 
 // The algorithms of our solutions. A node needs none of them.
 export { AntiEntropy, type AntiEntropyOptions } from "./blocks/anti_entropy.ts";

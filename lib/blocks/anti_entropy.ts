@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { message } from "../messages.ts";
-import { type Node } from "../node.ts";
-import { type Timer } from "../runtime.ts";
-import { natural, type Shape, string } from "../shapes.ts";
+import { message } from "../protocol/messages.ts";
+import { type Node } from "../node/node.ts";
+import { type Timer } from "../node/runtime.ts";
+import { natural, type Shape, string } from "../protocol/shapes.ts";
 import {
   type Run,
   runsOf,

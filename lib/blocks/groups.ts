@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { ErrorCode, RpcError } from "../errors.ts";
-import { type Node } from "../node.ts";
+import { ErrorCode, RpcError } from "../protocol/errors.ts";
+import { type Node } from "../node/node.ts";
 
 interface Waiting<T, R> {
   readonly value: T;

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { message } from "../messages.ts";
-import { type Node } from "../node.ts";
-import { natural } from "../shapes.ts";
+import { message } from "../protocol/messages.ts";
+import { type Node } from "../node/node.ts";
+import { natural } from "../protocol/shapes.ts";
 import { SILENCE } from "./replicated_log.ts";
 
 /** A report that the sender is idle and has applied `length` slots. */

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import { type Disk } from "../disk.ts";
-import { ErrorCode, RpcError } from "../errors.ts";
-import { message } from "../messages.ts";
-import { type Node } from "../node.ts";
+import { type Disk } from "../node/disk.ts";
+import { ErrorCode, RpcError } from "../protocol/errors.ts";
+import { message } from "../protocol/messages.ts";
+import { type Node } from "../node/node.ts";
 import {
   entryOf,
   type Position,
@@ -26,7 +26,7 @@ import {
   optional,
   type Shape,
   tuple,
-} from "../shapes.ts";
+} from "../protocol/shapes.ts";
 
 /**
  * The state machine that Raft replicates. Every node has a copy, which only the

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { type Node } from "../node.ts";
-import { type Timer } from "../runtime.ts";
-import { type Shape, string, tuple } from "../shapes.ts";
+import { type Node } from "../node/node.ts";
+import { type Timer } from "../node/runtime.ts";
+import { type Shape, string, tuple } from "../protocol/shapes.ts";
 import { SlotLog } from "./slots.ts";
 
 /** The options of {@linkcode ReplicatedLog}, which define its entries. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Node } from "../node.ts";
+import { type Node } from "../node/node.ts";
 import { RoundTrip, type RoundTripOptions } from "./round_trip.ts";
 
 /** The options of {@linkcode SelectiveRepeat}. */

@@ -21,7 +21,7 @@ import {
   type Shape,
   string,
   tuple,
-} from "../shapes.ts";
+} from "../protocol/shapes.ts";
 
 /**
  * Consecutive values of one origin. `start` is the sequence number of the first

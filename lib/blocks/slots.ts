@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { ErrorCode, isCode } from "../errors.ts";
-import { type KV } from "../kv.ts";
-import { type Shape } from "../shapes.ts";
+import { ErrorCode, isCode } from "../protocol/errors.ts";
+import { type KV } from "../rpc/kv.ts";
+import { type Shape } from "../protocol/shapes.ts";
 
 const retry = { retry: true };
 /**

@@ -4,14 +4,20 @@
  *
  * @module
  */
-import { ErrorCode, RpcError } from "../errors.ts";
+import { ErrorCode, RpcError } from "../protocol/errors.ts";
 import { groupCommit } from "./groups.ts";
 import { IdleReports } from "./idle_reports.ts";
-import { message } from "../messages.ts";
-import { type Node } from "../node.ts";
+import { message } from "../protocol/messages.ts";
+import { type Node } from "../node/node.ts";
 import { ReplicatedLog } from "./replicated_log.ts";
-import { type Timer } from "../runtime.ts";
-import { array, natural, type Shape, string, tuple } from "../shapes.ts";
+import { type Timer } from "../node/runtime.ts";
+import {
+  array,
+  natural,
+  type Shape,
+  string,
+  tuple,
+} from "../protocol/shapes.ts";
 import { WriterChoice } from "./writer_choice.ts";
 
 /**

@@ -4,9 +4,9 @@
  * @module
  */
 import { groupCommit } from "./groups.ts";
-import { type KV } from "../kv.ts";
-import { type Node } from "../node.ts";
-import { array, object, type Shape, string } from "../shapes.ts";
+import { type KV } from "../rpc/kv.ts";
+import { type Node } from "../node/node.ts";
+import { array, object, type Shape, string } from "../protocol/shapes.ts";
 import { SlotLog } from "./slots.ts";
 
 /** The options of {@linkcode WriteAheadLog}. */

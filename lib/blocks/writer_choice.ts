@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Node } from "../node.ts";
-import { type Timer } from "../runtime.ts";
+import { type Node } from "../node/node.ts";
+import { type Timer } from "../node/runtime.ts";
 
 /**
  * How long a node stops sending batches to the owner (the default writer) after

@@ -3,7 +3,7 @@
  * Only a newline ends a line. `node:readline` is unsuitable because it also
  * splits at U+2028 and U+2029, which may occur in JSON strings.
  *
- * The node library (`lib/lines.ts`) does not use this module. The library reads
+ * The node library (`lib/process/lines.ts`) does not use this module. The library reads
  * stdin directly into a buffer, because the speed of its input loop limits a
  * node's throughput.
  *

@@ -40,7 +40,9 @@ Deno.test("lint: a program may not import packages", () => {
 Deno.test("lint: the rules apply to programs in beyond/", () => {
   const rules = (source: string) => lint(source, "beyond/g_set.ts");
   assert.deepEqual(rules("Date.now();"), ["programs/through-node"]);
-  assert.deepEqual(rules('import "../lib/rpc.ts";'), ["programs/library-only"]);
+  assert.deepEqual(rules('import "../lib/rpc/rpc.ts";'), [
+    "programs/library-only",
+  ]);
   assert.deepEqual(rules('import "../lib/maelstrom.ts";'), []);
 });
 

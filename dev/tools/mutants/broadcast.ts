@@ -88,7 +88,7 @@ export const broadcastBugs: readonly Bug[] = [
   {
     name: "broadcast-one-origin",
     bug: "a restarted node numbers its values from 0 again",
-    file: "lib/core.ts",
+    file: "lib/node/core.ts",
     from: "this.#incarnation = `${this.#id}.${word()}.${word()}`;",
     to: "this.#incarnation = this.id;",
     target: "broadcast",
@@ -157,7 +157,7 @@ export const broadcastBugs: readonly Bug[] = [
   {
     name: "lib-asks-once",
     bug: "a request that should be retried is sent only once",
-    file: "lib/kv.ts",
+    file: "lib/rpc/kv.ts",
     from: "return retry ? this.#retry.ask(once, others) : once(others);",
     to: "return once(retry ? others : others);",
     target: "broadcast-durable",

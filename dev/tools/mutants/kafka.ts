@@ -184,7 +184,7 @@ export const kafkaBugs: readonly Bug[] = [
   {
     name: "lib-cas-writes",
     bug: "compare-and-set writes without comparing",
-    file: "lib/kv.ts",
+    file: "lib/rpc/kv.ts",
     from:
       "const request = cas({ key, from, to, create_if_not_exists: create });",
     to: "const request = write({ key, value: [from, create, to][2] });",
@@ -194,7 +194,7 @@ export const kafkaBugs: readonly Bug[] = [
     name: "lib-ids-reused",
     bug:
       "all requests use one of only two IDs, so replies reach the wrong caller",
-    file: "lib/calls.ts",
+    file: "lib/rpc/calls.ts",
     from: "const id = ++this.#lastMsgId;",
     to: "const id = ++this.#lastMsgId % 2;",
     target: "kafka",

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { cpSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import {
   type Body,
@@ -211,13 +212,10 @@ Deno.test("lib: JSON that cannot be serialized back unchanged is rejected", asyn
 Deno.test("lib: an RpcError from another copy of the library is recognized", async () => {
   const folder = await Deno.makeTempDir();
   try {
-    await Deno.mkdir(`${folder}/lib/blocks`, { recursive: true });
-    const files = ["lib/", "lib/blocks/"].flatMap((directory) =>
-      [...Deno.readDirSync(path(`../../../${directory}`))]
-        .filter(({ isFile }) => isFile).map(({ name }) => directory + name)
-    );
-    for (const file of [...files, "counter.ts"]) {
-      await Deno.copyFile(path(`../../../${file}`), `${folder}/${file}`);
+    for (const name of ["lib", "counter.ts"]) {
+      cpSync(path(`../../../${name}`), `${folder}/${name}`, {
+        recursive: true,
+      });
     }
     const import_ = (file: string) =>
       import(pathToFileURL(`${folder}/${file}`).href);

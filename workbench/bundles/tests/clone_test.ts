@@ -29,7 +29,7 @@ const changes: Readonly<Record<string, string>> = {
   "a dangling link is added": "ln -s missing checkers/dangling.ts",
   "the clone's cache becomes unusable": "rm -r .deno; : >.deno",
   "a module of the library is edited":
-    `echo 'console.debug("EDITED");' >>lib/json.ts`,
+    `echo 'console.debug("EDITED");' >>lib/protocol/json.ts`,
 };
 
 Deno.test("the cache never changes the result of check", {

@@ -71,7 +71,7 @@ const NAMED_ERROR = /(?:^|\s)([A-Z]\w*: .*)$/;
  * installed packages, and this project's library and workbench.
  */
 const SCRIPT_LIBRARY =
-  /^[a-z]{2,}:|\/node_modules\/|\/workbench\/(?:cluster|lab|search)\/(?!tests\/)|\/lib\/(?:blocks\/\w+|core|node|node_disk|calls|pending_calls|tasks|outbox|error_reports|client_requests|external_server|legacy|kv|rpc|retry|lines|stdio|shapes|json|messages|errors|command_line)\.ts$/;
+  /^[a-z]{2,}:|\/node_modules\/|\/workbench\/(?:cluster|lab|search)\/(?!tests\/)|\/lib\/(?:(?:blocks|node|process|protocol|rpc)\/\w+|core|node|node_disk|calls|pending_calls|tasks|outbox|error_reports|client_requests|external_server|legacy|kv|rpc|retry|lines|stdio|shapes|json|messages|errors|command_line)\.ts$/;
 
 /** Extracts the source location from a frame of a JavaScript stack trace. */
 export function frameLocation(frame: string): SourceLocation | undefined {

@@ -20,7 +20,7 @@ const FLOATING_MESSAGE =
   "background, handle its failure with `.catch(...)`.";
 
 /** The library's methods that a program almost always has to wait for. */
-const AWAITED = /^"\/lib\/\w+"\.(?:KV\.\w+|\w+\.(?:rpc|sleep))$/;
+const AWAITED = /^"\/lib\/(?:node|rpc)\/\w+"\.(?:KV\.\w+|\w+\.(?:rpc|sleep))$/;
 
 /** The operators that store a promise or test its identity. */
 const HARMLESS = ["=", "??=", "||=", "&&=", ",", "instanceof"];

@@ -16,11 +16,11 @@ interface Graph {
 
 /** The modules that are called only when a node runs as a separate process. */
 const PROCESS_ONLY_MODULES = [
-  "lib/stdio.ts",
-  "lib/lines.ts",
-  "lib/console.ts",
-  "lib/file_disk.ts",
-  "lib/file_lock.ts",
+  "lib/process/stdio.ts",
+  "lib/process/lines.ts",
+  "lib/process/console.ts",
+  "lib/process/file_disk.ts",
+  "lib/process/file_lock.ts",
 ];
 
 /** Returns a module and its transitive imports. */

@@ -22,6 +22,8 @@ export interface LibraryCopy {
 // These declarations identify the library of every release, in any folder.
 const NODE_CLASS = /^export class Node\b/m;
 const RUNTIME_INTERFACE = /^export interface Runtime\b.*\bsetTimer\b/ms;
+/** Shows that `Node` is in a subfolder. Older libraries have it at the top. */
+const IMPORT_FROM_SIBLING = /\bfrom ["']\.\.\/protocol\//;
 
 /**
  * @param files the absolute paths of all modules that a program imports
@@ -35,7 +37,8 @@ export function findChangedCopy(
     !file.startsWith(original) && !file.includes(`${sep}node_modules${sep}`)
   );
   for (const nodeFile of own.filter((file) => matches(file, NODE_CLASS))) {
-    const folder = join(dirname(nodeFile), sep);
+    const top = matches(nodeFile, IMPORT_FROM_SIBLING) ? ".." : ".";
+    const folder = join(dirname(nodeFile), top, sep);
     const members = own.filter((file) => file.startsWith(folder));
     if (!members.some((file) => matches(file, RUNTIME_INTERFACE))) continue;
     const changed = members.filter((file) => {

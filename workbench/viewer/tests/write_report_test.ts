@@ -271,7 +271,10 @@ for (
 ) {
   Deno.test(`report: ${program} starts without the report's modules or a parser`, () => {
     const loaded = startupModules(program);
-    assert.ok(loaded.some((url) => url.endsWith("lib/errors.ts")), program);
+    assert.ok(
+      loaded.some((url) => url.endsWith("lib/protocol/errors.ts")),
+      program,
+    );
     assert.deepEqual(
       loaded.filter((url) =>
         /\/workbench\/(viewer|analysis)\/|^npm:(acorn|sucrase|papaparse)/.test(

@@ -178,7 +178,7 @@ for (
     ["a package", 'import "npm:lodash";'],
     ["a built-in module", 'import "node:fs";'],
     ["a remote module", 'import "https://x.org/y.js";'],
-    ["an internal library module", 'import "../lib/node.ts";'],
+    ["an internal library module", 'import "../lib/node/node.ts";'],
     ["a missing file", 'import "./y.ts";'],
   ] as const
 ) {

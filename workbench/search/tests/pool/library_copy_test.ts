@@ -91,23 +91,28 @@ Deno.test("library copy: line endings and added files are not changes", () => {
 });
 
 Deno.test("library copy: an edit is found in any file of a renamed folder", () => {
-  for (const name of ["node.ts", "stdio.ts", "blocks/raft.ts"]) {
+  for (const name of ["node/node.ts", "process/stdio.ts", "blocks/raft.ts"]) {
     assert.deepEqual(changesIn(copyWith({ [name]: ";" })), [name]);
   }
 });
 
 Deno.test("library copy: an unrelated class named Node is not a library", () => {
-  assert.equal(changesIn({ "lib/node.ts": "export class Node {}" }), undefined);
+  assert.equal(
+    changesIn({ "lib/node/node.ts": "export class Node {}" }),
+    undefined,
+  );
 });
 
 for (
   const [how, imports, additions] of [
-    ["by path", 'import "./helper/maelstrom.ts";', { "node.ts": WRONG_ECHO }],
+    ["by path", 'import "./helper/maelstrom.ts";', {
+      "node/node.ts": WRONG_ECHO,
+    }],
     ["for its types", 'import type { Node } from "glomers";', {
-      "node.ts": WRONG_ECHO,
+      "node/node.ts": WRONG_ECHO,
     }],
     ["by name", 'import "glomers"; await 0;', {
-      "maelstrom.ts": `import { Node } from "./node.ts";${WRONG_ECHO}`,
+      "maelstrom.ts": `import { Node } from "./node/node.ts";${WRONG_ECHO}`,
     }],
   ] as const
 ) {
@@ -126,7 +131,7 @@ for (
 
 Deno.test("library copy: a harmless edit changes no message, variable or line", async () => {
   const imports = 'import type { Node } from "glomers";';
-  const edited = await runEcho(imports, { "node.ts": "let unused = 0;" });
+  const edited = await runEcho(imports, { "node/node.ts": "let unused = 0;" });
   assert.equal(edited.valid, true);
   assert.deepEqual(edited, await runEcho(imports, {}));
 });
@@ -135,7 +140,7 @@ Deno.test("library copy: an exception in the copy is the node's failure", async 
   const { valid, text } = await runEcho(
     'import type { Node } from "glomers";',
     {
-      "node.ts":
+      "node/node.ts":
         'Node.prototype.receive = () => { throw new Error("EDITED"); };',
     },
   );
@@ -152,7 +157,9 @@ Deno.test(
     using learner = new Learner("typescript");
     learner.solve("echo.ts");
     const folder = `${learner.root}/lib/`;
-    Deno.writeTextFileSync(`${folder}node.ts`, WRONG_ECHO, { append: true });
+    Deno.writeTextFileSync(`${folder}node/node.ts`, WRONG_ECHO, {
+      append: true,
+    });
     const flags = `${FLAGS} --program echo.ts --jobs 1`;
     for (
       const command of [

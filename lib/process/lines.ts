@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { messageOf } from "./errors.ts";
-import { parseExact } from "./json.ts";
-import { type Message } from "./messages.ts";
-import { type Node } from "./node.ts";
-import { integer, isObject, string } from "./shapes.ts";
+import { messageOf } from "../protocol/errors.ts";
+import { parseExact } from "../protocol/json.ts";
+import { type Message } from "../protocol/messages.ts";
+import { type Node } from "../node/node.ts";
+import { integer, isObject, string } from "../protocol/shapes.ts";
 
 /** A source of bytes, such as `Deno.stdin`. */
 export interface Input {

@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { HelpRequest } from "./command_line.ts";
+import { HelpRequest } from "../node/command_line.ts";
 import { redirectConsole } from "./console.ts";
-import { traceOf } from "./error_reports.ts";
-import { messageOf } from "./errors.ts";
+import { traceOf } from "../node/error_reports.ts";
+import { messageOf } from "../protocol/errors.ts";
 import { openFileDisk } from "./file_disk.ts";
-import { OBSERVE_INTERVAL, PauseDetector } from "./late_replies.ts";
+import { OBSERVE_INTERVAL, PauseDetector } from "../node/late_replies.ts";
 import { MessageWriter, readLines, receiveLines } from "./lines.ts";
-import { Node, type Program } from "./node.ts";
-import { type Runtime } from "./runtime.ts";
+import { Node, type Program } from "../node/node.ts";
+import { type Runtime } from "../node/runtime.ts";
 
 /** The time that handlers may keep running after the end of input, in ms. */
 const SHUTDOWN_TIMEOUT = 5000;

@@ -4,9 +4,9 @@
  * @module
  */
 import { DiskError } from "./disk.ts";
-import { ErrorCode, RpcError } from "./errors.ts";
-import { stringify } from "./json.ts";
-import { type Body, type Message } from "./messages.ts";
+import { ErrorCode, RpcError } from "../protocol/errors.ts";
+import { stringify } from "../protocol/json.ts";
+import { type Body, type Message } from "../protocol/messages.ts";
 import { type Identity, type Runtime } from "./runtime.ts";
 
 /**

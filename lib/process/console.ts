@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { object, string } from "./shapes.ts";
+import { object, string } from "../protocol/shapes.ts";
 
 const envelope = object({ src: string, dest: string, body: object({}) });
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { stringify } from "./json.ts";
-import { type Body } from "./messages.ts";
-import { plainCopy } from "./plain_copy.ts";
+import { stringify } from "../protocol/json.ts";
+import { type Body } from "../protocol/messages.ts";
+import { plainCopy } from "../protocol/plain_copy.ts";
 import { type Runtime } from "./runtime.ts";
 
 /** Sends bodies as JSON text, or as copies if the runtime is a simulator. */

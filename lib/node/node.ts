@@ -8,14 +8,22 @@
 import { type OptionRange } from "./command_line.ts";
 import { NodeCore } from "./core.ts";
 import { type Disk } from "./disk.ts";
-import { KV } from "./kv.ts";
+import { KV } from "../rpc/kv.ts";
 import { outgoingRequest } from "./legacy.ts";
-import { type Body, message, type OutgoingRequest } from "./messages.ts";
+import {
+  type Body,
+  message,
+  type OutgoingRequest,
+} from "../protocol/messages.ts";
 import { nodeDisk } from "./node_disk.ts";
-import { Retry, retryWithBackoff } from "./retry.ts";
-import { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
+import { Retry, retryWithBackoff } from "../rpc/retry.ts";
+import {
+  type RetryOptions,
+  type RpcClient,
+  type RpcOptions,
+} from "../rpc/rpc.ts";
 import { type Timer } from "./runtime.ts";
-import { integer } from "./shapes.ts";
+import { integer } from "../protocol/shapes.ts";
 
 /**
  * A function that sets up a node by registering handlers and starting timers.

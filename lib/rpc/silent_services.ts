@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Runtime } from "./runtime.ts";
+import { type Runtime } from "../node/runtime.ts";
 
 /** How long a service may take to send its first reply, in ms. */
 const FIRST_REPLY_TIME = 3000;

@@ -3,12 +3,16 @@
  *
  * @module
  */
-import { ErrorCode, RpcError } from "./errors.ts";
-import { type BlockedQueue } from "./late_replies.ts";
-import { type Body, type Message, type OutgoingRequest } from "./messages.ts";
-import { type Outbox } from "./outbox.ts";
+import { ErrorCode, RpcError } from "../protocol/errors.ts";
+import { type BlockedQueue } from "../node/late_replies.ts";
+import {
+  type Body,
+  type Message,
+  type OutgoingRequest,
+} from "../protocol/messages.ts";
+import { type Outbox } from "../node/outbox.ts";
 import { type RpcOptions } from "./rpc.ts";
-import { type Identity, type Runtime, type Timer } from "./runtime.ts";
+import { type Identity, type Runtime, type Timer } from "../node/runtime.ts";
 import { SilentServices } from "./silent_services.ts";
 
 /** The shortest and the longest default timeout of a request, in ms. */

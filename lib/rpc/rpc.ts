@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Body, type OutgoingRequest } from "./messages.ts";
-import { type Timer } from "./runtime.ts";
+import { type Body, type OutgoingRequest } from "../protocol/messages.ts";
+import { type Timer } from "../node/runtime.ts";
 
 /** The options of a request. */
 export interface RpcOptions {

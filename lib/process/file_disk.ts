@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Disk, DiskError } from "./disk.ts";
-import { messageOf } from "./errors.ts";
+import { type Disk, DiskError } from "../node/disk.ts";
+import { messageOf } from "../protocol/errors.ts";
 import { lockFile } from "./file_lock.ts";
 
 /**

@@ -4,9 +4,9 @@
  *
  * @module
  */
-export { formatStartupError } from "./command_line.ts";
-export { printedMessages, redirectConsole } from "./console.ts";
-export { traceOf } from "./error_reports.ts";
+export { formatStartupError } from "../node/command_line.ts";
+export { printedMessages, redirectConsole } from "../process/console.ts";
+export { traceOf } from "../node/error_reports.ts";
 export { ErrorCode, errorName, messageOf } from "./errors.ts";
 export {
   canonicalJson,

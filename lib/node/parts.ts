@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Calls } from "./calls.ts";
+import { Calls } from "../rpc/calls.ts";
 import { ClientRequests } from "./client_requests.ts";
 import { CommandLine } from "./command_line.ts";
 import { ErrorReports } from "./error_reports.ts";

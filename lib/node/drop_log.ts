@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Message } from "./messages.ts";
+import { type Message } from "../protocol/messages.ts";
 import { type Identity, type Runtime } from "./runtime.ts";
 
 /** The minimum time between two lines, in ms. */

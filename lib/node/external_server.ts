@@ -4,9 +4,13 @@
  *
  * @module
  */
-import { ErrorCode, messageOf, RpcError } from "./errors.ts";
-import { message, type ReplyTo, type RequestType } from "./messages.ts";
-import { type Empty } from "./workloads.ts";
+import { ErrorCode, messageOf, RpcError } from "../protocol/errors.ts";
+import {
+  message,
+  type ReplyTo,
+  type RequestType,
+} from "../protocol/messages.ts";
+import { type Empty } from "../protocol/workloads.ts";
 
 const HOOKS = ["setup", "teardown"] as const;
 type Hook = typeof HOOKS[number];

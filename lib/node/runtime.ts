@@ -5,7 +5,7 @@
  */
 
 import { type Disk } from "./disk.ts";
-import { type Body } from "./messages.ts";
+import { type Body } from "../protocol/messages.ts";
 
 /**
  * The clock, randomness, network and disk of a node. {@linkcode run} supplies

@@ -3,14 +3,24 @@
  *
  * @module
  */
-import { ErrorCode, isCode } from "./errors.ts";
-import { stringify } from "./json.ts";
-import { type Body, message, type OutgoingRequest } from "./messages.ts";
-import { shapeAndOptions } from "./legacy.ts";
-import { plainCopy } from "./plain_copy.ts";
+import { ErrorCode, isCode } from "../protocol/errors.ts";
+import { stringify } from "../protocol/json.ts";
+import {
+  type Body,
+  message,
+  type OutgoingRequest,
+} from "../protocol/messages.ts";
+import { shapeAndOptions } from "../node/legacy.ts";
+import { plainCopy } from "../protocol/plain_copy.ts";
 import { Retry } from "./retry.ts";
 import { type RpcClient, type RpcOptions } from "./rpc.ts";
-import { boolean, json, optional, type Shape, string } from "./shapes.ts";
+import {
+  boolean,
+  json,
+  optional,
+  type Shape,
+  string,
+} from "../protocol/shapes.ts";
 
 /** The options of a request to a key-value service. */
 export interface KVOptions extends RpcOptions {

@@ -11,8 +11,8 @@ import {
   type MessageType,
   type Outgoing,
   type OutgoingRequest,
-} from "./messages.ts";
-import { type Shape } from "./shapes.ts";
+} from "../protocol/messages.ts";
+import { type Shape } from "../protocol/shapes.ts";
 
 const anyReply: Shape<Body> = {
   expected: "any",

@@ -7,10 +7,10 @@
  */
 import { type CommandLine } from "./command_line.ts";
 import { DropLog } from "./drop_log.ts";
-import { ErrorCode, RpcError } from "./errors.ts";
+import { ErrorCode, RpcError } from "../protocol/errors.ts";
 import { type ExternalServer } from "./external_server.ts";
 import { type BlockedQueue } from "./late_replies.ts";
-import { type Body, type Message } from "./messages.ts";
+import { type Body, type Message } from "../protocol/messages.ts";
 import { type Identity, type Runtime } from "./runtime.ts";
 import { type Tasks } from "./tasks.ts";
 

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { ErrorCode, RpcError } from "./errors.ts";
-import { outgoingRequest } from "./legacy.ts";
-import { type Body, type OutgoingRequest } from "./messages.ts";
+import { ErrorCode, RpcError } from "../protocol/errors.ts";
+import { outgoingRequest } from "../node/legacy.ts";
+import { type Body, type OutgoingRequest } from "../protocol/messages.ts";
 import { type RetryOptions, type RpcClient, type RpcOptions } from "./rpc.ts";
-import { type Timer } from "./runtime.ts";
+import { type Timer } from "../node/runtime.ts";
 
 /** The timeout of each attempt, in ms. */
 const ATTEMPT_TIMEOUT = 10_000;

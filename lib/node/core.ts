@@ -11,7 +11,7 @@
  * @module
  */
 import { formatStartupError, UsageError } from "./command_line.ts";
-import { ErrorCode, RpcError } from "./errors.ts";
+import { ErrorCode, RpcError } from "../protocol/errors.ts";
 import { outgoing, resolveMessageType } from "./legacy.ts";
 import {
   type Body,
@@ -21,16 +21,16 @@ import {
   type ReplyTo,
   type RequestType,
   type Sendable,
-} from "./messages.ts";
+} from "../protocol/messages.ts";
 import { createParts, type Parts } from "./parts.ts";
 import { type Runtime } from "./runtime.ts";
-import { array, json, object, type Shape, string } from "./shapes.ts";
+import { array, json, object, type Shape, string } from "../protocol/shapes.ts";
 import {
   type Awaitable,
   type Handlers,
   type Workload,
   workloads,
-} from "./workloads.ts";
+} from "../protocol/workloads.ts";
 
 interface Handler {
   readonly shape: Shape<unknown>;
