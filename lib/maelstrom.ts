@@ -19,8 +19,11 @@
  * if (import.meta.main) await run(echo);
  * ```
  *
- * To see how this works, follow a message through two files: `stdio.ts` reads
- * it from stdin, and `core.ts` runs its handler and sends the reply.
+ * To see how this works, read three files in this order:
+ *
+ * 1. `process/stdio.ts` reads a message from stdin.
+ * 2. `node/core.ts` runs its handler and sends the reply.
+ * 3. `node/node.ts` adds calls, timers, services and flags.
  *
  * Protocol: https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md
  *
