@@ -91,6 +91,8 @@ export class Cluster {
   fault: Fault;
   /** A filter that drops chosen messages between servers. */
   isLost?: (src: string, dest: string, body: Body) => boolean;
+  /** The latency of each directed link in ms, in place of the option's. */
+  latencyOf?: (src: string, dest: string) => number;
 
   readonly #clock = new Clock();
   readonly #processes = new Map<string, Process>();
@@ -278,9 +280,9 @@ export class Cluster {
     }
     this.sent.push(packet);
     if (this.isLost?.(src, dest, body) || this.#occurs("loss")) return;
-    this.#clock.setDelivery(deliver, this.#delay());
+    this.#clock.setDelivery(deliver, this.#delay(packet));
     if (this.#occurs("duplication")) {
-      this.#clock.setDelivery(deliver, this.#delay());
+      this.#clock.setDelivery(deliver, this.#delay(packet));
     }
   }
 
@@ -288,11 +290,11 @@ export class Cluster {
     return this.random.float() < (this.fault[fault] ?? 0);
   }
 
-  #delay(): number {
-    const { latency = 0, reorders } = this.options;
+  #delay({ src, dest }: Message): number {
+    const latency = this.latencyOf?.(src, dest) ?? this.options.latency ?? 0;
     const draw = this.random.float();
     if (this.#occurs("stragglers")) return latency + draw * STRAGGLER_DELAY;
-    return reorders ? latency * -Math.log(draw) : latency;
+    return this.options.reorders ? latency * -Math.log(draw) : latency;
   }
 
   #isCut({ src, dest }: Message): boolean {
