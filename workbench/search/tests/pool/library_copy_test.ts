@@ -1,5 +1,6 @@
 /** Tests of programs that have their own copy of the node library. */
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { INSTALLATION } from "@glomers/bundles/installation";
 import { parseTestOptions } from "@glomers/cli/commands";
 import { journalLine, type StateStep } from "@glomers/cluster";
@@ -43,6 +44,20 @@ function copyWith(additions: Files, newline: string = "\n"): Files {
   );
 }
 
+/** Returns a release's library in `helper/`, edited to echo the commit's ID. */
+function copyOfRelease(commit: string): Files {
+  const git = (...args: string[]): string =>
+    execFileSync("git", args, { cwd: INSTALLATION, encoding: "utf8" });
+  const names = git("ls-tree", "-r", "--name-only", `${commit}:lib`);
+  return Object.fromEntries(
+    names.split("\n").filter((name) => name.endsWith(".ts")).map((name) => {
+      const text = git("show", `${commit}:lib/${name}`);
+      const edit = /^export class Node\b/m.test(text) ? WRONG_ECHO : "";
+      return [`helper/${name}`, text + edit.replace("EDITED", commit)];
+    }),
+  );
+}
+
 function changesIn(files: Files): readonly string[] | undefined {
   using folder = folderWith(files);
   const paths = Object.keys(files).map((name) => `${folder.path}/${name}`);
@@ -50,9 +65,9 @@ function changesIn(files: Files): readonly string[] | undefined {
 }
 
 /** Simulates an echo program that begins with the line `imports`. */
-async function runEcho(imports: string, additions: Files) {
+async function runEcho(imports: string, library: Files) {
   using folder = folderWith({
-    ...copyWith(additions),
+    ...library,
     "deno.json": '{ "imports": { "glomers": "./helper/maelstrom.ts" } }',
     "main.ts": `${imports}\n${ECHO}`,
   });
@@ -122,7 +137,7 @@ for (
       ignore: how !== "by name" && !TRIES_ALL,
     },
     async () => {
-      const { valid, text } = await runEcho(imports, additions);
+      const { valid, text } = await runEcho(imports, copyWith(additions));
       assert.equal(valid, false);
       assertMentions(text, "EDITED");
     },
@@ -131,18 +146,21 @@ for (
 
 Deno.test("library copy: a harmless edit changes no message, variable or line", async () => {
   const imports = 'import type { Node } from "glomers";';
-  const edited = await runEcho(imports, { "node/node.ts": "let unused = 0;" });
+  const edited = await runEcho(
+    imports,
+    copyWith({ "node/node.ts": "let unused = 0;" }),
+  );
   assert.equal(edited.valid, true);
-  assert.deepEqual(edited, await runEcho(imports, {}));
+  assert.deepEqual(edited, await runEcho(imports, copyWith({})));
 });
 
 Deno.test("library copy: an exception in the copy is the node's failure", async () => {
   const { valid, text } = await runEcho(
     'import type { Node } from "glomers";',
-    {
+    copyWith({
       "node/node.ts":
         'Node.prototype.receive = () => { throw new Error("EDITED"); };',
-    },
+    }),
   );
   assert.equal(valid, false);
   assertMentions(text, "EDITED");
@@ -174,3 +192,25 @@ Deno.test(
     }
   },
 );
+
+const releases = [...Deno.readDirSync(`${INSTALLATION}tests/released`)]
+  .map(({ name }) => name).filter((name) => /^[0-9a-f]{7,}$/.test(name)).sort();
+
+for (const commit of releases) {
+  Deno.test(
+    `library copy: that of ${commit} is simulated until it is overwritten`,
+    {
+      ignore: !TRIES_ALL,
+    },
+    async () => {
+      const imports = 'import "./helper/maelstrom.ts";';
+      const old = copyOfRelease(commit);
+      assertMentions((await runEcho(imports, old)).text, commit);
+
+      const upgraded = await runEcho(imports, { ...old, ...copyWith({}) });
+      assert.equal(upgraded.valid, true, upgraded.text);
+      const edited = { ...old, ...copyWith({ "node/node.ts": WRONG_ECHO }) };
+      assertMentions((await runEcho(imports, edited)).text, "EDITED");
+    },
+  );
+}
