@@ -11,7 +11,7 @@ import { ErrorCode, RpcError } from "../protocol/errors.ts";
 import { type ExternalServer } from "./external_server.ts";
 import { type BlockedQueue } from "./late_replies.ts";
 import { type Body, type Message } from "../protocol/messages.ts";
-import { type Identity, type Runtime } from "./runtime.ts";
+import { type Owner, type Runtime, type Timer } from "./runtime.ts";
 import { type Tasks } from "./tasks.ts";
 
 /** The maximum number of requests that may wait for the node to be ready. */
@@ -21,29 +21,38 @@ const DEFAULT_TIMEOUT = 5000;
 /** The part of a client's timeout that is left for unseen delays, in ms. */
 const MARGIN = 500;
 
+/** A request that waits for the node to be ready. */
+interface HeldRequest {
+  readonly request: Message;
+  readonly deadline: number;
+  readonly resume: (request: Message, timeLeft: number) => void;
+  expiry?: Timer;
+  /** Whether the log has reported that the deadline passed. */
+  isLogged?: boolean;
+}
+
 /** The deadlines and the waiting requests of one node. */
 export class ClientRequests {
   readonly drops: DropLog;
   /** The age of the oldest request that gets a reply, in ms. */
   #maxAge = DEFAULT_TIMEOUT - MARGIN;
   #holds = 0;
-  /** For each waiting request, the function that resumes it. */
-  readonly #held: (() => void)[] = [];
+  readonly #held: HeldRequest[] = [];
 
   constructor(
-    private readonly node: Identity,
+    private readonly node: Owner,
     private readonly runtime: Runtime,
     private readonly tasks: Tasks,
     private readonly queue: BlockedQueue,
     private readonly external: ExternalServer,
+    private readonly isNode: (id: string) => boolean,
   ) {
     this.drops = new DropLog(node, runtime);
   }
 
   /** Reads `--client-timeout`, unless the program has its own flag of that name. */
   readTimeout(commandLine: CommandLine): void {
-    if (commandLine.isKnown("client-timeout")) return;
-    const timeout = commandLine.number("client-timeout", {
+    const timeout = commandLine.libraryNumber("client-timeout", {
       description: "how long clients wait for a reply, in ms",
       default: DEFAULT_TIMEOUT,
       min: 2 * MARGIN,
@@ -61,7 +70,7 @@ export class ClientRequests {
     this.#holds++;
     const release = (): void => {
       if (--this.#holds > 0) return;
-      for (const resume of this.#held.splice(0)) resume();
+      for (const held of this.#held.splice(0)) this.#resume(held);
     };
     this.tasks.track(ready.then(release, onError));
   }
@@ -104,9 +113,29 @@ export class ClientRequests {
       const text = "not ready yet, and too many requests wait already";
       throw new RpcError(ErrorCode.temporarilyUnavailable, text);
     }
-    const deadline = this.runtime.now() + timeLeft;
-    this.#held.push(() => resume(request, deadline - this.runtime.now()));
+    const held = { request, deadline: this.node.now() + timeLeft, resume };
+    this.#held.push(held);
+    if (timeLeft < Infinity) this.#logWhenLate(held);
     return false;
+  }
+
+  /** Logs a held request once the clock, which may jump, passes its deadline. */
+  #logWhenLate(held: HeldRequest): void {
+    const timeLeft = held.deadline - this.node.now();
+    if (timeLeft < 0) {
+      held.isLogged = true;
+      this.drops.add("request", held.request, -timeLeft);
+    } else {
+      const checkAgain = () => this.#logWhenLate(held);
+      held.expiry = this.runtime.setTimer(checkAgain, timeLeft + 1);
+    }
+  }
+
+  #resume({ request, deadline, resume, expiry, isLogged }: HeldRequest): void {
+    expiry?.cancel();
+    const timeLeft = deadline - this.node.now();
+    // A logged request is in time again if the clock has been set back since.
+    if (timeLeft >= 0 || !isLogged) resume(request, timeLeft);
   }
 
   /** Wraps `send`, so that it drops a reply after `timeLeft` ms from now. */
@@ -115,10 +144,10 @@ export class ClientRequests {
     timeLeft: number,
     send: (reply: Body | void) => void,
   ): (reply: Body | void) => void {
-    const deadline = this.runtime.now() + timeLeft;
+    const deadline = this.node.now() + timeLeft;
     return (reply) => {
       if (reply === undefined || request.body.msg_id === undefined) return;
-      const overdue = this.runtime.now() - deadline;
+      const overdue = this.node.now() - deadline;
       if (overdue > 0) this.drops.add("reply", request, overdue);
       else send(reply);
     };
@@ -126,14 +155,14 @@ export class ClientRequests {
 
   /** Resolves to the result of `work`, or to undefined before clients time out. */
   inTime<T>(work: Promise<T>): Promise<T | undefined> {
-    const start = this.runtime.now();
+    const start = this.node.now();
     const { promise, resolve, reject } = Promise.withResolvers<T | undefined>();
-    const timer = this.tasks.after(
+    const timer = this.node.after(
       this.#maxAge - MARGIN,
       () => resolve(undefined),
     );
     // If the node was paused, the timer itself may fire late.
-    const isInTime = () => this.runtime.now() - start <= this.#maxAge;
+    const isInTime = () => this.node.now() - start <= this.#maxAge;
     work
       .then((result) => resolve(isInTime() ? result : undefined), reject)
       .finally(() => timer.cancel());
@@ -141,6 +170,6 @@ export class ClientRequests {
   }
 
   #isFromClient({ src, body }: Message): boolean {
-    return body.type !== "init" && !this.node.ids.includes(src);
+    return body.type !== "init" && !this.isNode(src);
   }
 }

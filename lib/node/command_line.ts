@@ -54,6 +54,21 @@ export class CommandLine {
     return this.#args;
   }
 
+  /**
+   * Reads a numeric option of the library, after the program has read its own.
+   * Returns the default if the option belongs to the program, which either has
+   * requested it, or parses all arguments and gets a value outside the range.
+   */
+  libraryNumber(name: string, range: OptionRange): number {
+    if (this.isKnown(name)) return range.default;
+    try {
+      return this.number(name, range);
+    } catch (error) {
+      if (this.#isRead && error instanceof UsageError) return range.default;
+      throw error;
+    }
+  }
+
   /** Checks whether the option `--name` has been requested. */
   isKnown(name: string): boolean {
     return this.#known.includes(`--${name}`);

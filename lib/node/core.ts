@@ -22,8 +22,8 @@ import {
   type RequestType,
   type Sendable,
 } from "../protocol/messages.ts";
-import { createParts, type Parts } from "./parts.ts";
-import { type Runtime } from "./runtime.ts";
+import { createParts, offerPartsByName, PARTS, type Parts } from "./parts.ts";
+import { type Owner, type Runtime } from "./runtime.ts";
 import { array, json, object, type Shape, string } from "../protocol/shapes.ts";
 import {
   type Awaitable,
@@ -69,11 +69,12 @@ export abstract class NodeCore {
    *
    * @internal
    */
-  protected readonly parts: Parts;
+  protected readonly [PARTS]: Parts;
 
   /** Creates a node, which has no ID until it receives `init`. */
   constructor(runtime: Runtime) {
-    this.parts = createParts(this, runtime);
+    const owner = this as this & Owner; // `Node` adds time and randomness.
+    this[PARTS] = createParts(owner, runtime, (id) => this.#isNode(id));
   }
 
   // ------------------------------------------- 1. a program registers handlers
@@ -95,7 +96,7 @@ export abstract class NodeCore {
    * ```
    */
   start(program: (node: this) => void): void {
-    const { clients, commandLine } = this.parts;
+    const { clients, commandLine } = this[PARTS];
     this.#isSettingUp = true;
     try {
       program(this);
@@ -234,7 +235,7 @@ export abstract class NodeCore {
    * ```
    */
   receive(message: Message): void {
-    const { calls, clients } = this.parts;
+    const { calls, clients } = this[PARTS];
     const { in_reply_to } = message.body;
     // A reply has no handler. It completes a call that this node made.
     if (in_reply_to !== undefined) calls.settle(in_reply_to, message);
@@ -247,7 +248,7 @@ export abstract class NodeCore {
    * @param timeLeft how much longer the sender waits for a reply, in ms
    */
   readonly #answer = (request: Message, timeLeft: number): void => {
-    const { clients, errors, tasks } = this.parts;
+    const { clients, errors, tasks } = this[PARTS];
     let result: Awaitable<Body | void>;
     try {
       // A client's request is dropped if it is too old. If the node is not ready
@@ -276,7 +277,7 @@ export abstract class NodeCore {
     const { body } = message;
     const { type } = body;
     if (type === "init") return this.#init(body);
-    if (this.#id === "") {
+    if (this.id === "") {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
         `not initialized yet: send init before ${type}`,
@@ -302,14 +303,14 @@ export abstract class NodeCore {
   #reply(request: Message, reply: Body | void): void {
     const { src, dest, body: { msg_id } } = request;
     if (reply === undefined || msg_id === undefined) return;
-    const { errors, outbox } = this.parts;
+    const { errors, outbox } = this[PARTS];
     try {
       // Before `init`, only the request shows what this node is called.
-      outbox.send(this.#id || dest, src, { ...reply, in_reply_to: msg_id });
+      outbox.send(this.id || dest, src, { ...reply, in_reply_to: msg_id });
     } catch (error) {
       // The reply has no JSON form, for example because it contains a cycle.
       const failure = errors.toReply(request, error);
-      outbox.send(this.#id, src, { ...failure, in_reply_to: msg_id });
+      outbox.send(this.id, src, { ...failure, in_reply_to: msg_id });
     }
   }
 
@@ -338,7 +339,7 @@ export abstract class NodeCore {
    */
   send(dest: string, message: Outgoing | Body): void {
     // The outbox turns the body into JSON, and passes it to `runtime.send`.
-    this.parts.outbox.send(this.#id, dest, outgoing(message).body);
+    this[PARTS].outbox.send(this.#id, dest, outgoing(message).body);
   }
 
   /**
@@ -357,7 +358,9 @@ export abstract class NodeCore {
    * ```
    */
   log(text: string): void {
-    this.parts.runtime.log(text);
+    const { clients, runtime } = this[PARTS];
+    if (clients.drops.isWriting && runtime.warn) runtime.warn(text);
+    else runtime.log(text);
   }
 
   // ---------------------------------------------- init and the node's identity
@@ -391,18 +394,18 @@ export abstract class NodeCore {
         `malformed init: expected ${initRequest.expected}`,
       );
     }
-    if (this.#id !== "") {
+    if (this.id !== "") {
       throw new RpcError(
         ErrorCode.preconditionFailed,
-        `already initialized as ${this.#id}`,
+        `already initialized as ${this.id}`,
       );
     }
-    const { clients, external, runtime } = this.parts;
+    const { clients, external, owner } = this[PARTS];
     this.#id = body.node_id;
-    const word = () => Math.floor(runtime.random() * 2 ** 52).toString(36);
-    this.#incarnation = `${this.#id}.${word()}.${word()}`;
+    const word = () => Math.floor(owner.random() * 2 ** 52).toString(36);
+    this.#incarnation = `${this.id}.${word()}.${word()}`;
     this.#ids = body.node_ids;
-    this.#peers = body.node_ids.filter((id) => id !== this.#id);
+    this.#peers = body.node_ids.filter((id) => id !== this.id);
     const waits = this.#initHooks.map(runHook).filter((wait) => wait);
     // The announcement is empty unless the program has called `node.external`.
     const reply = { type: "init_ok", ...external.announcement };
@@ -473,6 +476,12 @@ export abstract class NodeCore {
     return this.#peers;
   }
 
+  /** Checks for a node that `init` lists, or that a subclass adds to `ids`. */
+  #isNode(id: string): boolean {
+    if (this.#ids.includes(id)) return true;
+    return this.ids !== this.#ids && this.ids.includes(id);
+  }
+
   #refuseTooEarly(property: "id" | "incarnation" | "ids" | "peers"): void {
     if (!this.#isSettingUp) return;
     throw new UsageError(
@@ -481,6 +490,17 @@ export abstract class NodeCore {
     );
   }
 }
+
+/** @internal */
+export interface NodeCore {
+  /**
+   * The node's parts, unless a subclass has its own member named `parts`.
+   * Unlike a property, this signature lets it declare any kind of member.
+   */
+  // deno-lint-ignore no-explicit-any -- the subclass chooses the type
+  [name: `parts${string}`]: any;
+}
+offerPartsByName(NodeCore.prototype);
 
 /** Runs a hook, and turns an exception into a rejected promise. */
 function runHook(hook: () => unknown): unknown {

@@ -99,6 +99,9 @@ export class DiskError extends Error {
    * Checks for a `DiskError`, including one from another copy of this library.
    */
   static override [Symbol.hasInstance](value: unknown): boolean {
+    if (super[Symbol.hasInstance](value)) return true;
+    // A subclass inherits this method, but must match only its own instances.
+    if (this !== DiskError) return false;
     return value instanceof Error && value.name === "DiskError";
   }
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Message } from "../protocol/messages.ts";
-import { type Identity, type Runtime } from "./runtime.ts";
+import { type Owner, type Runtime } from "./runtime.ts";
 
 /** The minimum time between two lines, in ms. */
 const INTERVAL = 1000;
@@ -14,12 +14,17 @@ const INTERVAL = 1000;
  * counts the drops since the previous line. A long pause can cause thousands.
  */
 export class DropLog {
+  /**
+   * Whether a line is passing through `node.log`, where a subclass can see it.
+   * The runtime receives such a line as a warning.
+   */
+  isWriting = false;
   /** Whether a line was written within the last second. */
   #isThrottled = false;
   #unreported = 0;
 
   constructor(
-    private readonly node: Identity,
+    private readonly node: Owner,
     private readonly runtime: Runtime,
   ) {}
 
@@ -53,7 +58,12 @@ export class DropLog {
 
   #write(text: string): void {
     const { node, runtime } = this;
-    (runtime.warn ?? runtime.log).call(runtime, `${node.id}: ${text}`);
+    this.isWriting = true;
+    try {
+      node.log(`${node.id}: ${text}`);
+    } finally {
+      this.isWriting = false;
+    }
     this.#isThrottled = true;
     runtime.setTimer(() => {
       this.#isThrottled = false;

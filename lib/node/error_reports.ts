@@ -7,7 +7,7 @@ import { DiskError } from "./disk.ts";
 import { ErrorCode, RpcError } from "../protocol/errors.ts";
 import { stringify } from "../protocol/json.ts";
 import { type Body, type Message } from "../protocol/messages.ts";
-import { type Identity, type Runtime } from "./runtime.ts";
+import { type Owner, type Runtime } from "./runtime.ts";
 
 /**
  * The maximum number of distinct message types for which a node logs an
@@ -25,7 +25,7 @@ export class ErrorReports {
   readonly #warned = new Set<string>();
 
   constructor(
-    private readonly node: Identity,
+    private readonly node: Owner,
     private readonly runtime: Runtime,
   ) {}
 

@@ -16,6 +16,7 @@ import {
   type OutgoingRequest,
 } from "../protocol/messages.ts";
 import { nodeDisk } from "./node_disk.ts";
+import { PARTS } from "./parts.ts";
 import { Retry, retryWithBackoff } from "../rpc/retry.ts";
 import {
   type RetryOptions,
@@ -102,7 +103,7 @@ export class Node extends NodeCore implements RpcClient {
     message: OutgoingRequest<Body> | Body,
     options: RpcOptions = {},
   ): Promise<Body> {
-    return this.parts.calls.call(dest, outgoingRequest(message), options);
+    return this[PARTS].calls.call(dest, outgoingRequest(message), options);
   }
 
   /**
@@ -193,7 +194,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   now(): number {
-    return this.parts.runtime.now();
+    return this[PARTS].runtime.now();
   }
 
   /**
@@ -209,7 +210,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   random(): number {
-    return this.parts.runtime.random();
+    return this[PARTS].runtime.random();
   }
 
   /**
@@ -245,7 +246,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   sleep(ms: number, signal?: AbortSignal): Promise<void> {
-    return this.parts.tasks.sleep(ms, signal);
+    return this[PARTS].tasks.sleep(ms, signal);
   }
 
   /**
@@ -268,7 +269,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   after(ms: number, task: () => unknown): Timer {
-    return this.parts.tasks.after(ms, task);
+    return this[PARTS].tasks.after(ms, task);
   }
 
   /**
@@ -291,7 +292,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   every(ms: number, task: () => unknown): Timer {
-    return this.parts.tasks.every(ms, task);
+    return this[PARTS].tasks.every(ms, task);
   }
 
   /**
@@ -308,8 +309,8 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   async settled(): Promise<void> {
-    await this.parts.tasks.settled();
-    this.parts.clients.drops.flush(); // The process may be about to exit.
+    await this[PARTS].tasks.settled();
+    this[PARTS].clients.drops.flush(); // The process may be about to exit.
   }
 
   // -------------------------------------------------------------- slow answers
@@ -338,7 +339,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   holdRequests(until: Promise<unknown>): void {
-    const { clients, errors } = this.parts;
+    const { clients, errors } = this[PARTS];
     clients.holdUntil(until, (error) => errors.report("holdRequests", error));
   }
 
@@ -364,7 +365,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   inTime<T>(work: Promise<T>): Promise<T | undefined> {
-    return this.parts.clients.inTime(work);
+    return this[PARTS].clients.inTime(work);
   }
 
   // ---------------------------------------------------------- the command line
@@ -399,13 +400,14 @@ export class Node extends NodeCore implements RpcClient {
   option(name: string, byDefault: number): number;
   option(name: string, range: OptionRange | number): number {
     return typeof range === "number"
-      ? this.parts.commandLine.anyNumber(name, range)
-      : this.parts.commandLine.number(name, range);
+      ? this[PARTS].commandLine.anyNumber(name, range)
+      : this[PARTS].commandLine.number(name, range);
   }
 
   /**
    * All command-line arguments, for a program that parses them itself. Reading
-   * this property disables the check for unknown arguments.
+   * this property disables the check for unknown arguments. The node then uses
+   * `--client-timeout` only if its value is a number of at least 1000.
    *
    * @example
    * ```ts
@@ -419,7 +421,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   get args(): readonly string[] {
-    return this.parts.commandLine.all();
+    return this[PARTS].commandLine.all();
   }
 
   /**
@@ -450,7 +452,7 @@ export class Node extends NodeCore implements RpcClient {
     values: readonly T[],
     byDefault: T,
   ): T {
-    return this.parts.commandLine.choice(name, values, byDefault);
+    return this[PARTS].commandLine.choice(name, values, byDefault);
   }
 
   /**
@@ -472,7 +474,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   flag(name: string, description?: string): boolean {
-    return this.parts.commandLine.flag(name, description);
+    return this[PARTS].commandLine.flag(name, description);
   }
 
   /**
@@ -494,13 +496,13 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   disk(): Disk | undefined {
-    const folder = this.parts.commandLine.folder(
+    const folder = this[PARTS].commandLine.folder(
       "data-dir",
       "the folder for the nodes' durable data",
     );
     if (folder === undefined) return undefined;
-    this.parts.errors.dataFolder = folder;
-    return nodeDisk(this, this.parts.runtime, folder);
+    this[PARTS].errors.dataFolder = folder;
+    return nodeDisk(this, this[PARTS].runtime, folder);
   }
 
   // ------------------------------------------------------ support for the tools
@@ -529,7 +531,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   reveal(kind: string, state: object): void {
-    this.parts.runtime.reveal?.(kind, state);
+    this[PARTS].runtime.reveal?.(kind, state);
   }
 
   /**
@@ -555,7 +557,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   assert(condition: unknown, message: string | (() => string) = ""): void {
-    if (!condition) throw this.parts.errors.failedAssertion(message);
+    if (!condition) throw this[PARTS].errors.failedAssertion(message);
   }
 
   /**
@@ -577,7 +579,7 @@ export class Node extends NodeCore implements RpcClient {
    * ```
    */
   external(hooks: Record<"setup" | "teardown", () => unknown>): void {
-    for (const [type, handle] of this.parts.external.declare(hooks)) {
+    for (const [type, handle] of this[PARTS].external.declare(hooks)) {
       this.on(type, handle);
     }
   }

@@ -5,7 +5,7 @@
  */
 import { UsageError } from "./command_line.ts";
 import { type Disk, withOverwrite } from "./disk.ts";
-import { type Identity, type Runtime } from "./runtime.ts";
+import { type Owner, type Runtime } from "./runtime.ts";
 
 /**
  * Returns a disk that opens at its first use, because its subfolder is named
@@ -14,7 +14,7 @@ import { type Identity, type Runtime } from "./runtime.ts";
  * @throws {UsageError} if the runtime does not support disks
  */
 export function nodeDisk(
-  node: Identity,
+  node: Owner,
   { openDisk }: Runtime,
   folder: string,
 ): Disk {

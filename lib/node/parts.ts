@@ -10,7 +10,7 @@ import { ErrorReports } from "./error_reports.ts";
 import { ExternalServer } from "./external_server.ts";
 import { BlockedQueue } from "./late_replies.ts";
 import { Outbox } from "./outbox.ts";
-import { type Identity, type Runtime } from "./runtime.ts";
+import { type Owner, type Runtime } from "./runtime.ts";
 import { Tasks } from "./tasks.ts";
 
 /**
@@ -19,6 +19,8 @@ import { Tasks } from "./tasks.ts";
  * @internal
  */
 export interface Parts {
+  /** The node itself. */
+  readonly owner: Owner;
   /** The clock, the network and the log, either real or simulated. */
   readonly runtime: Runtime;
   /** The program's flags. */
@@ -37,21 +39,69 @@ export interface Parts {
   readonly external: ExternalServer;
 }
 
-/** Creates the parts of a node, and connects them. */
-export function createParts(node: Identity, runtime: Runtime): Parts {
+/**
+ * The key of a node's parts. A symbol cannot collide with a subclass's names.
+ *
+ * @internal
+ */
+export const PARTS: unique symbol = Symbol("parts");
+
+/**
+ * Lets subclasses read `this.parts`. The library never reads that name, so a
+ * subclass may also declare or assign it for a purpose of its own.
+ */
+export function offerPartsByName(prototype: object): void {
+  Object.defineProperty(prototype, "parts", {
+    configurable: true,
+    get(): Parts {
+      return this[PARTS];
+    },
+    set(value: unknown): void {
+      Object.defineProperty(this, "parts", {
+        value,
+        configurable: true,
+        enumerable: true,
+        writable: true,
+      });
+    },
+  });
+}
+
+/**
+ * Creates the parts of a node, and connects them.
+ *
+ * @param isNode distinguishes the cluster's nodes from clients and services
+ */
+export function createParts(
+  node: Owner,
+  runtime: Runtime,
+  isNode: (id: string) => boolean,
+): Parts {
   const commandLine = new CommandLine(runtime.args);
   const outbox = new Outbox(runtime);
   const errors = new ErrorReports(node, runtime);
-  const tasks = new Tasks(runtime, (error) => errors.report("task", error));
+  const tasks = new Tasks(
+    node,
+    runtime,
+    (error) => errors.report("task", error),
+  );
   const external = new ExternalServer();
   const queue: BlockedQueue = new BlockedQueue({
-    now: () => runtime.now(),
+    now: () => node.now(),
     isStarting: () => clients.isHolding,
     isWaiting: () => calls.isWaiting,
   });
-  const calls = new Calls(node, runtime, outbox, queue);
-  const clients = new ClientRequests(node, runtime, tasks, queue, external);
+  const calls = new Calls(node, runtime, outbox, queue, isNode);
+  const clients = new ClientRequests(
+    node,
+    runtime,
+    tasks,
+    queue,
+    external,
+    isNode,
+  );
   return {
+    owner: node,
     runtime,
     commandLine,
     outbox,

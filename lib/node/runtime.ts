@@ -85,10 +85,15 @@ export interface Timer {
   cancel(): void;
 }
 
-/** The IDs that a node receives in `init`. They are empty before then. */
-export interface Identity {
-  /** The node's own ID. */
+/**
+ * The public members of a node that its parts use. A program may override them,
+ * so a part looks them up at each use, and never in its constructor.
+ */
+export interface Owner {
+  /** The node's ID, which is empty before `init`. */
   readonly id: string;
-  /** The IDs of all nodes. */
-  readonly ids: readonly string[];
+  now(): number;
+  random(): number;
+  after(ms: number, task: () => unknown): Timer;
+  log(text: string): void;
 }

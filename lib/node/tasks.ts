@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Runtime, type Timer } from "./runtime.ts";
+import { type Owner, type Runtime, type Timer } from "./runtime.ts";
 
 /** The implementation of `node.sleep`, `after`, `every` and `settled`. */
 export class Tasks {
@@ -13,6 +13,7 @@ export class Tasks {
 
   /** @param onError receives the exceptions of tasks */
   constructor(
+    private readonly node: Owner,
     private readonly runtime: Runtime,
     private readonly onError: (error: unknown) => void,
   ) {}
@@ -46,7 +47,7 @@ export class Tasks {
     }
     let timer: Timer;
     const next = () => {
-      timer = this.after(ms * (0.75 + this.runtime.random() / 2), () => {
+      timer = this.node.after(ms * (0.75 + this.node.random() / 2), () => {
         next();
         return task();
       });

@@ -97,8 +97,9 @@ export class RpcError extends Error {
    * Checks for an `RpcError`, including one from another copy of this library.
    */
   static override [Symbol.hasInstance](value: unknown): boolean {
+    if (super[Symbol.hasInstance](value)) return true;
     // A subclass inherits this method, but must match only its own instances.
-    if (this !== RpcError) return super[Symbol.hasInstance](value);
+    if (this !== RpcError) return false;
     return value instanceof Error && value.name === "RpcError" &&
       "code" in value && typeof value.code === "number";
   }

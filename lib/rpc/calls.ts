@@ -12,7 +12,7 @@ import {
 } from "../protocol/messages.ts";
 import { type Outbox } from "../node/outbox.ts";
 import { type RpcOptions } from "./rpc.ts";
-import { type Identity, type Runtime, type Timer } from "../node/runtime.ts";
+import { type Owner, type Runtime, type Timer } from "../node/runtime.ts";
 import { SilentServices } from "./silent_services.ts";
 
 /** The shortest and the longest default timeout of a request, in ms. */
@@ -53,10 +53,11 @@ export class Calls {
 
   /** @param queue learns the speed of the network from the calls to services */
   constructor(
-    private readonly node: Identity,
+    private readonly node: Owner,
     private readonly runtime: Runtime,
     private readonly outbox: Outbox,
     private readonly queue: BlockedQueue,
+    private readonly isNode: (id: string) => boolean,
   ) {
     this.#silentServices = new SilentServices(runtime);
     // Start at a random message ID, so that a late reply to a request from
@@ -81,7 +82,7 @@ export class Calls {
       const body = { ...request.body, msg_id: id };
       this.outbox.send(this.node.id, dest, body, () => {
         this.#add(id, { dest, request, resolve, reject }, options);
-        if (this.node.ids.includes(dest)) return;
+        if (this.isNode(dest)) return;
         this.queue.calledService(id);
         this.#silentServices.called(dest);
       });

@@ -4,7 +4,7 @@
  * @module
  */
 import { ErrorCode, isCode } from "../protocol/errors.ts";
-import { stringify } from "../protocol/json.ts";
+import { isRawJSON, parse, stringify } from "../protocol/json.ts";
 import {
   type Body,
   message,
@@ -357,11 +357,10 @@ export class KV {
     // attempt succeeded, and this loop would then apply the change twice.
     const once = { ...options, retry: false };
     for (let delay = 1;; delay = Math.min(2 * delay, 1000)) {
-      const from = await (shape
+      const value = await (shape
         ? this.readOr(key, byDefault, shape, once)
         : this.readOr(key, byDefault, undefined, once));
-      // `change` may modify its argument, which must not affect `from`.
-      const to = change(plainCopy(from) ?? from);
+      const { from, to } = applyChange(change, value);
       try {
         await this.cas(key, from, to, { ...once, create: true });
         return to;
@@ -373,4 +372,31 @@ export class KV {
       await this.client.sleep(delay * this.client.random());
     }
   }
+}
+
+/** Returns a value before and after a change, which may modify its argument. */
+function applyChange(
+  change: (value: unknown) => unknown,
+  value: unknown,
+): { from: unknown; to: unknown } {
+  const copy = plainCopy(value);
+  if (copy !== undefined) return { from: value, to: change(copy) };
+  // If `change` modifies an instance of a class, only the JSON has its old state.
+  const before = stringify(value);
+  const to = change(copyExceptInstances(value));
+  return { from: stringify(value) === before ? value : parse(before), to };
+}
+
+/** Copies a value, but shares instances of classes, whose state may be private. */
+function copyExceptInstances(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  const prototype = Object.getPrototypeOf(value);
+  if (Array.isArray(value) && prototype === Array.prototype) {
+    return value.map(copyExceptInstances);
+  }
+  const isInstance = prototype !== Object.prototype && prototype !== null;
+  if (isInstance || isRawJSON(value)) return value;
+  const fields = Object.entries(value)
+    .map(([key, field]) => [key, copyExceptInstances(field)]);
+  return Object.setPrototypeOf(Object.fromEntries(fields), prototype);
 }

@@ -376,3 +376,37 @@ Deno.test("kv: the function of an update may modify its argument", async () => {
   });
   assert.deepEqual(value, [1, 2]);
 });
+
+Deno.test("kv: an update copies values that are not plain data", async () => {
+  const deep = JSON.parse("[".repeat(100) + "]".repeat(100));
+  for (const item of [2n ** 63n, 1e300, deep, JSON.parse('{"__proto__":1}')]) {
+    const byDefault = { item, counts: [0] };
+    const increment = (value: unknown): unknown => {
+      (value as typeof byDefault).counts[0]++;
+      return value;
+    };
+    let result: unknown;
+    await runOnNode(async ({ linKv }) => {
+      await linKv.update("key", increment, byDefault);
+      result = await linKv.update("key", increment, byDefault);
+    });
+    assert.deepEqual(result, { item, counts: [2] });
+    assert.deepEqual(byDefault.counts, [0]);
+  }
+});
+
+Deno.test("kv: concurrent updates that modify an instance as their default both count", async () => {
+  class Tally {
+    count = 0;
+  }
+  function increment(value: unknown): unknown {
+    (value as Tally).count++;
+    return value;
+  }
+  const { value } = await runOnNode(async ({ linKv }) => {
+    const update = () => linKv.update("key", increment, new Tally());
+    await Promise.all([update(), update()]);
+    return await linKv.read("key");
+  });
+  assert.deepEqual(value, { count: 2 });
+});

@@ -364,3 +364,50 @@ Deno.test("deadline: inTime gives up a second before the client does", async () 
   clock.now += 9000;
   assert.equal(await afterPause, undefined);
 });
+
+Deno.test("deadline: a program that parses its arguments may use any --client-timeout", async () => {
+  const deadlines = { "2m": 4500, "30": 4500, "": 4500, "12000": 11_500 };
+  for (const [value, deadline] of Object.entries(deadlines)) {
+    const args = ["--client-timeout", value];
+    const { outcomeAfter } = worker({ args }, (node) => node.args);
+    assert.equal(await outcomeAfter(deadline), "answered");
+    assert.equal(await outcomeAfter(deadline + 1), "not answered");
+  }
+});
+
+Deno.test("hold: a request is logged once, as soon as its deadline has passed", async () => {
+  const { node, outcomeAfter, clock, fire, waits, logged, sent } = worker();
+  const ready = Promise.withResolvers<void>();
+  node.holdRequests(ready.promise);
+  await outcomeAfter(4500);
+  fire(); // The timer is early.
+  assert.deepEqual([waits, logged.length], [[4501, 1], 0]);
+  clock.now++;
+  fire();
+  assert.match(logged.join(), /dropped the work request from c1, 1 ms/);
+  ready.resolve();
+  await node.settled();
+  assert.deepEqual([logged.length, sent.length], [1, 0]);
+});
+
+Deno.test("hold: a released request is handled once, and leaves no timer", async () => {
+  const { node, receive, sent, timers } = worker();
+  for (const msg_id of [1, 2]) {
+    node.holdRequests(Promise.resolve());
+    receive("c1", { type: "work", msg_id });
+    await node.settled();
+  }
+  assert.deepEqual(sent.map(({ body }) => body.in_reply_to), [1, 2]);
+  assert.equal(timers.size, 0);
+});
+
+Deno.test("hold: a clock that jumps ahead and back costs no request", async () => {
+  const { node, receive, clock, fire, sent } = worker();
+  node.holdRequests(Promise.resolve());
+  receive("c1", { type: "work", msg_id: 1 });
+  clock.now = 9000;
+  fire();
+  clock.now = 1000;
+  await node.settled();
+  assert.equal(sent[0].body.type, "work_ok");
+});

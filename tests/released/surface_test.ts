@@ -39,6 +39,8 @@ const released = Deno.readTextFileSync(`${root}tests/released/surface.txt`)
   .trim().split("\n")
   // The help omits this word. `command_lines_test.ts` checks that it works.
   .filter((entry) => !entry.endsWith(" help: run.sh workbench"))
+  // An index signature declares this name. `subclass_test.ts` checks that it works.
+  .filter((entry) => !entry.endsWith(".protected readonly parts: Parts"))
   .map((entry) => {
     const [commit, ...words] = entry.split(" ");
     const line = words.join(" ").replace("help: workbench ", "help: run.sh ");
@@ -76,6 +78,7 @@ const wider: ReadonlySet<string> = new Set([
   "maelstrom.ts: Node.start(program: Program): void",
   "maelstrom.ts: ReplicatedLogOptions.readonly onIdle?: (length: number) => boolean",
   "maelstrom.ts: Runtime.inputAge?(): number",
+  "maelstrom.ts: SlotLog.read(index: number): Promise<T | Other | undefined>",
   "maelstrom.ts: type Arguments<B> = Record<never, never> extends B ? [fields?: B] : [fields: B]",
   "maelstrom.ts: type Flat<T> = { [K in keyof T]: T[K] }",
   "maelstrom.ts: type Handlers<W extends Workload> = { readonly [T in keyof Workloads[W]]: (body: Request<W, T>, message: Message) => Awaitable<Reply<W, T> | void>; }",
