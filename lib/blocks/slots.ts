@@ -4,22 +4,23 @@
  * @module
  */
 import { ErrorCode, isCode } from "../protocol/errors.ts";
-import { type KV } from "../rpc/kv.ts";
+import { type KV, type KVOptions } from "../rpc/kv.ts";
 import { type Shape } from "../protocol/shapes.ts";
 
 const retry = { retry: true };
-/**
- * The maximum number of reads in flight. More would queue at the store until
- * they were retried, and the retries would lengthen that queue.
- */
-const WINDOW = 256;
+/** The options of a read that may wait in a long queue at the store. */
+const once = { timeout: 60_000 };
+/** The number of slots whose reads are too few to form such a queue. */
+const SHORT_LOG = 256;
+/** The number of reads that sample a longer log. */
+const SAMPLES = 16;
 
 /**
  * A log of numbered slots under one key prefix in a linearizable store. Each
  * slot is written once, by a compare-and-set that can create a key but never
  * change its value. The first writer therefore wins the slot, and all nodes see
  * the same value. Because each slot has its own key, stored values do not grow
- * with the log. All methods retry until the store replies.
+ * with the log. By default, methods retry until the store replies.
  *
  * @example
  * ```ts
@@ -60,6 +61,8 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   /**
    * Reads a slot, or returns undefined if the slot is empty.
    *
+   * @param options the options of the request, which is retried by default
+   *
    * @example
    * ```ts
    * import assert from "node:assert/strict";
@@ -77,11 +80,14 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
    * await cluster.ready();
    * ```
    */
-  async read(index: number): Promise<T | Other | undefined> {
+  async read(
+    index: number,
+    options: KVOptions = retry,
+  ): Promise<T | Other | undefined> {
     const { kv, shape, other } = this;
     const key = this.#key(index);
-    if (other === undefined) return kv.readOr(key, undefined, shape, retry);
-    const value = await kv.readOr(key, undefined, undefined, retry);
+    if (other === undefined) return kv.readOr(key, undefined, shape, options);
+    const value = await kv.readOr(key, undefined, undefined, options);
     return value === undefined || shape.test(value) ? value : other;
   }
 
@@ -131,8 +137,9 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
   /**
    * Reads all slots from `first` up to the first empty slot. The first round
    * trip reads slot `first`, and the second probes the offsets 1, 2, 4, 8 and so
-   * on to bound the log's length. Each further round trip reads 256 slots, so a
-   * long log takes about one request per slot.
+   * on to bound the log's length. The last reads the remaining slots. Above 256
+   * slots, one more round trip narrows the bound first, so a long log
+   * takes four round trips and about one request per slot.
    *
    * @param expected the number of slots that one set of probes covers, which
    * must be a power of two
@@ -157,33 +164,41 @@ export class SlotLog<T, Other extends NonNullable<unknown> | null = never> {
    */
   async readFrom(first: number, expected = 2 ** 20): Promise<(T | Other)[]> {
     const found = new Map<number, T | Other>();
-    /** Reads the slot at an offset, and returns whether it has a value. */
-    const read = async (offset: number): Promise<boolean> => {
-      const value = found.get(offset) ?? await this.read(first + offset);
-      if (value !== undefined) found.set(offset, value);
-      return value !== undefined;
+    /** The upper bound on the number of slots to return. */
+    let end = expected;
+    const read = async (offset: number, options?: KVOptions): Promise<void> => {
+      const value = await this.read(first + offset, options);
+      if (value === undefined) end = Math.min(end, offset);
+      else found.set(offset, value);
     };
-    if (!await read(0)) return [];
-    await Promise.all(
-      Array.from({ length: Math.log2(expected) }, (_, i) => read(2 ** i)),
-    );
+    const readAll = (offsets: number[]) =>
+      Promise.all(offsets.map((offset) => read(offset)));
+    const missing = () => range(end).filter((offset) => !found.has(offset));
 
-    let end = Math.max(2 * Math.max(...found.keys()), 1);
-    let next = 0;
-    const readInTurn = async (): Promise<void> => {
-      while (next < end) {
-        const offset = next++;
-        if (!await read(offset)) end = Math.min(end, offset);
-      }
-    };
-    await Promise.all(
-      Array.from({ length: Math.min(end, WINDOW) }, readInTurn),
-    );
-    const values = Array.from(
-      { length: end },
-      (_, i) => found.get(i) as T | Other,
-    );
+    await read(0);
+    if (end === 0) return [];
+    await readAll(range(Math.log2(expected)).map((i) => 2 ** i));
+    // The log may have grown since a probe found an empty slot.
+    end = Math.max(2 * Math.max(...found.keys()), 1);
+    if (end > SHORT_LOG) {
+      const step = end / 2 / SAMPLES;
+      await readAll(range(SAMPLES).map((i) => end - 1 - i * step));
+      // Retrying reads that are merely queued would lengthen the queue, so only
+      // the last few are retried. Their replies show that the queue has drained.
+      // Any other read that has not succeeded by then is repeated below.
+      const offsets = missing();
+      const last = offsets.splice(-SAMPLES);
+      Promise.allSettled(offsets.map((offset) => read(offset, once)));
+      await readAll(last);
+    }
+    await readAll(missing());
+    const values = range(end).map((offset) => found.get(offset) as T | Other);
     if (end < expected) return values;
     return values.concat(await this.readFrom(first + end, expected));
   }
+}
+
+/** Lists the integers from 0 to `length - 1`. */
+function range(length: number): number[] {
+  return Array.from({ length }, (_, i) => i);
 }

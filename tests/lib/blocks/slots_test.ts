@@ -1,12 +1,5 @@
 import assert from "node:assert/strict";
-import {
-  json,
-  type KV,
-  message,
-  type Node,
-  SlotLog,
-  string,
-} from "@glomers/maelstrom";
+import { json, message, type Node, SlotLog, string } from "@glomers/maelstrom";
 import { Cluster } from "../../support/cluster.ts";
 import { harness } from "../../support/harness.ts";
 
@@ -60,7 +53,7 @@ Deno.test("slots: a node recognizes its own claim after the reply is lost", asyn
 
 for (const count of [0, 1, 2, 3, 4, 5, 100, 127, 128, 129, 1000]) {
   for (const expected of [128, undefined]) {
-    Deno.test(`slots: reading ${count} slots takes three round trips per ${expected ?? "million"} slots, and one more per 256`, async () => {
+    Deno.test(`slots: reading ${count} slots takes three round trips per ${expected ?? "million"} slots, and one more if the log is long`, async () => {
       const { cluster, ask, put } = createCluster();
       await cluster.ready();
       for (let i = 0; i < count; i++) await put(i, `${i}`);
@@ -72,7 +65,7 @@ for (const count of [0, 1, 2, 3, 4, 5, 100, 127, 128, 129, 1000]) {
       const rounds = 1 + Math.floor(count / (expected ?? Infinity));
       const took = cluster.now() - before;
       assert.ok(
-        took <= (rounds * 3 + Math.floor(count / 256)) * 2 * LATENCY,
+        took <= (rounds * 3 + (count > 256 ? 1 : 0)) * 2 * LATENCY,
         `${took} ms`,
       );
       const last = await ask("n0", (log) => log.readFrom(count - 1));
@@ -91,22 +84,21 @@ Deno.test("slots: reading takes at most two requests per slot plus a small const
   assert.ok(requests <= 2 * 100 + 21, `${requests}`);
 });
 
-Deno.test("slots: a long log takes about one request per slot, with at most 256 in flight", async () => {
-  const count = 4100;
-  let [requests, inFlight, peak] = [0, 0, 0];
-  const store = {
-    async readOr(key: string): Promise<string | undefined> {
-      requests++;
-      peak = Math.max(peak, ++inFlight);
-      await undefined;
-      inFlight--;
-      return Number(key.split("/")[1]) < count ? key : undefined;
-    },
+Deno.test("slots: a long log takes about one request per slot, even if the reads queue at the store", async () => {
+  const count = 1100;
+  const { cluster, ask, put } = createCluster();
+  for (let i = 0; i < count; i++) put(i, `${i}`);
+  await cluster.pass(1);
+  let busyUntil = 0;
+  cluster.latencyOf = (_src, dest) => {
+    if (dest !== "lin-kv") return LATENCY;
+    busyUntil = Math.max(busyUntil, cluster.now()) + 1;
+    return busyUntil - cluster.now();
   };
-  const log = new SlotLog(store as unknown as KV, "log", string);
-  assert.equal((await log.readFrom(0)).length, count);
-  assert.ok(requests < 1.1 * count, `${requests} requests`);
-  assert.ok(peak <= 256, `${peak} in flight`);
+  const slots = await ask("n0", (log) => log.readFrom(0));
+  assert.equal((slots as string[]).length, count);
+  const requests = cluster.sent.filter(({ src }) => src === "n0").length;
+  assert.ok(requests < 1.3 * count, `${requests} requests`);
 });
 
 Deno.test("slots: a read that is concurrent with writes has no gaps", async () => {
