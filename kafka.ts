@@ -27,7 +27,8 @@
  * Offsets have no gaps and identify the same message on every node. Committed
  * offsets never decrease. A poll may omit messages that the node has not
  * received yet. Behind a cut link, a node sees an acknowledged send within 1.5 s
- * if no other fault occurs and messages take at most 100 ms.
+ * if no other fault occurs and messages take at most 100 ms (provided that
+ * `--commit-interval` is at least its default).
  */
 import {
   either,
@@ -87,10 +88,7 @@ export default function kafka(node: Node): void {
     return 0;
   }
 
-  /**
-   * The state machine, which applies the same commands in the same order on
-   * every node.
-   */
+  /** The state machine, which orders the commands of all nodes. */
   const machine = new StateMachine(node, "kafka", { command, apply, interval });
   node.reveal("kafka", { logs, committed, machine });
 

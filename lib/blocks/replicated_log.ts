@@ -62,6 +62,25 @@ const SILENT_TICKS = 3;
  * before reading it from lin-kv, in ms.
  */
 const REORDERING = 100;
+/**
+ * How long a node finds slots in lin-kv while its peers report none, before it
+ * assumes that it is cut off, in ms. At a latency of 100 ms, this time
+ * ends between the first and the second reply.
+ */
+const UNREPORTED = 300;
+/**
+ * The number of slots that a node that is cut off requests in its first two
+ * round trips. After them, it requests at least `SEGMENT_SLOTS` at a time, which
+ * is more than a writer fills in a round trip of 200 ms at one slot per 2 ms.
+ */
+const READ_AHEAD = [1, 12];
+/** The duration of a read that shows a latency above 100 ms, in ms. */
+const SLOW_READ = 250;
+/**
+ * How long a node does not read ahead after such a read, in ms. On a slow
+ * network, a late report would often be mistaken for a cut link.
+ */
+const SLOW_PERIOD = 10_000;
 
 /**
  * A log in lin-kv whose entries all nodes apply in the same order, so that they
@@ -72,8 +91,7 @@ const REORDERING = 100;
  * own proposals and from other nodes' messages. They fall back to reading
  * lin-kv when a slot is missing or when no new slot has arrived for 750 ms.
  *
- * The number of round trips that a restarted node needs to recover does not
- * grow with the log. To achieve this, every 128 slots are merged and stored
+ * To save a restarted node requests, every 128 slots are merged and stored
  * again as a *segment*. Segment `i` is stored before any node writes to a slot
  * of segment `i + 2`. A restarted node reads the segments first, and then the
  * remaining slots. Client requests wait until the node has applied the whole
@@ -148,6 +166,12 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
   #silentTicks = 0;
   /** The durations of the last two polls, in ms. */
   #pollTimes: readonly [number, number] = [0, 0];
+  /** The time at which the node last wrote or received a slot, in ms. */
+  #latestAt = -Infinity;
+  /** Whether the node has missed slots, and no peer has reported one since. */
+  #isCutOff = false;
+  /** The time until which the network counts as slow, in ms. */
+  #slowUntil = -Infinity;
   #gapTimer: Timer | undefined;
   /** The most recently started read of segments or slots. */
   #reading: Promise<void> | undefined;
@@ -266,6 +290,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * ```
    */
   learn(slot: number, entry: T): void {
+    this.#isCutOff = false;
     this.#learnLatest(slot, entry);
     if (!this.#isApplying || this.#early.size === 0) return;
     // On a slow network, the missing message is likely to arrive before the
@@ -286,6 +311,7 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
 
   /** Learns a slot that has just been written, which postpones the next poll. */
   #learnLatest(slot: number, entry: T): void {
+    this.#latestAt = this.#node.now();
     const before = this.#next;
     this.#learn(slot, entry);
     if (this.#next > before) this.#silentTicks = 0;
@@ -370,15 +396,23 @@ export class ReplicatedLog<T extends NonNullable<unknown>> {
    * Reads to the end of the log with few messages. A node uses this when it is
    * probably only a few slots behind. The more slots the node finds, the more
    * it requests in the next round trip, so it can catch up even with a busy
-   * writer.
+   * writer. A node that is cut off also reads ahead, unless the network is too
+   * slow for a lag of 1.5 s anyway.
    */
   async #readRecentSlots(): Promise<void> {
-    for (let found = 0;;) {
-      const count = Math.min(Math.max(found, 1), MAX_BACKLOG);
+    const start = this.#node.now();
+    for (let round = 0, found = 0;; round++) {
+      const sentAt = this.#node.now();
+      const readsAhead = this.#isCutOff && sentAt >= this.#slowUntil;
+      const minimum = readsAhead ? READ_AHEAD[round] ?? SEGMENT_SLOTS : 1;
+      const count = Math.min(Math.max(found, minimum), MAX_BACKLOG);
       const end = this.#next + count;
       await this.#readMissing(end);
+      const now = this.#node.now();
+      if (now - sentAt > SLOW_READ) this.#slowUntil = now + SLOW_PERIOD;
       if (this.#next < end) return;
       found += count;
+      this.#isCutOff ||= now - Math.max(start, this.#latestAt) > UNREPORTED;
     }
   }
 
