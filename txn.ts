@@ -12,9 +12,10 @@
  * node that has started answers every transaction immediately, transactions are
  * causally consistent ("Cure", ICDCS 2016), and all copies converge. A killed
  * node loses the writes that no peer has received. A node restarts as a new
- * incarnation, and writes from before the kill never override later ones. To
- * ensure this, a starting node waits for either lin-tso or all of its peers. If
- * it reaches neither in nine seconds, it warns and serves without that guarantee.
+ * incarnation, and writes from before the kill never override its later ones.
+ * To ensure this, a starting node waits for either lin-tso or all of its peers.
+ * If it reaches neither in nine seconds, it warns and serves without that
+ * guarantee.
  *
  * The function `transactions` follows a write through three steps:
  *
@@ -38,6 +39,7 @@ import {
   message,
   type Node,
   type Of,
+  optional,
   run,
   string,
   type Timer,
@@ -58,11 +60,11 @@ const header = { from: string, to: string, serial: integer };
 /**
  * A message with the sender's changes from number `since` (exclusive) to number
  * `upTo` (inclusive). `seen` is the receiver's highest serial number that has
- * reached the sender.
+ * reached the sender. Releases without fences omit it.
  */
 const delta = message("delta", {
   ...header,
-  seen: integer,
+  seen: optional(integer),
   since: integer,
   upTo: integer,
   writes: array(tuple<Write>(string, json, tuple<Time>(integer, string))),
@@ -119,7 +121,7 @@ export default function transactions(node: Node): void {
     // A delta that was addressed to an earlier incarnation of this node omits
     // writes that the current incarnation may lack. One from before a fence may
     // have outlived its sender.
-    if (to !== node.incarnation || seen <= links.fence) {
+    if (to !== node.incarnation || (seen ?? Infinity) <= links.fence) {
       return links.sendProgress(nack, link);
     }
     // Reject a delta that follows a gap, because its writes may causally depend
@@ -130,7 +132,7 @@ export default function transactions(node: Node): void {
     link.markShared(store, writes);
     link.received = Math.max(link.received, upTo);
     if (serial >= link.gap) link.gap = 0;
-    startup.onMerged(src);
+    onMerged(src);
   });
 
   // ------------------------------------------------- the mechanisms for faults
@@ -138,7 +140,7 @@ export default function transactions(node: Node): void {
   pollPeriodically(node, links);
   resendLostChanges(node, store, links);
   answerFences(node, store, links);
-  const startup = catchUpAtStartup(node, store, links);
+  const onMerged = catchUpAtStartup(node, store, links);
 }
 
 // --------------------------------------------------------------------- storage
@@ -548,21 +550,20 @@ const FENCE_DELAY = 500;
 const CLOCK_TIMEOUT = 9000;
 /**
  * The size of the range of clock values that is reserved for each incarnation.
- * An incarnation must run fewer transactions than this.
+ * An incarnation must run fewer than half as many transactions.
  */
 const TICKS_PER_START = 1e10;
-
-interface Startup {
-  /** Records that this node has merged a delta from a peer. */
-  onMerged(peer: string): void;
-}
 
 /**
  * Fetches the peers' data and sets the clock before the node serves clients. A
  * node cannot distinguish a restart from its first start, so it does this at
- * every start.
+ * every start. Returns a function that records the merge of a peer's delta.
  */
-function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
+function catchUpAtStartup(
+  node: Node,
+  store: Store,
+  links: Links,
+): (peer: string) => void {
   /** The peers from which this node has merged a delta since it started. */
   const synced = new Set<string>();
   const allSynced = Promise.withResolvers<void>();
@@ -576,9 +577,10 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
     const hasTimestamp = new AbortController();
     const { signal } = hasTimestamp;
     // Timestamps from the lin-tso service always increase, so a clock that is
-    // derived from a new one is ahead of all other clocks.
+    // derived from a new one is ahead of all other clocks. The first timestamp
+    // is 0, so it shares its range with the nodes that started without one.
     const fromService = node.timestamp().then((start) => {
-      store.advanceClock(start * TICKS_PER_START);
+      store.advanceClock(Math.max(start, 0.5) * TICKS_PER_START);
       store.lacksTimestamp = false;
       hasTimestamp.abort();
     });
@@ -613,11 +615,9 @@ function catchUpAtStartup(node: Node, store: Store, links: Links): Startup {
     }
   }
 
-  return {
-    onMerged(peer) {
-      synced.add(peer);
-      if (synced.size === node.peers.length) allSynced.resolve();
-    },
+  return (peer) => {
+    synced.add(peer);
+    if (synced.size === node.peers.length) allSynced.resolve();
   };
 }
 

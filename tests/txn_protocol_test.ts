@@ -236,13 +236,20 @@ Deno.test("txn protocol: after a fence, a delta is merged only if its sender has
     type: "fence",
     msg_id: 1,
   })!;
-  assert.deepEqual([clock, incarnation], [1, from]);
-  const writes = [["1", "new", [9, "a"]]];
+  assert.deepEqual([clock, incarnation], [5e9 + 1, from]);
+  const writes = [["1", "new", [Number(clock) + 1, "a"]]];
   const nack = n0.delta({ seen: serial, writes });
   n0.delta({ seen: nack?.serial, to: "", writes });
   assert.equal(n0.read(1), "old");
   n0.delta({ seen: nack?.serial, writes });
   assert.equal(n0.read(1), "new");
+});
+
+Deno.test("txn protocol: a delta from a release without fences is merged, also after a fence", async () => {
+  const n0 = await started();
+  n0.exchange("n1", { type: "fence", msg_id: 1 });
+  n0.delta({ seen: undefined, writes: [["1", "kept", [9, "a"]]] });
+  assert.equal(n0.read(1), "kept");
 });
 
 Deno.test("txn protocol: fences are repeated until the same incarnations answer twice", async () => {

@@ -67,7 +67,7 @@ Deno.test("txn: a killed node loses the writes that no peer has received", async
   assert.deepEqual(await transact(cluster, "n0", read(1), read(2)), [1, null]);
 });
 
-Deno.test("txn: a node restarts as a new incarnation, and writes from before the kill never override later ones", async () => {
+Deno.test("txn: a node restarts as a new incarnation, and writes from before the kill never override its later ones", async () => {
   const cluster = await Cluster.start(txn);
   for (let value = 0; value < 200; value++) {
     await transact(cluster, "n0", write(1, value));

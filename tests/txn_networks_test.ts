@@ -1,0 +1,207 @@
+/** Tests each guarantee in the header of txn.ts on networks drawn from seeds. */
+import assert from "node:assert/strict";
+import txn from "../txn.ts";
+import { type Cluster } from "./support/cluster.ts";
+import { burst, type Network, onDrawnNetworks } from "./support/networks.ts";
+
+/** The time after which a starting node serves in any case, in ms. */
+const CLOCK_TIMEOUT = 9000;
+/** The time in which changes cross any chain of two-way links, in ms. */
+const CONVERGENCE = 5000;
+
+type Value = number | null;
+
+/** Runs a transaction that reads keys, and then optionally writes one. */
+async function transact(
+  cluster: Cluster,
+  id: string,
+  keys: readonly string[],
+  write?: [key: string, value: number],
+): Promise<Value[]> {
+  const operations: unknown[] = keys.map((key) => ["r", key, null]);
+  if (write) operations.push(["w", ...write]);
+  const reply = await cluster.request(id, { type: "txn", txn: operations });
+  return keys.map((_, i) => (reply.txn as [string, string, Value][])[i][2]);
+}
+
+/** Waits until nodes serve, and returns how long that took, rounded up. */
+async function timeUntilUp(
+  cluster: Cluster,
+  ids: readonly string[],
+): Promise<number> {
+  let elapsed = 0;
+  for (; !ids.every((id) => cluster.isUp(id)); elapsed += 100) {
+    assert.ok(elapsed <= CLOCK_TIMEOUT, `${ids} did not start.`);
+    await cluster.pass(100);
+  }
+  return elapsed;
+}
+
+/** Cuts one of the two links between two servers. */
+function cutEitherWay(
+  { random }: Cluster,
+  network: Network,
+  [one, other]: [string, string],
+  duration?: number,
+): void {
+  if (random.pick([true, false])) network.cut(one, other, duration);
+  else network.cut(other, one, duration);
+}
+
+Deno.test("txn: a node that has started answers every transaction immediately, transactions are causally consistent, and all copies converge", async () => {
+  const seeds = { quick: 3, full: 60 };
+  await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
+    const { ids, random } = cluster;
+    network.delayServices(12_000);
+    network.cutRandomLinks();
+    await timeUntilUp(cluster, ids);
+
+    // Each node writes increasing values to the key that has its name.
+    const latest: Value[] = ids.map(() => null);
+    /** For each written value, the values that its transaction read. */
+    const causes = new Map<Value, Value[]>();
+    cluster.fault = { loss: 0.05, duplication: 0.1, stragglers: 0.05 };
+    for (let round = 0; round < 4; round++) {
+      network.heal();
+      network.cutRandomLinks();
+      await burst(cluster, async () => {
+        const [id, value, start] = [
+          random.pick(ids),
+          causes.size,
+          cluster.now(),
+        ];
+        const seen = await transact(cluster, id, ids, [id, value]);
+        assert.equal(cluster.now(), start);
+        for (const cause of seen.map((value) => causes.get(value) ?? [])) {
+          assert.ok(
+            cause.every((value, i) => (value ?? -1) <= (seen[i] ?? -1)),
+          );
+        }
+        causes.set(value, seen);
+        latest[ids.indexOf(id)] = value;
+      });
+      await cluster.pass(random.integer(1000));
+    }
+
+    cluster.fault = {};
+    await cluster.pass(CONVERGENCE);
+    for (const id of ids) {
+      const copy = await transact(cluster, id, ids);
+      const peers = network.reachableFrom(
+        id,
+        (a, b) => network.isOpenBothWays(a, b),
+      );
+      for (const peer of peers) {
+        assert.deepEqual(await transact(cluster, peer, ids), copy);
+      }
+    }
+    network.heal();
+    await cluster.pass(2000);
+    for (const id of ids) {
+      assert.deepEqual(await transact(cluster, id, ids), latest);
+    }
+  });
+});
+
+Deno.test("txn: a killed node loses the writes that no peer has received", async () => {
+  const seeds = { quick: 3, full: 60 };
+  await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
+    const { ids, random } = cluster;
+    await cluster.ready();
+    network.cutRandomLinks();
+    network.delayServices(4000);
+    const victim = random.pick(ids);
+    const keys: string[] = [];
+    await burst(cluster, () => {
+      const key = `key ${keys.length}`;
+      keys.push(key);
+      return transact(cluster, victim, [], [key, 1]);
+    });
+    await cluster.pass(random.pick([0, 20, 700]));
+    cluster.kill(victim);
+    await cluster.pass(200); // The last deltas arrive.
+
+    const received: Value[] = keys.map(() => null);
+    for (const peer of ids.filter((id) => id !== victim)) {
+      const values = await transact(cluster, peer, keys);
+      values.forEach((value, i) => received[i] ??= value);
+    }
+    cluster.start(victim);
+    await timeUntilUp(cluster, ids);
+    network.heal();
+    await cluster.pass(2000);
+    for (const id of ids) {
+      assert.deepEqual(await transact(cluster, id, keys), received);
+    }
+  });
+});
+
+Deno.test("txn: a node restarts as a new incarnation, and writes from before the kill never override its later ones", async () => {
+  const seeds = { quick: 10, full: 150 };
+  await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
+    const { ids, random } = cluster;
+    const victim = random.pick(ids);
+    let value = 0;
+    const write = () => transact(cluster, victim, [], ["key", ++value]);
+    network.delayServices(30_000);
+    await timeUntilUp(cluster, ids);
+    cluster.fault = { stragglers: random.pick([0, 0.1]) };
+    await burst(cluster, write);
+    await cluster.pass(random.pick([20, 200]));
+
+    if (random.pick([true, false])) {
+      cutEitherWay(cluster, network, [victim, "lin-tso"]);
+    } else {
+      network.heal();
+      network.cutRandomLinks();
+      if (random.pick([true, false])) {
+        ids.forEach((id) => network.cut(id, victim));
+      }
+    }
+    cluster.fault = {};
+    cluster.start(victim);
+    await timeUntilUp(cluster, ids);
+    await write();
+    network.heal();
+    await cluster.pass(CONVERGENCE);
+    for (const id of ids) {
+      assert.deepEqual(await transact(cluster, id, ["key"]), [value]);
+    }
+  });
+});
+
+/** Restarts a node that lacks lin-tso and one peer for the given times, in ms. */
+async function timeToRestart(
+  cluster: Cluster,
+  network: Network,
+  [serviceDelay, peerDelay]: readonly number[],
+): Promise<number> {
+  await cluster.ready();
+  const victim = cluster.random.pick(cluster.ids);
+  const peer = cluster.random.pick(cluster.ids.filter((id) => id !== victim));
+  cutEitherWay(cluster, network, [victim, "lin-tso"], serviceDelay);
+  cutEitherWay(cluster, network, [victim, peer], peerDelay);
+  cluster.start(victim);
+  return await timeUntilUp(cluster, [victim]);
+}
+
+Deno.test("txn: to ensure this, a starting node waits for either lin-tso or all of its peers", async () => {
+  const seeds = { quick: 4, full: 60 };
+  await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
+    const delay = cluster.random.integer(7000);
+    const delays = cluster.random.pick([[delay, Infinity], [Infinity, delay]]);
+    const time = await timeToRestart(cluster, network, delays);
+    assert.ok(time >= delay && time <= delay + 2000, `${time} for ${delays}`);
+    assert.doesNotMatch(cluster.log.join("\n"), /override/);
+  });
+});
+
+Deno.test("txn: if it reaches neither in nine seconds, it warns and serves without that guarantee", async () => {
+  const seeds = { quick: 2, full: 30 };
+  await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
+    const time = await timeToRestart(cluster, network, [Infinity, Infinity]);
+    assert.ok(time >= CLOCK_TIMEOUT);
+    assert.match(cluster.log.join("\n"), /override/);
+    for (const id of cluster.ids) await transact(cluster, id, [], [id, 1]);
+  });
+});
