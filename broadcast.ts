@@ -18,7 +18,7 @@
  * The function `broadcast` implements the four steps in order, and `Replica`
  * stores the values. The rest of the file is needed only for faults and flags:
  *
- * - `startRepair` replaces lost messages.
+ * - `startRepair` replaces lost messages, and finds a way around cut links.
  * - `startFailover` sends heartbeats and replaces a root that is unreachable.
  * - `startProbes` lets a new root reach nodes that its batches do not reach.
  * - `chooseMode` replaces step 2 if `--max-wait` is very short or long.
@@ -27,9 +27,9 @@
  * docs/solutions.md describes the guarantees and the flags.
  */
 import {
-  AntiEntropy,
   appendRun,
   canonicalJson,
+  GossipRepair,
   HeapTrees,
   json,
   message,
@@ -291,36 +291,22 @@ class Replica {
 // ------------------------------------------------------- faults: lost messages
 
 /**
- * A function that compares a peer's version vector, `has`, with this node's. It
- * requests the values that this node lacks and sends those that the peer lacks.
- * If `pushOnly` is given, only the values that it covers are sent.
- */
-type Repair = (
-  peer: string,
-  has: VersionVector,
-  pushOnly?: VersionVector,
-) => void;
-
-/**
- * Handles repair messages and returns the function that begins a repair.
+ * Handles repair messages.
  *
- * Nodes do not acknowledge each other's messages. Instead, a follower begins a
- * repair whenever it receives the root's version vector. If no value is
- * missing, the repair sends nothing.
+ * Nodes do not acknowledge each other's messages. Instead, a follower calls
+ * `sync` whenever it receives the root's version vector, which sends nothing if
+ * no value is missing. If a difference remains for seconds, or a node cannot
+ * hear n0, all nodes gossip so that values take whichever links still work.
  */
 function startRepair(
   node: Node,
   replica: Replica,
   onRepaired: (fresh: Runs, isBulk: boolean) => void,
-): Repair {
-  const antiEntropy = new AntiEntropy(node, replica.known, {
+): GossipRepair<unknown> {
+  return new GossipRepair(node, replica.known, {
     value: json,
     onValues: (runs, { isBulk }) => onRepaired(replica.learn(runs), isBulk),
   });
-  return (peer, has, pushOnly) => {
-    antiEntropy.pull(peer, has);
-    antiEntropy.push(peer, has, pushOnly);
-  };
 }
 
 // ------------------------------------------------- faults: an unreachable root
@@ -387,7 +373,7 @@ interface RootState {
 interface FailoverOptions {
   readonly trees: HeapTrees;
   readonly replica: Replica;
-  readonly repair: Repair;
+  readonly repair: GossipRepair<unknown>;
   /** Sends a batch now, even if it is empty. */
   readonly publish: () => void;
 }
@@ -432,7 +418,7 @@ function startFailover(
       // The sender is a second root that has not stepped down, so it may be cut
       // off from this node's root. Exchanging values with it connects the two
       // groups of nodes.
-      repair(src, has);
+      repair.sync(src, has);
     }
   }
 
@@ -447,15 +433,17 @@ function startFailover(
   }
 
   function repairWithRoot(): void {
-    repair(node.ids[myRoot.index], myRoot.has, myRoot.shouldHave);
+    repair.sync(node.ids[myRoot.index], myRoot.has, myRoot.shouldHave);
   }
 
   function tick(): void {
+    const isCutOff = isSelf() && myRoot.index > 0;
     replica.tick();
+    repair.tick(replica.settledVersions, { isCutOff });
     myRoot.silentTicks++;
     if (isSelf()) {
       if (myRoot.silentTicks >= HEARTBEAT_TICKS) publish();
-      if (myRoot.index > 0) probes.sendNext(myRoot.has);
+      if (isCutOff) probes.sendNext(myRoot.has);
     } else if (myRoot.silentTicks >= TAKEOVER_TICKS) {
       takeOver();
     } else if (myRoot.silentTicks > 1) {

@@ -101,6 +101,7 @@ export {
 // The algorithms of our solutions. A node needs none of them.
 export { AntiEntropy, type AntiEntropyOptions } from "./blocks/anti_entropy.ts";
 export { DiskLog, type DiskLogOptions, type Found } from "./blocks/disk_log.ts";
+export { GossipRepair } from "./blocks/gossip_repair.ts";
 export { groupCommit, type GroupCommitOptions } from "./blocks/groups.ts";
 export { HeapTrees } from "./blocks/heap_trees.ts";
 export {

@@ -252,3 +252,29 @@ for (
     }
   });
 }
+
+Deno.test("broadcast: a follower that cannot send to the root shares its values within five seconds", async () => {
+  const observed = new Observed({ nodes: 25, latency: 10 });
+  const { cluster } = observed;
+  cluster.isLost = (src, dest) => src === "n7" && dest === "n0";
+  await observed.load(["n7"], 1);
+  for (const id of cluster.ids) {
+    assert.deepEqual(await observed.read(id), ["n7/0"]);
+  }
+});
+
+Deno.test("broadcast: gossip costs a node one message per tick, and ends after the partition", async () => {
+  const cluster = new Cluster(broadcast, { nodes: 6, latency: 50 });
+  async function countGossip(ms: number): Promise<number> {
+    cluster.sent.length = 0;
+    await cluster.pass(ms);
+    return cluster.sent.filter(({ body }) => body.type === "offer").length;
+  }
+  cluster.partition(["n0"], cluster.ids.slice(1));
+  assert.equal(await countGossip(3000), 0);
+  await cluster.pass(3000);
+  const perNodeAndTick = await countGossip(20 * 225) / 5 / 20;
+  assert.ok(Math.abs(perNodeAndTick - 1) < 0.1, `${perNodeAndTick}`);
+  await cluster.recover();
+  assert.equal(await countGossip(RECOVERY), 0);
+});

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { message } from "../protocol/messages.ts";
+import { type Message, message } from "../protocol/messages.ts";
 import { type Node } from "../node/node.ts";
 import { type Timer } from "../node/runtime.ts";
 import { natural, type Shape, string } from "../protocol/shapes.ts";
@@ -57,6 +57,8 @@ export interface AntiEntropyOptions<T> {
     runs: Run<T>[],
     details: { readonly isBulk: boolean },
   ) => void;
+  /** An observer of `offer` messages, to which a peer may have added fields. */
+  readonly onOffer?: (peerVector: VersionVector, offer: Message) => void;
 }
 
 /**
@@ -125,7 +127,10 @@ export class AntiEntropy<T> {
     this.#sendRepair = (peer, runs) => node.send(peer, repair({ runs }));
 
     node.on(digest, ({ have }, { src }) => this.push(src, have));
-    node.on(offer, ({ have }, { src }) => this.pull(src, have));
+    node.on(offer, ({ have }, received) => {
+      this.pull(received.src, have);
+      options.onOffer?.(have, received);
+    });
     node.on(repair, ({ runs }) => options.onValues(runs, { isBulk: false }));
 
     node.on(transfer, ({ incarnation, number, have }, { src }) => {

@@ -144,6 +144,20 @@ function combine(
 const rangesIn = (vector: VersionVector, origin: string): Ranges =>
   Object.hasOwn(vector, origin) ? vector[origin] : EMPTY;
 
+/** Returns the ranges that are in any of the `others`, but not in `known`. */
+export function rangesBeyond(
+  known: VersionVector,
+  others: readonly VersionVector[],
+): VersionVector {
+  const beyond = new Map<string, Ranges>();
+  for (const [origin, ranges] of others.flatMap(Object.entries<Ranges>)) {
+    const gaps = difference(ranges, rangesIn(known, origin));
+    if (gaps.length === 0) continue;
+    beyond.set(origin, union(beyond.get(origin) ?? EMPTY, gaps));
+  }
+  return Object.fromEntries(beyond);
+}
+
 /**
  * Appends values to a list of runs, extending the last run if they continue it.
  *

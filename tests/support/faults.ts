@@ -96,6 +96,7 @@ export async function underFaults(
       await cluster.pass(random.pick(GAPS));
     }
     end();
+    await cluster.pass(0); // A node gets its `init` before the next restart.
   }
   await cluster.recover();
   if (errors.length > 0) throw errors[0];

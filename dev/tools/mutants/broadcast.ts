@@ -28,10 +28,10 @@ export const broadcastBugs: readonly Bug[] = [
   },
   {
     name: "broadcast-repair-ignored",
-    bug: "a digest is never answered",
+    bug: "the values in a repair are ignored",
     file: "lib/blocks/anti_entropy.ts",
-    from: "node.on(digest, ({ have }, { src }) => this.push(src, have));",
-    to: "node.on(digest, () => {});",
+    from: "options.onValues(runs, { isBulk: false })",
+    to: "void runs",
     target: "broadcast",
   },
   {
@@ -46,27 +46,29 @@ export const broadcastBugs: readonly Bug[] = [
   {
     name: "broadcast-former-lives",
     bug: "a restarted node never recovers the values that it accepted earlier",
-    file: "lib/blocks/anti_entropy.ts",
-    from: "this.#known.missing(peerVector, { limit, among });",
+    file: "broadcast.ts",
+    from: "const fresh = this.known.add(runs);",
     to:
-      "this.#known.missing(peerVector, { limit, among }).filter(([origin]) => !origin.startsWith(`${peer}.`));",
+      "const fresh = this.known.add(runs).filter(([origin]) => !origin.startsWith(`${this.node.id}.`));",
     target: "broadcast",
   },
   {
     name: "broadcast-sent-once",
     bug: "a node does not resend its values to a peer after a message is lost",
-    file: "broadcast.ts",
-    from: "antiEntropy.push(peer, has, pushOnly);",
-    to: "",
+    file: "lib/blocks/gossip_repair.ts",
+    from:
+      "this.#antiEntropy.push(peer, peerVector, among);\n    this.#heard.set(peer, peerVector);",
+    to: "\n",
     target: "broadcast",
   },
   {
     name: "broadcast-transfer-once",
     bug:
-      "a lost bulk transfer is never requested again with a new transfer number",
+      "only the first bulk transfer is stored, and later ones are just marked as received",
     file: "lib/blocks/anti_entropy.ts",
-    from: "this.#transferNumber++;",
-    to: "",
+    from: "if (runs.length > 0) options.onValues(runs, { isBulk: true });",
+    to:
+      "if (number > 0) known.add(runs); else options.onValues(runs, { isBulk: true });",
     target: "broadcast",
   },
   {
@@ -89,7 +91,7 @@ export const broadcastBugs: readonly Bug[] = [
     name: "broadcast-one-origin",
     bug: "a restarted node numbers its values from 0 again",
     file: "lib/node/core.ts",
-    from: "this.#incarnation = `${this.#id}.${word()}.${word()}`;",
+    from: "this.#incarnation = `${this.id}.${word()}.${word()}`;",
     to: "this.#incarnation = this.id;",
     target: "broadcast",
   },

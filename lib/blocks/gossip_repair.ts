@@ -1,0 +1,205 @@
+/**
+ * Anti-entropy that finds a way around links that stay cut.
+ *
+ * @module
+ */
+import { type Node } from "../node/node.ts";
+import { type Body, message } from "../protocol/messages.ts";
+import { array, natural, object, type Of, string } from "../protocol/shapes.ts";
+import { AntiEntropy, type AntiEntropyOptions } from "./anti_entropy.ts";
+import {
+  rangesBeyond,
+  type Run,
+  runsOf,
+  type Sequences,
+  type VersionVector,
+  versionVector,
+} from "./sequences.ts";
+
+/** The number of ticks after which a difference means that repair has stalled. */
+const STALL_TICKS = 12;
+/** The number of ticks between two alarms of a node. */
+const ALARM_TICKS = 4;
+/** The maximum number of values in the answer to an alarm. */
+const MAX_ANSWER = 1000;
+
+/**
+ * A node's report that repair has stalled, with the values that it is waiting
+ * for, if any. `serial` increases with each alarm of an incarnation.
+ */
+const alarm = object({
+  id: string,
+  incarnation: string,
+  serial: natural,
+  lacks: versionVector,
+});
+type Alarm = Of<typeof alarm>;
+const alarms = array(alarm);
+
+/** The `offer` of {@linkcode AntiEntropy}, which ignores the extra field. */
+const gossip = message("offer", { have: versionVector, alarms });
+
+/** A node's state at one tick. */
+interface Observation {
+  readonly settled: VersionVector;
+  readonly isCutOff: boolean;
+  /** The peers' version vectors that arrived since the previous tick. */
+  readonly heard: readonly VersionVector[];
+}
+
+/**
+ * {@linkcode AntiEntropy} with the peers that the caller chooses, and gossip
+ * with all peers while that is not enough. It sends no message of its own until
+ * a difference between two nodes has lasted for twelve ticks:
+ *
+ * 1. The node that notices the difference raises an alarm.
+ * 2. Every node that learns of an alarm passes it to each peer in turn, one per
+ *    tick, together with its own version vector.
+ * 3. A peer requests the values that it lacks, which needs a two-way link.
+ * 4. If they do not arrive, the peer lists them in an alarm of its own. That
+ *    alarm travels along any path, and every node that has the values sends them.
+ *
+ * Values therefore spread among all nodes that can reach each other, even
+ * around a ring of one-way links.
+ *
+ * @example
+ * ```ts
+ * import { GossipRepair, json, type Node, Sequences } from "glomers";
+ *
+ * export default function replica(node: Node): void {
+ *   const known = new Sequences<unknown>();
+ *   const repair = new GossipRepair(node, known, {
+ *     value: json,
+ *     onValues: (runs) => known.add(runs),
+ *   });
+ *   node.every(200, () => repair.tick(known.versions(), { isCutOff: true }));
+ * }
+ * ```
+ */
+export class GossipRepair<T> {
+  readonly #node: Node;
+  readonly #known: Sequences<T>;
+  readonly #antiEntropy: AntiEntropy<T>;
+  readonly #sendValues: (peer: string, runs: Run<T>[]) => void;
+  /** The latest version vector of each peer since the last tick. */
+  readonly #heard = new Map<string, VersionVector>();
+  /** The observations of the last ticks, oldest first. */
+  readonly #observations: Observation[] = [];
+  /** The latest alarm of each incarnation, and the last tick that passes it on. */
+  readonly #alarms = new Map<string, { alarm: Alarm; lastTick: number }>();
+  #ticks = 0;
+  #nextAlarmTick = 0;
+
+  /** Registers the handlers that repair `known` and serve values from it. */
+  constructor(
+    node: Node,
+    known: Sequences<T>,
+    options: Omit<AntiEntropyOptions<T>, "onOffer">,
+  ) {
+    const repair = message("repair", { runs: runsOf(options.value) });
+    this.#node = node;
+    this.#known = known;
+    this.#sendValues = (peer, runs) => node.send(peer, repair({ runs }));
+    this.#antiEntropy = new AntiEntropy(node, known, {
+      ...options,
+      onOffer: (have, { src, body }) => this.#onOffer(src, have, body),
+    });
+  }
+
+  /**
+   * Compares a peer's version vector with this node's. Requests the values that
+   * this node lacks, and sends those that the peer lacks.
+   *
+   * @param among the values that may be sent, by default all
+   *
+   * @example
+   * ```ts
+   * import { type GossipRepair, message, type Node, versionVector } from "glomers";
+   *
+   * export function follow(node: Node, repair: GossipRepair<string>): void {
+   *   const heartbeat = message("heartbeat", { have: versionVector });
+   *   node.on(heartbeat, ({ have }, { src }) => repair.sync(src, have));
+   * }
+   * ```
+   */
+  sync(peer: string, peerVector: VersionVector, among?: VersionVector): void {
+    this.#antiEntropy.pull(peer, peerVector);
+    this.#antiEntropy.push(peer, peerVector, among);
+    this.#heard.set(peer, peerVector);
+  }
+
+  /**
+   * Raises and passes on alarms. Call it at intervals of about a round trip.
+   *
+   * @param settled the known values that should no longer be in flight
+   * @param status whether this node has lost contact with its usual peers. It
+   * cannot see a difference then, so a lasting loss raises an alarm too.
+   *
+   * @example
+   * ```ts
+   * import { type GossipRepair, type Sequences } from "glomers";
+   *
+   * export function onTimer<T>(repair: GossipRepair<T>, known: Sequences<T>): void {
+   *   repair.tick(known.versions(), { isCutOff: false });
+   * }
+   * ```
+   */
+  tick(settled: VersionVector, status: { readonly isCutOff: boolean }): void {
+    const latest = { settled, ...status, heard: [...this.#heard.values()] };
+    this.#heard.clear();
+    if (this.#observations.push(latest) > STALL_TICKS) {
+      this.#detectStall(this.#observations[0], latest);
+      this.#observations.shift();
+    }
+    this.#ticks++;
+    this.#passOnAlarms(settled);
+  }
+
+  #detectStall(before: Observation, now: Observation): void {
+    if (this.#ticks < this.#nextAlarmTick) return;
+    const known = this.#known;
+    const lacksOldValue = (vector: VersionVector): boolean =>
+      known.missing(vector, { among: before.settled, limit: 1 }).length > 0;
+    const isStalled = this.#observations.every(({ isCutOff }) => isCutOff) ||
+      before.heard.some((vector) => known.lacks(vector)) ||
+      now.heard.some(lacksOldValue);
+    if (!isStalled) return;
+
+    this.#nextAlarmTick = this.#ticks + ALARM_TICKS;
+    const { id, incarnation } = this.#node;
+    // Include the observations that will expire before the next alarm.
+    const overdue = this.#observations.slice(0, ALARM_TICKS)
+      .flatMap(({ heard }) => heard);
+    const lacks = rangesBeyond(known.versions(), overdue);
+    this.#remember({ id, incarnation, serial: this.#ticks, lacks });
+  }
+
+  #remember(alarm: Alarm): void {
+    const lastTick = this.#ticks + this.#node.peers.length;
+    this.#alarms.set(alarm.incarnation, { alarm, lastTick });
+  }
+
+  #passOnAlarms(have: VersionVector): void {
+    const alarms = [...this.#alarms.values()]
+      .filter(({ lastTick }) => this.#ticks <= lastTick)
+      .map(({ alarm }) => alarm);
+    if (alarms.length === 0) return;
+    // The offset keeps the nodes from all choosing the same peer.
+    const { id, ids, peers } = this.#node;
+    const peer = peers[(ids.indexOf(id) + this.#ticks) % peers.length];
+    this.#node.send(peer, gossip({ have, alarms }));
+  }
+
+  #onOffer(src: string, have: VersionVector, body: Body): void {
+    if (!alarms.test(body.alarms)) return; // The offer is not gossip.
+    this.#heard.set(src, have);
+    for (const alarm of body.alarms) {
+      const { id, incarnation, serial, lacks } = alarm;
+      const last = this.#alarms.get(incarnation)?.alarm.serial ?? -1;
+      if (serial <= last || !this.#node.peers.includes(id)) continue;
+      this.#remember(alarm);
+      const runs = this.#known.missing({}, { among: lacks, limit: MAX_ANSWER });
+      if (runs.length > 0) this.#sendValues(id, runs);
+    }
+  }
+}
