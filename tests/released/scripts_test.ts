@@ -31,6 +31,7 @@ import {
   checkRwRegister,
   quantiles,
 } from "@glomers/cluster/custom";
+import { readReleased, RELEASES } from "./releases.ts";
 
 const weak = "--consistency-models read-uncommitted";
 const ofBoth = {
@@ -47,16 +48,9 @@ const withBeyond = {
   "beyond/lin_kv": "-w lin-kv --concurrency 2n --disk",
   "beyond/list_append": "-w txn-list-append",
 };
-const released = {
-  "79bc596": ofBoth,
-  "9ad586c": withBeyond,
-  "d4a792c": withBeyond,
-  "10443e1e": withBeyond,
-  "ba08fa6a": withBeyond,
-  "44478b2c": withBeyond,
-  "f77e98e1": withBeyond,
-  "abb4aac6": withBeyond,
-};
+const released = Object.fromEntries(
+  RELEASES.map((commit, index) => [commit, index === 0 ? ofBoth : withBeyond]),
+);
 
 const FAULTS =
   "--nemesis partition,pause --nemesis-interval 2 --rate 20 --time-limit 8";
@@ -65,19 +59,8 @@ const LIBRARY = import.meta.resolve("../../lib/maelstrom.ts");
 
 /** Returns a released solution, changed to import the current library. */
 function readSolution(commit: string, name: string): string {
-  const { error, status, stdout, stderr } = spawnSync(
-    "git",
-    ["show", `${commit}:${name}.ts`],
-    { cwd: import.meta.dirname, encoding: "utf8" },
-  );
-  if (status !== 0) {
-    throw new Error(
-      `Cannot read ${name}.ts of release ${commit} from Git's history. ` +
-        "TRIES=all requires Git and a complete clone. In a shallow clone, " +
-        `run \`git fetch --unshallow\`.\n${error?.message ?? stderr}`,
-    );
-  }
-  return stdout.replace(/"\.\.?\/lib\/maelstrom\.ts"/, () => `"${LIBRARY}"`);
+  return readReleased(commit, `${name}.ts`)
+    .replace(/"\.\.?\/lib\/maelstrom\.ts"/, () => `"${LIBRARY}"`);
 }
 
 Deno.test("released: the solutions of every release pass the type check", {

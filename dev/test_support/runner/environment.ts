@@ -17,7 +17,8 @@ const FIXED: Readonly<Record<string, string>> = {
 /** The only variables that the tests inherit. */
 const INHERITED: readonly RegExp[] = [
   // The settings of the test suite
-  /^(TRIES|PROPERTY_SEED|REQUIRE_TOOLS|TEST_BROWSER|GLOMERS_NO_BUNDLE)$/,
+  /^(TRIES|PROPERTY_SEED|UPGRADE_SEEDS)$/,
+  /^(REQUIRE_TOOLS|TEST_BROWSER|GLOMERS_NO_BUNDLE)$/,
   // The locations of tools and caches
   /^(PATH|LD_LIBRARY_PATH|HOME|USER|TMPDIR|\w+_HOME|\w+_ROOT)$/,
   /^(DENO|RUSTUP|ASDF|MISE|NIX)_/,

@@ -1,0 +1,43 @@
+/**
+ * Lists the releases, and reads their sources from Git's history. An archive or
+ * a shallow clone lacks that history, so read it only with `TRIES=all`.
+ *
+ * @module
+ */
+import { spawnSync } from "node:child_process";
+
+/** The commit of each release, oldest first. */
+export const RELEASES: readonly string[] = [
+  "79bc596",
+  "9ad586c",
+  "d4a792c",
+  "10443e1e",
+  "ba08fa6a",
+  "44478b2c",
+  "f77e98e1",
+  "abb4aac6",
+];
+
+/** Returns the text of a file, whose path is relative to the project's root. */
+export const readReleased = (commit: string, path: string): string =>
+  git("show", `${commit}:${path}`);
+
+/** Returns the paths of all files at or below the given paths. */
+export const listReleased = (commit: string, paths: string[]): string[] =>
+  git("ls-tree", "-r", "--full-tree", "--name-only", commit, ...paths)
+    .match(/.+/g) ?? [];
+
+function git(...args: string[]): string {
+  const { error, status, stdout, stderr } = spawnSync("git", args, {
+    cwd: import.meta.dirname,
+    encoding: "utf8",
+  });
+  if (status !== 0) {
+    throw new Error(
+      `Cannot read a release with \`git ${args.join(" ")}\`. ` +
+        "TRIES=all requires Git and a complete clone. In a shallow clone, " +
+        `run \`git fetch --unshallow\`.\n${error?.message ?? stderr}`,
+    );
+  }
+  return stdout;
+}

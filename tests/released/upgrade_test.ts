@@ -1,0 +1,204 @@
+/**
+ * Upgrades a cluster of each program from each of the last two releases, one
+ * node at a time and under load. A configuration that does not tolerate kills
+ * cannot be restarted, so it runs both releases side by side instead.
+ *
+ * Each seed has two runs, which must both keep the guarantees in
+ * dev/tools/targets.ts. In the orderly run, the cluster has time to recover
+ * before each restart, so data must also cross between the releases and
+ * survive. The chaotic run adds every tolerated fault at random times.
+ *
+ * The tests require `TRIES=all`. `UPGRADE_SEEDS` sets the number of seeds.
+ */
+import assert from "node:assert/strict";
+import { Random } from "@glomers/cluster";
+import { parseRun } from "@glomers/cluster/options";
+import { argumentsOf, type Claims, targets } from "@glomers/dev/targets";
+import { TRIES_ALL } from "@glomers/test-support";
+import {
+  type Build,
+  importBuild,
+  importRelease,
+  simulateMixed,
+} from "./mixed_cluster.ts";
+import { RELEASES } from "./releases.ts";
+import { type DataProblem, findDataProblems } from "./upgrade_data.ts";
+import {
+  planRollingUpgrade,
+  planSideBySide,
+  upgradeTime,
+} from "./upgrade_plan.ts";
+
+const SETTINGS = "--concurrency 2n --nemesis-interval 6 " +
+  "--latency 20 --latency-dist exponential --p-loss 0.02 --p-duplicate 0.05 " +
+  "--clock-skew 1000";
+
+/**
+ * The size of each kind of run. An orderly run needs many reads in every stage,
+ * and a stage in which neither release has a majority without the other.
+ */
+const SIZES = {
+  orderly: ["--node-count=4", "--rate=30"],
+  chaotic: ["--node-count=3", "--rate=15"],
+};
+
+const withArguments = (claims: Claims, text: string): Claims => ({
+  ...claims,
+  nodeArguments: text.split(" "),
+});
+
+const withFlags = (claims: Claims, text: string): Claims => ({
+  ...claims,
+  flags: `${claims.flags} ${text}`,
+});
+
+const listsWith = (claims: Claims, model: string): Claims => ({
+  ...withArguments(claims, `--consistency ${model}`),
+  flags: `-w txn-list-append --consistency-models ${model} --check-convergence`,
+});
+
+const durable = targets["broadcast-durable"];
+
+const configurations: Readonly<Record<string, Claims>> = {
+  ...targets,
+  "broadcast-deep": withArguments(targets.broadcast, "--fan-out 1"),
+  "broadcast-durable-eager": withArguments(durable, "--durable --max-wait 0"),
+  "broadcast-durable-batched": withArguments(
+    durable,
+    "--durable --max-wait 1000",
+  ),
+  "lin-kv-snapshots": withArguments(targets["lin-kv"], "--snapshot-every 10"),
+  "lists-serializable": listsWith(targets["lists-strict"], "serializable"),
+  "lists-read-uncommitted": listsWith(
+    targets["lists-read-committed"],
+    "read-uncommitted",
+  ),
+  // Lost keys are found in the final reads, which this flag adds.
+  "registers-snapshots": withFlags(
+    targets["registers-snapshots"],
+    "--check-convergence",
+  ),
+  // By default, a client may have no active key to poll for a whole stage.
+  "kafka": withFlags(
+    targets.kafka,
+    "--request-mix probing --key-count 2 --max-writes-per-key 9999",
+  ),
+};
+
+/**
+ * The targets that are newer than the releases, or that differ from another
+ * only in their settings for `soak` and `fuzz`.
+ */
+const OMITTED = ["lin-kv-single", "lin-kv-large", "lin-kv-corruption"];
+
+const rows = Object.entries(configurations).filter(([name, { program }]) =>
+  !OMITTED.includes(name) && !program.startsWith("dev/")
+);
+
+interface Upgrade {
+  readonly from: Build;
+  readonly to: Build;
+  readonly seed: string;
+  readonly manner: "orderly" | "chaotic";
+}
+
+type Problem = DataProblem | {
+  readonly kind: "verdict";
+  readonly text: string;
+};
+
+async function findProblems(
+  claims: Claims,
+  { from, to, seed, manner }: Upgrade,
+): Promise<Problem[]> {
+  const random = new Random(seed).fork("upgrade");
+  const faults = manner === "chaotic" ? claims.faults : [];
+  const options = parseRun(argumentsOf({ ...claims, faults }, [
+    ...SETTINGS.split(" "),
+    ...SIZES[manner],
+    `--seed=${seed}`,
+  ]));
+  const plan = claims.faults.includes("kill")
+    ? planRollingUpgrade(options.nodeIds, random)
+    : planSideBySide(options.nodeIds, random);
+  const run = await simulateMixed({
+    ...options,
+    timeLimitSeconds: plan.stages.at(-1)!.end / 1000,
+    faultScript: { file: "upgrade", steps: plan.steps },
+  }, (id, time) => time < upgradeTime(plan, id) ? from : to);
+  const problems: Problem[] = manner === "orderly"
+    ? findDataProblems(options.workload, run.history, plan)
+    : [];
+  if (run.valid !== true) {
+    problems.push({ kind: "verdict", text: run.explanation.join("\n") });
+  }
+  return problems;
+}
+
+function seedCount(): number {
+  const count = Number(Deno.env.get("UPGRADE_SEEDS") ?? 1);
+  assert.ok(count >= 1, "Set UPGRADE_SEEDS to a positive integer.");
+  return count;
+}
+
+const imported = new Map<string, Promise<Map<string, Build>>>();
+
+const buildsOf = (commit: string): Promise<Map<string, Build>> =>
+  imported.getOrInsertComputed(
+    commit,
+    () => importRelease(commit, rows.map(([, { program }]) => program)),
+  );
+
+async function releasedBuild(commit: string, path: string): Promise<Build> {
+  const build = (await buildsOf(commit)).get(path);
+  assert.ok(build, `Release ${commit} has no ${path}. Add it to OMITTED.`);
+  return build;
+}
+
+for (const commit of RELEASES.slice(-2)) {
+  for (const [name, claims] of rows) {
+    Deno.test(
+      `upgrade: ${name} keeps its guarantees and data with nodes of ${commit}`,
+      {
+        ignore: !TRIES_ALL,
+      },
+      async () => {
+        const from = await releasedBuild(commit, claims.program);
+        const to = await importBuild(claims.program);
+        for (let number = 1; number <= seedCount(); number++) {
+          for (const manner of ["orderly", "chaotic"] as const) {
+            const seed = `${commit}/${name}/${manner}/${number}`;
+            const problems = await findProblems(claims, {
+              from,
+              to,
+              seed,
+              manner,
+            });
+            const report = problems.map(({ text }) => text).join("\n");
+            assert.ok(problems.length === 0, `Seed ${seed} failed:\n${report}`);
+          }
+        }
+      },
+    );
+  }
+}
+
+Deno.test(
+  "upgrade: txn.ts from f77e98e1 to abb4aac6 is rejected, because it loses data",
+  {
+    ignore: !TRIES_ALL,
+  },
+  async () => {
+    const problems = await findProblems(targets.txn, {
+      from: await releasedBuild("f77e98e1", "txn.ts"),
+      to: await releasedBuild("abb4aac6", "txn.ts"),
+      seed: "incompatible",
+      manner: "orderly",
+    });
+    const kinds = new Set(problems.map(({ kind }) => kind));
+    assert.ok(
+      kinds.has("not-replicated") && kinds.has("lost"),
+      [...kinds].join(),
+    );
+  },
+);
