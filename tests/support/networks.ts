@@ -8,7 +8,7 @@ import { type Program } from "@glomers/maelstrom";
 import { Cluster, type ClusterOptions } from "./cluster.ts";
 import { sized } from "./sizes.ts";
 
-export const SERVICES: readonly string[] = ["lin-kv", "seq-kv", "lin-tso"];
+const SERVICES: readonly string[] = ["lin-kv", "seq-kv", "lin-tso"];
 
 /** The number of requests in a burst. */
 const BURST_SIZES = [1, 1, 3, 20, 200];

@@ -1,5 +1,7 @@
 /**
- * Checks that a bare `deno test` has a test for each guarantee of a solution.
+ * Checks that a bare `deno test` tests each guarantee of a solution, both under
+ * chosen faults and on networks that are drawn from seeds.
+ *
  * The guarantees are the sentences of the paragraph in the solution's header
  * that begins with "Even under". A test's name omits that list of faults, as
  * well as backticks and any text in parentheses.
@@ -30,13 +32,14 @@ function guaranteesOf(source: string): string[] {
 }
 
 for (const solution of SOLUTIONS) {
-  Deno.test(`each guarantee of ${solution}.ts names a test in tests/${solution}_test.ts`, () => {
-    const tests = read(`tests/${solution}_test.ts`).matchAll(
-      /^Deno\.test\(\s*"\w+: (.*?)",/gm,
-    );
-    const names = new Set(tests.map(([, name]) => name.toLowerCase()));
-    const untested = guaranteesOf(read(`${solution}.ts`))
-      .filter((guarantee) => !names.has(guarantee.toLowerCase()));
-    assert.deepEqual(untested, []);
-  });
+  for (const suffix of ["test", "networks_test"]) {
+    const file = `tests/${solution}_${suffix}.ts`;
+    Deno.test(`each guarantee of ${solution}.ts names a test in ${file}`, () => {
+      const tests = read(file).matchAll(/^Deno\.test\(\s*"\w+: (.*?)",/gm);
+      const names = new Set(tests.map(([, name]) => name.toLowerCase()));
+      const untested = guaranteesOf(read(`${solution}.ts`))
+        .filter((guarantee) => !names.has(guarantee.toLowerCase()));
+      assert.deepEqual(untested, []);
+    });
+  }
 }
