@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import broadcast from "../broadcast.ts";
 import { type Cluster } from "./support/cluster.ts";
 import { burst, type Network, onDrawnNetworks } from "./support/networks.ts";
+import { sized } from "./support/sizes.ts";
 
 /** Flags that select each way in which values travel. */
 const MODES = [[], ["--max-wait=0"], ["--max-wait=1000"], ["--fan-out=1"]];
@@ -78,7 +79,7 @@ function keepOnePath({ ids, random }: Cluster, network: Network): void {
 }
 
 Deno.test("broadcast: every acknowledged value reaches every node and appears once in a read", async () => {
-  for (const args of MODES) {
+  for (const args of sized({ quick: [[]], full: MODES })) {
     const options = { seeds: { quick: 1, full: 20 }, args, reorders: true };
     await onDrawnNetworks(broadcast, options, async (cluster, network) => {
       const clients = new Clients(cluster);
@@ -127,7 +128,7 @@ Deno.test("broadcast: during a partition, values spread among the nodes that can
 });
 
 Deno.test("broadcast: a killed node loses only the values that no other node has", async () => {
-  for (const args of MODES) {
+  for (const args of sized({ quick: [[]], full: MODES })) {
     const options = { seeds: { quick: 1, full: 20 }, args };
     await onDrawnNetworks(broadcast, options, async (cluster, network) => {
       const clients = new Clients(cluster);

@@ -49,7 +49,7 @@ function cutEitherWay(
 }
 
 Deno.test("txn: a node that has started answers every transaction immediately, transactions are causally consistent, and all copies converge", async () => {
-  const seeds = { quick: 3, full: 60 };
+  const seeds = { quick: 1, full: 60 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
     const { ids, random } = cluster;
     network.delayServices(12_000);
@@ -104,7 +104,7 @@ Deno.test("txn: a node that has started answers every transaction immediately, t
 });
 
 Deno.test("txn: a killed node loses the writes that no peer has received", async () => {
-  const seeds = { quick: 3, full: 60 };
+  const seeds = { quick: 2, full: 60 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
     const { ids, random } = cluster;
     await cluster.ready();
@@ -186,7 +186,7 @@ async function timeToRestart(
 }
 
 Deno.test("txn: to ensure this, a starting node waits for either lin-tso or all of its peers", async () => {
-  const seeds = { quick: 4, full: 60 };
+  const seeds = { quick: 2, full: 60 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
     const delay = cluster.random.integer(7000);
     const delays = cluster.random.pick([[delay, Infinity], [Infinity, delay]]);
@@ -197,7 +197,7 @@ Deno.test("txn: to ensure this, a starting node waits for either lin-tso or all 
 });
 
 Deno.test("txn: if it reaches neither in nine seconds, it warns and serves without that guarantee", async () => {
-  const seeds = { quick: 2, full: 30 };
+  const seeds = { quick: 1, full: 30 };
   await onDrawnNetworks(txn, { seeds }, async (cluster, network) => {
     const time = await timeToRestart(cluster, network, [Infinity, Infinity]);
     assert.ok(time >= CLOCK_TIMEOUT);
