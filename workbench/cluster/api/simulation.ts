@@ -20,7 +20,7 @@ export {
   type Simulation,
   type SimulationSettings,
 } from "../run/simulation.ts";
-export { reevaluateRun } from "../run/verdict.ts";
+export { reevaluateRun } from "../run/reevaluate.ts";
 export { patchModule } from "../hosts/wasi/patch_module.ts";
 export { MAX_PAGES_PER_MODULE } from "../hosts/wasi/memory_limit.ts";
 export { canSuspend } from "../hosts/wasi/wasi.ts";

@@ -6,7 +6,6 @@
 import {
   type Draft,
   findingsOf,
-  replaceFindings,
   reported,
   textDraft,
   withNearbyFaults,
@@ -14,11 +13,8 @@ import {
 import {
   asMaelstrom,
   type CheckResult,
-  combine,
   type History,
   type Validity,
-  withStricterFindings,
-  worst,
 } from "@glomers/checkers/history";
 import {
   countFaults,
@@ -30,16 +26,9 @@ import { AssertionFailed } from "../output/assertions.ts";
 import { type RunOptions } from "../run_options.ts";
 import { INVARIANT, isViolation, type TestResult } from "./test_result.ts";
 import { Interrupted, type RunRecord } from "./lifecycle.ts";
-import {
-  abortDraft,
-  fatalProblem,
-  survivesAbort,
-  wasAborted,
-} from "./verdict/aborted.ts";
-import { isAssertion, isReportedBy } from "./verdict/assertion.ts";
-import { checkRun, overall } from "./verdict/checks.ts";
-import { checkRaces } from "./verdict/data_race.ts";
-import { checkExceptions } from "./verdict/exceptions.ts";
+import { abortDraft, fatalProblem, survivesAbort } from "./verdict/aborted.ts";
+import { isReportedBy } from "./verdict/assertion.ts";
+import { checkRun, overall, violationsFirst } from "./verdict/checks.ts";
 import { countHazards, hazardNotes } from "./verdict/hazards.ts";
 import { weakPartitionNotes } from "./verdict/mild_partitions.ts";
 import { missingFaultsOf } from "./verdict/missing_faults.ts";
@@ -60,17 +49,15 @@ export function evaluateRun(
   citesFaults: boolean = false,
 ): TestResult {
   const { history, journal, spec, knowledge, error, broken = [] } = outcome;
-  const violations = [
-    ...checkRaces(outcome.logged),
-    ...broken.map(resultOf),
-  ];
   const found = spec.check(history, knowledge);
-  const checked = combine(
-    ...violations,
-    ...error === undefined ? checkExceptions(options, outcome.logged) : [],
-    citesFaults ? withNearbyFaults(history, found) : found,
-  );
-  const checks = checkRun(options, history, checked, spec.neverOk);
+  const checks = checkRun(options, {
+    history,
+    checked: citesFaults ? withNearbyFaults(history, found) : found,
+    violations: broken.map(violationDraft),
+    logged: outcome.logged,
+    isAborted: error !== undefined,
+    neverOk: spec.neverOk,
+  });
   const combined = overall(checks);
   const verdict = (valid: Validity): Validity => {
     if (error === undefined) return valid;
@@ -94,7 +81,7 @@ export function evaluateRun(
   const hazards = countHazards(outcome);
   const report = reported([
     ...aborted,
-    ...hasAssertion ? violations.flatMap(findingsOf) : [],
+    ...hasAssertion ? findingsOf(combined).filter(isViolation) : [],
     ...replies.leading,
     ...isUnfinished
       ? []
@@ -149,72 +136,9 @@ export function evaluateRun(
   };
 }
 
-/**
- * Returns the verdict on a stored run whose history was checked again. The new
- * verdict keeps any original findings that cannot be derived from the history
- * alone.
- *
- * @param neverOk the types of operation that are not expected to succeed
- */
-export function reevaluateRun(
-  { options, result }: { options: RunOptions; result: TestResult },
-  history: History,
-  checked: CheckResult,
-  neverOk?: readonly string[],
-): TestResult {
-  const thrown = checkExceptions(options, result.logged);
-  const checks = checkRun(
-    options,
-    history,
-    combine(...checkRaces(result.logged), ...thrown, checked),
-    neverOk,
-  );
-  const combined = overall(checks);
-  // The stored results are in Maelstrom's format, so they cannot be passed to
-  // `combine`.
-  const stored = [result.workload, result.availability, result.stats];
-  const before = {
-    valid: worst(stored.map(({ valid }) => valid)),
-    explanation: stored.flatMap(({ explanation = [] }) => explanation),
-  };
-  const isAborted = wasAborted(findingsOf(result));
-  const findings = findingsOf(combined)
-    .filter((finding) => !isAborted || survivesAbort(finding));
-  const isCheckersVerdict = result.valid === before.valid && !isAborted &&
-    !findingsOf(result).some(isAssertion);
-  return {
-    ...result,
-    valid: isCheckersVerdict ? combined.valid : result.valid,
-    ...(result.asMaelstrom && isCheckersVerdict && {
-      asMaelstrom: asMaelstrom([combined]),
-    }),
-    ...checks,
-    stories: undefined,
-    ...reported(replaceFindings(result, before, findings)),
-  };
-}
-
-/**
- * Moves the violations of invariants to the front. They are proven bugs even if
- * no request succeeded, which is otherwise listed first.
- */
-function violationsFirst<T extends Draft>(findings: readonly T[]): T[] {
-  const rank = (finding: T) => Number(!isViolation(finding));
-  return findings.toSorted((a, b) => rank(a) - rank(b));
-}
-
-/**
- * Converts an invariant violation to a check result. Maelstrom cannot detect
- * such violations, because they concern the nodes' internal state.
- */
-function resultOf({ kind, at, text }: Broken): CheckResult {
+function violationDraft({ kind, at, text }: Broken): Draft {
   const paragraph = `At ${(at / 1000).toFixed(3)} s: ${text}`;
-  const type = `${INVARIANT}${kind}`;
-  return withStricterFindings({ valid: true }, "the state of the nodes", {
-    type,
-    count: 1,
-    drafts: [textDraft(type, paragraph)],
-  });
+  return textDraft(`${INVARIANT}${kind}`, paragraph);
 }
 
 /**

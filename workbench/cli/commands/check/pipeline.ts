@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { isDeepStrictEqual } from "node:util";
 import { CompactHistory } from "@glomers/checkers/encoding";
 import { historyOf } from "@glomers/checkers/files";
 import { reported } from "@glomers/checkers/findings";
@@ -20,13 +21,15 @@ import {
   type Prepared,
 } from "@glomers/checkers/pipeline";
 import { type TestResult } from "@glomers/cluster";
-import { list } from "@glomers/flags";
+import { type RunOptions } from "@glomers/cluster/options";
+import { camel, list } from "@glomers/flags";
 import { showActivity } from "@glomers/terminal/streams";
 import { chooseModel } from "./choose_model.ts";
 import { collectGarbageIfLong } from "./collect_garbage.ts";
 import { type CheckOptions } from "./options.ts";
 import { nameOf, readSource, type Source } from "./source.ts";
 import { type Verdict, verdictOn } from "./verdict.ts";
+import { checkerOfWorkload } from "./workload_models.ts";
 
 const MODELS = "consistency-models";
 
@@ -64,7 +67,10 @@ export async function check(
     prepared,
     required ? combine(result, required) : result,
   );
-  return await withStoredRun({ source, checker, own, history, verdict });
+  return await withStoredRun(
+    { source, checker, own, history, verdict },
+    options,
+  );
 }
 
 /**
@@ -103,7 +109,10 @@ async function readAndPrepare(
 }
 
 /** Adds the findings of a stored run that its history does not show. */
-async function withStoredRun(checked: Checked): Promise<Checked> {
+async function withStoredRun(
+  checked: Checked,
+  options: CheckOptions,
+): Promise<Checked> {
   const { source: { run }, checker, own, history, verdict } = checked;
   if (run?.result === undefined) return checked;
   // Imported on demand, because it depends on the whole cluster.
@@ -112,14 +121,33 @@ async function withStoredRun(checked: Checked): Promise<Checked> {
     { options: run.options, result: run.result },
     history instanceof CompactHistory ? history.events() : history,
     verdict.checked,
-    checker.neverOk?.(own),
+    {
+      neverOk: checker.neverOk?.(own),
+      hasOtherChecks: asksForOtherChecks(options, checked, run.options),
+    },
   );
   const { valid, findings } = again;
+  const notes = [
+    ...verdict.notes,
+    ...again.notes.slice(run.result.notes.length),
+  ];
   return {
     ...checked,
     again,
-    verdict: { ...verdict, valid, ...reported(findings) },
+    verdict: { ...verdict, valid, notes, ...reported(findings) },
   };
+}
+
+/** Checks whether the command line changes a stored run's model or its flags. */
+function asksForOtherChecks(
+  options: CheckOptions,
+  { checker }: Checked,
+  run: RunOptions,
+): boolean {
+  if (checker.name !== checkerOfWorkload(run.workload)?.name) return true;
+  const requested = options.valuesFor(checker, run.own);
+  return Object.keys(checker.flags ?? {}).filter(options.has).map(camel)
+    .some((name) => !isDeepStrictEqual(requested[name], run.own[name]));
 }
 
 /**

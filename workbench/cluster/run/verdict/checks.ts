@@ -4,12 +4,13 @@
  *
  * @module
  */
-import { findingsOf, reported } from "@glomers/checkers/findings";
+import { type Draft, findingsOf, reported } from "@glomers/checkers/findings";
 import {
   type CheckResult,
   combine,
   type History,
   NEMESIS,
+  withStricterFindings,
 } from "@glomers/checkers/history";
 import {
   checkAvailability,
@@ -17,28 +18,42 @@ import {
   checkRecovery,
   checkStats,
   latenciesOf,
+  type LoggedProblem,
 } from "@glomers/checkers/run";
 import { type RunOptions } from "../../run_options.ts";
-import { type TestResult } from "../test_result.ts";
+import { isViolation, type TestResult } from "../test_result.ts";
+import { checkRaces } from "./data_race.ts";
+import { checkExceptions } from "./exceptions.ts";
 
 /** The results of a run's three checkers. */
 type Results = Pick<TestResult, "stats" | "availability" | "workload">;
 
-/** The parts of a run's result that depend only on its history. */
+/** The parts of a run's result that its checks produce. */
 export type Checks = Results & Pick<TestResult, "latencies" | "operations">;
 
-/**
- * Adds the checks of availability, recovery and failover to a workload's own
- * result.
- *
- * @param neverOk the types of operation that are not expected to succeed
- */
-export function checkRun(
-  options: RunOptions,
-  history: History,
-  checked: CheckResult,
-  neverOk?: readonly string[],
-): Checks {
+/** The facts that the checks need. A stored run must supply each of them too. */
+interface RunFacts {
+  readonly history: History;
+  /** The result of the workload's own checker. */
+  readonly checked: CheckResult;
+  /** The findings about broken invariants. */
+  readonly violations: readonly Draft[];
+  readonly logged: readonly LoggedProblem[];
+  /** Whether an error ended the run. That error is reported separately. */
+  readonly isAborted: boolean;
+  /** The types of operation that are not expected to succeed. */
+  readonly neverOk: readonly string[] | undefined;
+}
+
+/** Applies every check of a run. */
+export function checkRun(options: RunOptions, facts: RunFacts): Checks {
+  const { history, logged, neverOk } = facts;
+  const checked = combine(
+    ...checkRaces(logged),
+    ...facts.violations.map(resultOfViolation),
+    ...facts.isAborted ? [] : checkExceptions(options, logged),
+    facts.checked,
+  );
   return {
     stats: checkStats(history, { neverOk }),
     availability: checkAvailability(history, options.availability, neverOk),
@@ -50,6 +65,24 @@ export function checkRun(
     latencies: latenciesOf(history),
     operations: countOperations(history),
   };
+}
+
+/** Fails a run for its nodes' internal state, which Maelstrom cannot see. */
+function resultOfViolation(violation: Draft): CheckResult {
+  return withStricterFindings({ valid: true }, "the state of the nodes", {
+    type: violation.type,
+    count: 1,
+    drafts: [violation],
+  });
+}
+
+/**
+ * Moves the violations of invariants to the front. They are proven bugs even if
+ * no request succeeded, which is otherwise listed first.
+ */
+export function violationsFirst<T extends Draft>(findings: readonly T[]): T[] {
+  const rank = (finding: T) => Number(!isViolation(finding));
+  return findings.toSorted((a, b) => rank(a) - rank(b));
 }
 
 /**

@@ -14,7 +14,7 @@ import { AssertionWatcher, reportsAssertion } from "../../output/assertions.ts";
 import { simulate } from "../../run/run.ts";
 import { parseRun } from "../../flags/parse.ts";
 import { kindsOf } from "../../run/test_result.ts";
-import { reevaluateRun } from "../../run/verdict.ts";
+import { reevaluateRun } from "../../run/reevaluate.ts";
 import { assertionDraft } from "../../run/verdict/assertion.ts";
 import { TestCluster } from "../../testing.ts";
 

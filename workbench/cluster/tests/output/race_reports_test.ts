@@ -6,7 +6,7 @@ import { assertMentions } from "@glomers/test-support";
 import { parseRun } from "../../flags/parse.ts";
 import { simulate } from "../../run/run.ts";
 import { kindsOf } from "../../run/test_result.ts";
-import { reevaluateRun } from "../../run/verdict.ts";
+import { reevaluateRun } from "../../run/reevaluate.ts";
 
 const OPTIONS = parseRun(
   "-w echo --node-count 1 --time-limit 2 --seed 1 --program x".split(" "),
