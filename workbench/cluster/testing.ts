@@ -205,6 +205,7 @@ export class TestCluster {
     this.#nodes = new Map(this.ids.map((id) => [
       id,
       new SimulatedNode(this.#scheduler, {
+        id,
         program,
         args,
         disk,

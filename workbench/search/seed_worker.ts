@@ -18,6 +18,7 @@ import { UncontrolledError, UnsupportedError } from "@glomers/cluster/errors";
 import {
   canSuspend,
   currentScope,
+  ExitSignal,
   hostFeatures,
   keepReport,
   NodeScope,
@@ -328,6 +329,7 @@ export async function work(): Promise<void> {
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
     const { reason } = event;
+    if (reason instanceof ExitSignal) return;
     const text = `unhandled rejection: ${traceOf(reason)}`;
     worker.addRejection(text);
     console.error(text);

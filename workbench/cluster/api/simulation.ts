@@ -25,3 +25,4 @@ export { patchModule } from "../hosts/wasi/patch_module.ts";
 export { MAX_PAGES_PER_MODULE } from "../hosts/wasi/memory_limit.ts";
 export { canSuspend } from "../hosts/wasi/wasi.ts";
 export { keepReport } from "../output/uncaught.ts";
+export { ExitSignal } from "../hosts/typescript/globals/node_process.ts";

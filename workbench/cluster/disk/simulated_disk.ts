@@ -10,6 +10,7 @@ import { type Random } from "@glomers/common/random";
 import { type KillKind } from "../nemeses/kill_kind.ts";
 import { corrupt } from "./corruption.ts";
 import { type DataLoss } from "./data_loss.ts";
+import { type DiskFault, type FaultyDisk } from "./disk_fault.ts";
 import { type FileSystemOptions, lossRandom, rulesOf } from "./file_systems.ts";
 import { SimulatedFile, sizeOf } from "./simulated_file.ts";
 
@@ -68,7 +69,8 @@ class File extends SimulatedFile {
 }
 
 /** A node's files, which persist across restarts. */
-export class SimulatedDisk {
+export class SimulatedDisk implements FaultyDisk {
+  fault: DiskFault | undefined;
   readonly #files = new Map<string, File>();
   readonly #lossRandom: Random;
 
@@ -109,7 +111,7 @@ export class SimulatedDisk {
       append: (name, bytes) => {
         const room = Math.max(0, this.options.diskSize - this.#size);
         fileOf(name).append(bytes.subarray(0, room));
-        if (bytes.length > room) throw diskFullError(name, "written");
+        if (bytes.length > room) this.#failAsFull(name, "written");
       },
       sync,
       overwrite: (name, offset, bytes) => {
@@ -119,7 +121,7 @@ export class SimulatedDisk {
       replace: async (name, bytes) => {
         // The old and the new file both take up space until the rename.
         if (this.#size + bytes.length > this.options.diskSize) {
-          throw diskFullError(name, "replaced");
+          this.#failAsFull(name, "replaced");
         }
         const isNew = !files.has(name);
         const file = fileOf(name);
@@ -128,6 +130,13 @@ export class SimulatedDisk {
         await afterLatency(() => file.replace(bytes));
       },
     };
+  }
+
+  #failAsFull(file: string, action: string): never {
+    this.fault = "full";
+    throw new DiskError(
+      `${file} can't be ${action}: no space is left on the disk`,
+    );
   }
 
   get #size(): number {
@@ -150,7 +159,10 @@ export class SimulatedDisk {
   crash(kind: KillKind = "power-failure"): DataLoss[] {
     const losses: DataLoss[] = [];
     const { random, options: { wipe, pCorrupt } } = this;
-    if (wipe) this.#files.clear();
+    if (wipe) {
+      this.#files.clear();
+      this.fault = undefined;
+    }
     for (const [name, file] of this.#files) {
       const survivor = kind === "crash"
         ? this.#afterProcessCrash(file)
@@ -160,6 +172,7 @@ export class SimulatedDisk {
     }
     if (this.#size > 0 && random.chance(pCorrupt)) {
       corrupt([...this.#files.values()], random, rulesOf(this.options));
+      this.fault = "damaged";
     }
     return losses;
   }
@@ -215,6 +228,3 @@ export class SimulatedDisk {
     return file;
   }
 }
-
-const diskFullError = (file: string, action: string) =>
-  new DiskError(`${file} can't be ${action}: no space is left on the disk`);

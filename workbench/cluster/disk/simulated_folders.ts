@@ -8,13 +8,14 @@ import { type KillKind } from "../nemeses/kill_kind.ts";
 import { CallDelays } from "./call_delays.ts";
 import { corrupt } from "./corruption.ts";
 import { type ByteRange, type DataLoss } from "./data_loss.ts";
+import { type DiskFault, type FaultyDisk } from "./disk_fault.ts";
 import { lossRandom, type Rules, rulesOf } from "./file_systems.ts";
 import { type Entry, Folder, NameLog, type Naming } from "./name_log.ts";
 import { type DiskOptions } from "./simulated_disk.ts";
 import { SimulatedFile, sizeOf } from "./simulated_file.ts";
 
 /** A node's files and folders, which persist across restarts. */
-export class SimulatedFolders {
+export class SimulatedFolders implements FaultyDisk {
   readonly root: Folder = new Folder();
   readonly rules: Rules;
   readonly #names: NameLog;
@@ -24,8 +25,7 @@ export class SimulatedFolders {
   readonly modified: WeakMap<Entry, bigint> = new WeakMap();
   readonly #ids = new WeakMap<Entry, number>();
   #lastId = 0;
-  /** Whether a crash has corrupted a file. */
-  isCorrupted = false;
+  fault: DiskFault | undefined;
 
   /** @param folders the folders that initially exist in the root */
   constructor(
@@ -65,12 +65,13 @@ export class SimulatedFolders {
     return this.#ids.getOrInsertComputed(entry, () => ++this.#lastId);
   }
 
-  /** Returns how many of the requested bytes fit on the disk. */
+  /** Returns how many bytes of a write fit on the disk, and records a shortage. */
   roomFor(bytes: number): number {
     const { diskSize } = this.options;
-    return diskSize === Infinity
-      ? bytes
-      : Math.max(0, Math.min(bytes, diskSize - sizeOf(filesIn(this.root))));
+    if (diskSize === Infinity) return bytes;
+    const free = Math.max(0, diskSize - sizeOf(filesIn(this.root)));
+    if (free < bytes) this.fault = "full";
+    return Math.min(bytes, free);
   }
 
   /** Draws the duration of the next sync, in ms. */
@@ -123,14 +124,14 @@ export class SimulatedFolders {
     if (wipe) {
       this.#format();
       this.#names.clear();
-      this.isCorrupted = false;
+      this.fault = undefined;
     } else if (kind === "power-failure") {
       losses = this.#dropPageCache();
     }
     const files = [...filesIn(this.root)];
     if (sizeOf(files) > 0 && random.chance(pCorrupt)) {
       corrupt(files, random, this.rules);
-      this.isCorrupted = true;
+      this.fault = "damaged";
     }
     return losses;
   }

@@ -63,6 +63,12 @@ export class NodeStderr {
   }
 
   #addLine(line: string): void {
+    this.remember(line);
+    this.log(line);
+  }
+
+  /** Adds a line to the tail without logging it. */
+  remember(line: string): void {
     const isFullPanic = this.#tail.length === TAIL &&
       GO_CRASH.test(this.#tail[0]);
     if (GO_CRASH.test(line)) this.#tail = [line];
@@ -74,6 +80,5 @@ export class NodeStderr {
       }
       this.#tail = [...this.#tail, line].slice(-TAIL);
     }
-    this.log(line);
   }
 }

@@ -1,8 +1,6 @@
 /**
  * Reads the stdout of one incarnation of a node, from its start until it exits
- * or is killed, and checks that the output follows the protocol. This module
- * serves both nodes that run as processes and nodes that run as WebAssembly
- * modules.
+ * or is killed, and checks that the output follows the protocol.
  *
  * @module
  */
@@ -98,11 +96,16 @@ export class NodeStdout {
     try {
       this.sent(src, dest, asBody(body), stringifyJson(body));
     } catch (error) {
-      this.#refuse(
-        `sent a message that can't be delivered: ${messageOf(error)}`,
-        line,
-      );
+      this.refuseUndeliverable(line, error);
     }
+  }
+
+  /** Reports a message that the network has rejected. */
+  refuseUndeliverable(line: string, error: unknown): void {
+    this.#refuse(
+      `sent a message that can't be delivered: ${messageOf(error)}`,
+      line,
+    );
   }
 
   #refuse(problem: string, line?: string): void {
@@ -129,7 +132,7 @@ export class NodeStdout {
     }
     if (this.hasPrinted) return undefined;
     return `Node ${this.id} has printed nothing to stdout. If your code does print, ` +
-      `the output is probably buffered. Flush stdout after each message`;
+      `the output is probably buffered. Flush stdout after each message.`;
   }
 }
 

@@ -6,6 +6,7 @@
  */
 import { type SourceLocation } from "@glomers/checkers/findings";
 import { type MemoryAccess } from "@glomers/checkers/run";
+import { isLibraryFile } from "./library_files.ts";
 import { beginsReport } from "./uncaught.ts";
 
 /** The content of a stack trace. */
@@ -68,10 +69,10 @@ const EXCEPTION =
 const NAMED_ERROR = /(?:^|\s)([A-Z]\w*: .*)$/;
 /**
  * Matches files that are not the node's own code: runtime modules, bundles,
- * installed packages, and this project's library and workbench.
+ * installed packages, and the workbench.
  */
-const SCRIPT_LIBRARY =
-  /^[a-z]{2,}:|\/node_modules\/|\/workbench\/(?:cluster|lab|search)\/(?!tests\/)|\/lib\/(?:(?:blocks|node|process|protocol|rpc)\/\w+|core|node|node_disk|calls|pending_calls|tasks|outbox|error_reports|client_requests|external_server|legacy|kv|rpc|retry|lines|stdio|shapes|json|messages|errors|command_line)\.ts$/;
+const FOREIGN_SCRIPT =
+  /^[a-z]{2,}:|\/node_modules\/|\/workbench\/(?:cluster|lab|search)\/(?!tests\/)/;
 
 /** Extracts the source location from a frame of a JavaScript stack trace. */
 export function frameLocation(frame: string): SourceLocation | undefined {
@@ -86,7 +87,7 @@ function ownScriptLocation(
   frames: readonly string[],
 ): SourceLocation | undefined {
   return locationsIn(frames, SCRIPT_LOCATION)
-    .find(({ file }) => !SCRIPT_LIBRARY.test(file));
+    .find(({ file }) => !FOREIGN_SCRIPT.test(file) && !isLibraryFile(file));
 }
 
 const javaScriptOrJvm: TraceFormat = {
@@ -123,6 +124,18 @@ const thrownValue: TraceFormat = {
     text: line.replace(THROWN_VALUE, "$1"),
     hasEscaped: true,
   }),
+};
+
+/** Matches the line that `lib/` logs if the program's function throws. */
+const STARTUP_ERROR = /^can't start: (.*) \((at .*)\)$/;
+
+const startupError: TraceFormat = {
+  start: STARTUP_ERROR,
+  continues: () => false,
+  parse([line]) {
+    const [, text, frame] = STARTUP_ERROR.exec(line) ?? [];
+    return { text, location: ownScriptLocation([frame]) };
+  },
 };
 
 const PYTHON_START =
@@ -211,6 +224,7 @@ export function locationOfReport(
 export const traceFormats: readonly TraceFormat[] = [
   javaScriptOrJvm,
   thrownValue,
+  startupError,
   python,
   go,
   rust,

@@ -15,12 +15,11 @@ import {
 import { usesLibrary } from "../../executables/script_kind.ts";
 import { type Packet } from "../../network/journal.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
+import { type NodeStreams, Supervisor } from "../supervisor.ts";
 import { RunError } from "@glomers/common";
 import { UnusableError } from "../../errors.ts";
-import { NodeStdout } from "../../output/node_stdout.ts";
 import { signalGroup, type Watchdog } from "./watchdog.ts";
 import { type LogBudget } from "../../output/log_limit.ts";
-import { NodeStderr } from "../../output/node_stderr.ts";
 import { print } from "@glomers/terminal";
 
 /** The file that stores a node's stderr. */
@@ -66,34 +65,24 @@ export class ProcessNode implements NodeHost {
   /** The number of characters that have not been written to the pipe yet. */
   #unread = 0;
   #wasKilled = false;
-  /** The stderr of the latest incarnation. */
-  #stderr: NodeStderr | undefined;
   #usesLibrary: boolean | undefined;
-  /** The stdout of the latest incarnation. */
-  #output: NodeStdout;
+  readonly #supervisor: Supervisor;
   #streams: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly id: string,
     private readonly options: ProcessOptions,
-    private readonly events: NodeEvents,
+    events: NodeEvents,
   ) {
-    this.#output = this.#stdout();
-  }
-
-  #stdout(): NodeStdout {
-    const { id, events } = this;
-    const output: NodeStdout = new NodeStdout(
-      id,
-      (...message) => {
-        if (this.#output === output) events.sent(...message);
+    this.#supervisor = new Supervisor(id, events, {
+      now: () => performance.now(),
+      log: (line) => events.logged?.(line),
+      logBudget: options.logBudget,
+      get logPath() {
+        return options.log.path;
       },
-      (message) => {
-        if (this.#output === output) this.#fail(message);
-      },
-      () => performance.now(),
-    );
-    return output;
+      startupHints: () => this.#startupHints(),
+    });
   }
 
   start(): void {
@@ -133,10 +122,10 @@ export class ProcessNode implements NodeHost {
     this.#toWrite = [];
     this.#writing = false;
     this.#unread = 0;
-    this.#output = this.#stdout();
+    const output = this.#supervisor.started();
     const streams = Promise.all([
-      this.#readMessages(child),
-      this.#readLog(child),
+      this.#readMessages(child, output),
+      this.#readLog(child, output),
     ]);
     this.#streams = streams;
     child.status.then(async ({ code, signal }) => {
@@ -145,14 +134,8 @@ export class ProcessNode implements NodeHost {
       await closed(streams); // Wait for the last lines of the log.
       if (this.#child !== child) return; // The node was killed deliberately.
       this.#child = undefined;
-      const how = signal ? `signal ${signal}` : `status ${code}`;
-      const when = this.#output.hasPrinted
-        ? " during the run"
-        : " before it had printed anything to stdout";
-      const { failed, exited = failed } = this.events;
-      exited(
-        `Node ${this.id} exited unexpectedly with ${how}${when}.${this.evidence}`,
-      );
+      const cause = signal ? `signal ${signal}` : `status ${code}`;
+      this.#supervisor.exited({ cause });
     });
   }
 
@@ -163,7 +146,7 @@ export class ProcessNode implements NodeHost {
     );
     this.#unread += line.length + 1;
     if (this.#unread > MAX_UNREAD) {
-      return this.#fail(
+      return this.#supervisor.violated(
         `Node ${this.id} is not reading its stdin, where ${this.#unread} characters are queued.`,
       );
     }
@@ -191,27 +174,24 @@ export class ProcessNode implements NodeHost {
     }
   }
 
-  async #readMessages(child: Deno.ChildProcess): Promise<void> {
-    const output = this.#output;
+  async #readMessages(
+    child: Deno.ChildProcess,
+    output: NodeStreams,
+  ): Promise<void> {
     for await (const chunk of child.stdout) {
       // Drain and discard the output of a killed node.
-      if (this.#child === child) output.add(chunk);
+      if (this.#child === child) output.stdout(chunk);
     }
-    if (this.#child === child) output.end();
   }
 
-  async #readLog(child: Deno.ChildProcess): Promise<void> {
-    const { log, logBudget, logStderr } = this.options;
-    const fail = (finding: string) => this.#fail(finding);
+  async #readLog(child: Deno.ChildProcess, output: NodeStreams): Promise<void> {
+    const { log, logStderr } = this.options;
     const decoder = new TextDecoder();
-    const stderr = new NodeStderr((line) => this.events.logged?.(line));
-    this.#stderr = stderr;
     // Forward each chunk without waiting for a newline, so that partial lines
     // such as prompts appear immediately.
     for await (const chunk of child.stderr) {
-      if (logBudget?.admit(this.id, chunk.length, fail) === false) continue;
+      if (!output.stderr(chunk)) continue;
       log.writeBytes(chunk);
-      stderr.add(chunk);
       if (logStderr) {
         const text = decoder.decode(chunk, { stream: true });
         const prefix = `${this.id}: `;
@@ -221,29 +201,23 @@ export class ProcessNode implements NodeHost {
         );
       }
     }
-    stderr.flush();
-  }
-
-  #fail(finding: string): void {
-    this.events.failed(finding + this.evidence);
+    output.flush();
   }
 
   get outputAdvice(): string | undefined {
-    return this.#child === undefined && !this.#output.hasPrinted
-      ? undefined
-      : this.#output.outputAdvice;
+    return this.#supervisor.outputAdvice;
   }
 
   get evidence(): string {
-    const tail = this.#stderr?.evidence;
-    const { outputAdvice } = this;
-    const fault = findShebangProblem(this.options.bin);
-    return (fault ? `\n  ${fault}.` : "") +
-      (outputAdvice ? `\n  ${outputAdvice}` : "") +
-      (tail ? `${tail}\n  Its full stderr: ${this.options.log.path}` : "") +
-      (this.#output.hasPrinted
-        ? ""
-        : `\n  To test it manually: ${this.#manualTestCommand()}`);
+    return this.#supervisor.evidence;
+  }
+
+  #startupHints(): string[] {
+    const problem = findShebangProblem(this.options.bin);
+    return [
+      ...problem === undefined ? [] : [`${problem}.`],
+      `To test it manually: ${this.#manualTestCommand()}`,
+    ];
   }
 
   /** Returns a shell command that should make the node print `init_ok`. */
@@ -258,6 +232,7 @@ export class ProcessNode implements NodeHost {
     const child = this.#child;
     this.#child = undefined;
     this.#wasKilled = true;
+    this.#supervisor.killed();
     if (child) signalGroup(child.pid, "SIGKILL");
   }
 

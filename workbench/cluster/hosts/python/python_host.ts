@@ -12,7 +12,6 @@ import { Random } from "@glomers/common/random";
 import { START_DATE } from "../../clock/start_date.ts";
 import { UncontrolledError } from "../../errors.ts";
 import {
-  DATA_FOLDER,
   nodeArguments,
   nodeEnvironment,
   type SimulatedRun,
@@ -86,11 +85,9 @@ export class PythonHost implements TracedProgram, Disposable {
       idle: randomIdle(run),
       host: (id, runEvents) => {
         const { options, events } = connectNode(world, id, runEvents);
-        const data = join(cwd, DATA_FOLDER, encodeURIComponent(id));
         const node = new PythonNode(id, world.scheduler, {
           ...options,
           random: random.fork(id),
-          wiped: run.wipe ? data : undefined,
           nextSettings: () => ({ ...settings, pid: pid++ }),
           serverOf: (incarnation) =>
             this.servers.get(this.#command, this.#hashSeed(id, incarnation)),

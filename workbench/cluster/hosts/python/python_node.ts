@@ -3,26 +3,23 @@
  *
  * @module
  */
-import { rmSync } from "node:fs";
 import { constants } from "node:os";
 import { type VirtualScheduler } from "../../clock/scheduler.ts";
 import { type Clock, createFaultyClock } from "../../clock/skewed_clock.ts";
 import { UncontrolledError } from "../../errors.ts";
 import { type Packet } from "../../network/journal.ts";
-import { NodeStderr } from "../../output/node_stderr.ts";
-import { NodeStdout } from "../../output/node_stdout.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
+import { type NodeStreams, Supervisor } from "../supervisor.ts";
 import { Stepper } from "../stepper.ts";
-import { describeUnexpectedExit } from "../unexpected_exit.ts";
 import { type HostOptions } from "../virtual_world.ts";
+import { describeWaitStatus } from "../wait_status.ts";
+import { ENVIRONMENT_HINT } from "../tracer/environment.ts";
 import { type ForkServer, FRAME, type Frame } from "./fork_server.ts";
 
 /** A millisecond in the shim's unit, which is the nanosecond. */
 const MILLISECOND = 1e6;
 
 interface PythonOptions extends HostOptions {
-  /** A folder to erase when the node is killed. @default none */
-  readonly wiped?: string;
   /** Returns the run's part of the settings that `server.py` reads. */
   nextSettings(): object;
   serverOf(incarnation: number): ForkServer;
@@ -31,32 +28,35 @@ interface PythonOptions extends HostOptions {
 
 export class PythonNode implements NodeHost, Disposable {
   #server: ForkServer | undefined;
-  #stdout: NodeStdout | undefined;
-  #stderr: NodeStderr | undefined;
+  readonly #supervisor: Supervisor;
+  #streams: NodeStreams | undefined;
   #starts = 0;
   #hasRead = false;
+  /** Whether the node has exited without reading its stdin. */
+  #hasExitedEarly = false;
   readonly #stepper: Stepper;
   readonly #skewedClock: Clock | undefined;
 
   constructor(
-    private readonly id: string,
+    id: string,
     private readonly scheduler: VirtualScheduler,
     private readonly options: PythonOptions,
     private readonly events: NodeEvents,
   ) {
     this.#skewedClock = createFaultyClock(options.random, options);
     this.#stepper = new Stepper(scheduler, (input) => this.#step(input));
+    this.#supervisor = new Supervisor(id, events, {
+      now: () => scheduler.now(),
+      log: options.log,
+      logBudget: options.logBudget,
+      halt: () => this.#terminate(),
+      startupHints: () => this.#hasExitedEarly ? [ENVIRONMENT_HINT] : [],
+    });
   }
 
   start(): void {
-    const { id, scheduler, options, options: { random } } = this;
-    this.#stderr = new NodeStderr(options.log);
-    this.#stdout = new NodeStdout(
-      id,
-      (src, dest, body, text) => this.events.sent(src, dest, body, text),
-      this.#abort,
-      () => scheduler.now(),
-    );
+    const { options, options: { random } } = this;
+    this.#streams = this.#supervisor.started();
     this.#exchange(JSON.stringify({
       ...options.nextSettings(),
       seed: random.fork(`${this.#starts}`).name,
@@ -90,13 +90,12 @@ export class PythonNode implements NodeHost, Disposable {
   }
 
   #handle({ kind, payload }: Frame): void {
-    const { id, options, scheduler } = this;
+    const { scheduler } = this;
     switch (kind) {
       case FRAME.STDOUT:
-        return this.#stdout?.add(payload);
+        return this.#streams?.stdout(payload);
       case FRAME.STDERR:
-        if (!options.logBudget.admit(id, payload.length, this.#abort)) return;
-        return this.#stderr?.add(payload);
+        return void this.#streams?.stderr(payload);
       case FRAME.HAS_READ:
         this.#hasRead = true;
         return;
@@ -120,54 +119,35 @@ export class PythonNode implements NodeHost, Disposable {
           "cannot be simulated",
       );
     }
+    this.#hasExitedEarly = !this.#hasRead;
+    this.#supervisor.exited({ cause: describeWaitStatus(status) });
     this.#terminate();
-    this.#stdout?.end();
-    const { failed, exited = failed } = this.events;
-    const text = describeUnexpectedExit(this.id, status, {
-      hasPrinted: this.#stdout?.hasPrinted,
-      hasRestarted: this.#starts > 1,
-      hasReadInit: this.#hasRead,
-    });
-    exited(text + this.evidence);
   }
 
   /** Ends the run without a verdict. */
   #giveUp(reason: string): void {
     this.#terminate();
-    const { failed, refused = failed, unsupported = refused } = this.events;
-    const seconds = (this.scheduler.now() / 1000).toFixed(3);
-    unsupported(
-      `The simulator stopped node ${this.id} at ${seconds} s, because ${reason}.`,
-    );
+    this.#supervisor.abandoned(reason);
   }
 
-  /** Fails the run from within a step. */
-  readonly #abort = (finding: string): void => {
-    const { evidence } = this;
-    this.#terminate();
-    this.events.failed(finding + evidence);
-  };
-
   get outputAdvice(): string | undefined {
-    return this.#server && this.#stdout?.outputAdvice;
+    return this.#supervisor.outputAdvice;
   }
 
   get evidence(): string {
-    const advice = this.outputAdvice;
-    return (advice ? `\n  ${advice}.` : "") + (this.#stderr?.evidence ?? "");
+    return this.#supervisor.evidence;
   }
 
   #terminate(): void {
     this.#stepper.reset();
     this.#server?.endNode();
     this.#server = undefined;
-    this.#stderr?.flush();
+    this.#streams?.flush();
+    this.#supervisor.killed();
   }
 
   kill(): void {
     this.#terminate();
-    const { wiped } = this.options;
-    if (wiped !== undefined) rmSync(wiped, { recursive: true, force: true });
     this.events.lostData?.([]);
   }
 

@@ -49,3 +49,8 @@ export function tracedEnvironment(
     ...requested,
   };
 }
+
+/** The hint for a process that has not even read `init` in this environment. */
+export const ENVIRONMENT_HINT: string =
+  "If it works with `test`, it may need " +
+  "an environment variable, which you can pass with --env NAME=VALUE.";

@@ -14,6 +14,7 @@ import { readdirSync } from "node:fs";
 import { posix } from "node:path";
 import { type Random } from "@glomers/common/random";
 import { type ByteRange, type DataLoss } from "../../disk/data_loss.ts";
+import { type DiskFault, type FaultyDisk } from "../../disk/disk_fault.ts";
 import { type Rules } from "../../disk/file_systems.ts";
 import { type Entry, Folder, type Naming } from "../../disk/name_log.ts";
 import { type DiskOptions } from "../../disk/simulated_disk.ts";
@@ -49,7 +50,7 @@ const idOf = ({ fileSystem, inode }: FileStatus): string =>
 const toBytes = (text: string): string => decodePath(Buffer.from(text));
 const toText = (path: string): string => Buffer.from(path, "latin1").toString();
 
-export class MirroredDisk {
+export class MirroredDisk implements FaultyDisk {
   readonly #disk: SimulatedFolders;
   readonly #root: string;
   /**
@@ -74,6 +75,10 @@ export class MirroredDisk {
     );
     this.#staging = this.rules.hasHostShortcuts ? undefined : new Staging();
     this.#index();
+  }
+
+  get fault(): DiskFault | undefined {
+    return this.#disk.fault;
   }
 
   get rules(): Rules {

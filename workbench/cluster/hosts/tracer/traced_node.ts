@@ -13,10 +13,10 @@ import { findShebangProblem } from "../../executables/executable.ts";
 import { usesLibrary } from "../../executables/script_kind.ts";
 import { type HostOptions } from "../virtual_world.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
+import { type NodeStreams, Supervisor } from "../supervisor.ts";
 import { Stepper } from "../stepper.ts";
-import { describeUnexpectedExit } from "../unexpected_exit.ts";
-import { NodeStderr } from "../../output/node_stderr.ts";
-import { NodeStdout } from "../../output/node_stdout.ts";
+import { describeWaitStatus } from "../wait_status.ts";
+import { ENVIRONMENT_HINT } from "./environment.ts";
 import { MILLISECOND, VirtualClock } from "./clock.ts";
 import { TracerLimit } from "./linux/libc.ts";
 import { type Command, ExecError } from "./linux/spawn.ts";
@@ -51,8 +51,10 @@ export class TracedNode implements NodeHost, Disposable {
   hasLostNames = false;
   #requests = new OpenRequests();
   #machine: Machine | undefined;
-  #stdout: NodeStdout | undefined;
-  #stderr: NodeStderr | undefined;
+  readonly #supervisor: Supervisor;
+  #streams: NodeStreams | undefined;
+  /** Whether the node has exited without reading its stdin. */
+  #hasExitedEarly = false;
   #usesLibrary: boolean | undefined;
   #starts = 0;
   readonly #stepper: Stepper;
@@ -73,26 +75,33 @@ export class TracedNode implements NodeHost, Disposable {
       scheduler,
       (input) => this.#guard(() => this.#step(input)),
     );
+    const sent: NodeEvents["sent"] = (src, dest, body, text) => {
+      // Forwarding a request in the name of its client also disposes of it.
+      if (isClient(src)) this.#noteReply(src, body?.msg_id);
+      else if (isClient(dest)) this.#noteReply(dest, body?.in_reply_to);
+      if (isClient(dest)) this.rejections.noteReply(body);
+      events.sent(src, dest, body, text);
+    };
+    this.#supervisor = new Supervisor(id, { ...events, sent }, {
+      now: () => scheduler.now(),
+      log: options.log,
+      logBudget: options.logBudget,
+      disk: options.disk,
+      halt: () => {
+        this.#noteFailure();
+        this.#machine?.halt();
+      },
+      startupHints: () => {
+        const problem = findShebangProblem(options.bin);
+        if (problem !== undefined) return [`${problem}.`];
+        return this.#hasExitedEarly ? [ENVIRONMENT_HINT] : [];
+      },
+    });
   }
 
   start(): void {
-    const { id, scheduler, options } = this;
-    const stderr = new NodeStderr(options.log);
-    const stdout = new NodeStdout(
-      id,
-      (src, dest, body, text) => {
-        // Forwarding a request in the name of its client also disposes of it.
-        if (isClient(src)) this.#noteReply(src, body?.msg_id);
-        else if (isClient(dest)) this.#noteReply(dest, body?.in_reply_to);
-        if (isClient(dest)) this.rejections.noteReply(body);
-        this.events.sent(src, dest, body, text);
-      },
-      (message) => this.#abort(message),
-      () => scheduler.now(),
-    );
-    this.#stdout = stdout;
-    this.#stderr = stderr;
-    const abort = (finding: string) => this.#abort(finding);
+    const { scheduler, options } = this;
+    const streams = this.#streams = this.#supervisor.started();
     this.#starts++;
     this.#requests = new OpenRequests();
     this.#guard(() => {
@@ -101,12 +110,7 @@ export class TracedNode implements NodeHost, Disposable {
         clock: this.#clock,
         rejections: this.rejections,
         random: options.random.fork(`${this.#starts}`),
-        output(stream, bytes) {
-          if (stream === "stdout") stdout.add(bytes);
-          else if (options.logBudget.admit(id, bytes.length, abort)) {
-            stderr.add(bytes);
-          }
-        },
+        output: (stream, bytes) => void streams[stream](bytes),
       });
       this.#stepper.stepAt(scheduler.now());
     });
@@ -172,62 +176,41 @@ export class TracedNode implements NodeHost, Disposable {
   }
 
   #exited(status: number): void {
-    const hasReadInit = this.#machine?.streams.hasBeenRead;
-    this.#noteFailure();
+    this.#hasExitedEarly = !this.#machine?.streams.hasBeenRead;
+    if (!this.#supervisor.mayExit) this.#noteFailure();
+    this.#supervisor.exited({ cause: describeWaitStatus(status) });
     this.#terminate();
-    this.#stdout?.end();
-    const { failed, exited = failed } = this.events;
-    const text = describeUnexpectedExit(this.id, status, {
-      hasPrinted: this.#stdout?.hasPrinted,
-      hasRestarted: this.#starts > 1,
-      hasReadInit,
-    });
-    exited(text + this.evidence);
   }
 
   /** Runs an action, and ends the run if the node cannot be simulated. */
   #guard(action: () => void): void {
-    const { failed, refused = failed, unsupported = refused } = this.events;
     try {
       action();
     } catch (error) {
       this.#terminate();
       if (error instanceof ExecError) {
         const { bin } = this.options;
-        refused(
+        this.#supervisor.refused(
           `Cannot start ${bin}: ${findShebangProblem(bin) ?? error.message}`,
         );
       } else if (error instanceof TracerLimit) {
-        const seconds = (this.scheduler.now() / 1000).toFixed(3);
-        unsupported(
-          `The simulator stopped node ${this.id} at ${seconds} s, because ` +
-            `${error.message}.`,
-        );
+        this.#supervisor.abandoned(error.message);
       } else {
         // A bug in the tracer must not be reported as the node's failure.
         const details = error instanceof Error ? error.stack : error;
-        unsupported(
+        this.#supervisor.unsupported(
           `The simulator failed while it ran node ${this.id}: ${details}`,
         );
       }
     }
   }
 
-  /** Fails the run from within a step. */
-  #abort(finding: string): void {
-    this.#noteFailure();
-    this.#machine?.halt();
-    this.events.failed(finding + this.evidence);
-  }
-
   get outputAdvice(): string | undefined {
-    return this.#machine && this.#stdout?.outputAdvice;
+    return this.#supervisor.outputAdvice;
   }
 
   get evidence(): string {
-    const advice = [findShebangProblem(this.options.bin), this.outputAdvice]
-      .flatMap((text) => text === undefined ? [] : `\n  ${text}.`);
-    return advice.join("") + (this.#stderr?.evidence ?? "");
+    return this.#supervisor.evidence;
   }
 
   #terminate(): void {
@@ -235,7 +218,8 @@ export class TracedNode implements NodeHost, Disposable {
     this.#stepper.reset();
     this.#machine?.kill();
     this.#machine = undefined;
-    this.#stderr?.flush();
+    this.#streams?.flush();
+    this.#supervisor.killed();
   }
 
   kill(kind?: KillKind): void {

@@ -71,6 +71,7 @@ export async function typeScriptLauncher(
         record: states && (() => new IncarnationRecorder(states, id)),
         log: limitedLog(id, logBudget, options.log, events.failed),
         id,
+        mapPaths: world.mapPaths,
         warn: options.log,
         onRun: () => onNodeRun?.(id, scheduler.now()),
         aroundReceive,

@@ -7,6 +7,8 @@ import { Node, type Program, type Runtime } from "@glomers/maelstrom";
 import { formatStartupError, traceOf } from "@glomers/maelstrom/basics";
 import { stringifyJson } from "@glomers/common";
 import { hostFeatures } from "./globals/host_features.ts";
+import { isBlockedAccess } from "./guards/machine_access.ts";
+import { ExitSignal, type NodeProcess } from "./globals/node_process.ts";
 import { NodeScope } from "./globals/node_scope.ts";
 import {
   type LoadedProgram,
@@ -16,6 +18,7 @@ import { ProgramError } from "./loader/program_error.ts";
 import { type Packet } from "../../network/journal.ts";
 import { type KillKind } from "../../nemeses/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
+import { type NodeStreams, Supervisor } from "../supervisor.ts";
 import { type IncarnationRecorder } from "./variables/state_recorder.ts";
 import { type Random } from "@glomers/common/random";
 import { type DiskOptions, SimulatedDisk } from "../../disk/simulated_disk.ts";
@@ -30,13 +33,14 @@ import { type VirtualScheduler } from "../../clock/scheduler.ts";
 export interface SimulatedOptions extends ClockOptions {
   /** The program. A plain function shares its modules with the other nodes. */
   readonly program: Program | LoadedProgram;
-  /** The ID by which `console.log` recognizes outgoing messages. */
-  readonly id?: string;
+  readonly id: string;
   readonly args: readonly string[];
   readonly random: Random;
   readonly log: (text: string) => void;
   /** Receives warnings about ignored and dropped messages. */
   readonly warn: (text: string) => void;
+  /** Makes the paths in a stack trace refer to the user's source files. */
+  readonly mapPaths?: (trace: string) => string;
   /** The disk's properties. @default no latency, size limit or corruption */
   readonly disk?: Partial<DiskOptions>;
   /**
@@ -65,6 +69,8 @@ const MIN_DELAY = 0.001;
 /** The real time that a module may wait at its top level, in ms. */
 const IMPORT_TIMEOUT = 10_000;
 
+const encoder = new TextEncoder();
+
 // Save the real clock, because a simulation replaces it.
 const realNow = performance.now.bind(performance);
 
@@ -76,13 +82,15 @@ const isUsageError = (error: unknown): boolean =>
   error instanceof Error && error.name === "UsageError";
 
 export class SimulatedNode implements NodeHost {
-  readonly evidence = "";
+  readonly #supervisor: Supervisor;
   #isRunning = false;
   /** The node, once the modules that may declare its class are evaluated. */
   #node: Node | undefined;
   #scope: NodeScope | undefined;
   #recorder: IncarnationRecorder | undefined;
   #incarnation = 0;
+  /** The latest incarnation that has exited. Its code may still be unwinding. */
+  #lastExited: number | undefined;
   /**
    * The messages that have arrived while a module waits at its top level, or
    * undefined if the program has started.
@@ -110,6 +118,23 @@ export class SimulatedNode implements NodeHost {
       ...disk,
     });
     this.#clock = createFaultyClock(random, options);
+    const sent: NodeEvents["sent"] = (src, dest, body, text) => {
+      if (body) this.#recorder?.sent(body);
+      events.sent(src, dest, undefined, text);
+    };
+    this.#supervisor = new Supervisor(options.id, { ...events, sent }, {
+      now: () => scheduler.now(),
+      log: options.log,
+      disk: this.#disk,
+    });
+  }
+
+  get outputAdvice(): string | undefined {
+    return this.#supervisor.outputAdvice;
+  }
+
+  get evidence(): string {
+    return this.#supervisor.evidence;
   }
 
   start(): void {
@@ -120,19 +145,39 @@ export class SimulatedNode implements NodeHost {
     const recorder = this.#recorder = this.options.record?.();
     const runtime = this.#runtime(incarnation, random);
     this.#isRunning = true;
+    const streams = this.#supervisor.started();
     if (typeof program === "function") return this.#setUp(runtime, program);
-    const sender = { id: this.options.id ?? "", send: runtime.send };
-    const scope = this.#scope = new NodeScope(runtime, random, sender);
+    const process = this.#process(incarnation, streams);
+    const scope = this.#scope = new NodeScope(runtime, random, process);
     scope.enter();
     let instance: ProgramInstance | Promise<ProgramInstance>;
     try {
       instance = program.instantiate(scope, recorder?.variables);
     } catch (error) {
-      return this.#refuseModules(error);
+      return this.#failToImport(error);
     }
     if (instance instanceof Promise) {
       this.#awaitModules(runtime, scope, instance);
     } else this.#setUp(runtime, instance);
+  }
+
+  #isAlive(incarnation: number): boolean {
+    return this.#incarnation === incarnation && this.#isRunning;
+  }
+
+  #process(incarnation: number, streams: NodeStreams): NodeProcess {
+    return {
+      id: this.options.id,
+      isImporting: () => this.#isAlive(incarnation) && this.#node === undefined,
+      print: (output) =>
+        streams.stdout(
+          typeof output === "string" ? encoder.encode(output) : output,
+        ),
+      exit: (status) => {
+        if (this.#isAlive(incarnation)) this.#exit(status);
+        throw new ExitSignal();
+      },
+    };
   }
 
   /** Starts a program as soon as its modules have stopped waiting. */
@@ -151,7 +196,7 @@ export class SimulatedNode implements NodeHost {
       release();
       const text = "The program's top-level code is still waiting after " +
         `${IMPORT_TIMEOUT / 1000} s.`;
-      this.#refuseModules(new ProgramError(text));
+      this.#failToImport(new ProgramError(text));
       return false;
     });
     const whenSettled = <T>(action: (result: T) => void) => (result: T) => {
@@ -168,20 +213,42 @@ export class SimulatedNode implements NodeHost {
         this.#setUp(runtime, program);
         for (const packet of unread) this.deliver(packet);
       }),
-      whenSettled((error) => this.#refuseModules(error)),
+      whenSettled((error) => this.#failToImport(error)),
     );
   }
 
-  #refuseModules(error: unknown): void {
-    const { failed, refused = failed } = this.events;
-    refused(
-      error instanceof ProgramError
-        ? error.message
-        : `The program can't be imported: ${formatStartupError(error)}`,
-    );
+  #failToImport(error: unknown): void {
+    if (error instanceof ProgramError) this.#supervisor.refused(error.message);
+    else if (isBlockedAccess(error)) {
+      this.#supervisor.refused(
+        `The program can't be imported: ${formatStartupError(error)}`,
+      );
+    } else this.#crash(`uncaught: ${formatStartupError(error)}`, error);
+  }
+
+  /** Ends the node as an exception during startup ends a process. */
+  #crash(summary: string, error: unknown): void {
+    if (!this.#isRunning) return;
+    if (error instanceof Error) {
+      this.events.logged?.(`${error}\n${error.stack}`);
+    }
+    this.#keepAsEvidence(summary);
+    this.#exit(1);
+  }
+
+  #exit(status: number): void {
+    this.#lastExited = this.#incarnation;
+    this.#disk.close();
+    this.#supervisor.exited({ cause: `status ${status}` });
+    this.#die();
+  }
+
+  #keepAsEvidence(text: string): void {
+    this.#supervisor.loggedDirectly(this.options.mapPaths?.(text) ?? text);
   }
 
   #setUp(runtime: Runtime, program: ProgramInstance): void {
+    if (!this.#isRunning) return; // The top-level code has exited.
     const variables = this.#recorder?.variables;
     try {
       const node = this.#node = new (program.Node ?? Node)(runtime);
@@ -192,14 +259,10 @@ export class SimulatedNode implements NodeHost {
       const { message: text, cause } = error instanceof Error
         ? error
         : new Error(`${error}`);
-      const { failed, refused = failed, exited = failed } = this.events;
       // If the library rejects the program or its command line, report a usage
       // error instead of a failed run.
-      if (isUsageError(cause)) return refused(`The program ${text}`);
-      if (cause instanceof Error) {
-        this.events.logged?.(`${cause}\n${cause.stack}`);
-      }
-      exited(`The program ${text}`);
+      if (isUsageError(cause)) this.#supervisor.refused(`The program ${text}`);
+      else this.#crash(text, cause);
     } finally {
       if (variables) variables.settingUp = undefined;
     }
@@ -212,10 +275,16 @@ export class SimulatedNode implements NodeHost {
   #runtime(incarnation: number, random: Random): Runtime {
     const { scheduler } = this;
     const clock = this.#clock;
-    const { args, log, warn } = this.options;
+    const { args, warn } = this.options;
     const { sentCopy } = this.events;
-    const isAlive = () => this.#incarnation === incarnation && this.#isRunning;
+    const isAlive = () => this.#isAlive(incarnation);
     const recorder = this.#recorder;
+    const log = (text: string): void => {
+      if (this.#lastExited === incarnation) return;
+      // An untyped program may log any value.
+      if (isAlive()) this.#keepAsEvidence(`${text}`);
+      this.options.log(text);
+    };
     const after = (
       ms: number,
       callback: () => void,
@@ -245,20 +314,22 @@ export class SimulatedNode implements NodeHost {
       },
       send: (src, dest, text) => {
         if (!isAlive()) return;
+        this.#supervisor.sentDirectly();
         recorder?.sent(JSON.parse(text));
         try {
           this.events.sent(src, dest, undefined, text);
         } catch (error) {
-          this.#reportUndeliverable(src, text, error);
+          this.#reportUndeliverable(src, dest, text, error);
         }
       },
       sendCopy: sentCopy && ((src, dest, body) => {
         if (!isAlive()) return;
+        this.#supervisor.sentDirectly();
         recorder?.sent(body);
         try {
           sentCopy(src, dest, body);
         } catch (error) {
-          this.#reportUndeliverable(src, stringifyJson(body), error);
+          this.#reportUndeliverable(src, dest, stringifyJson(body), error);
         }
       }),
       log,
@@ -272,19 +343,22 @@ export class SimulatedNode implements NodeHost {
         }),
       stop: (why) => {
         if (!isAlive()) return;
-        this.#die();
-        this.#disk.close();
         log(why);
-        const { stopped = this.events.failed } = this.events;
-        stopped(why);
+        this.#exit(1);
       },
     };
   }
 
-  #reportUndeliverable(src: string, text: string, error: unknown): void {
-    this.events.failed(
-      `Node ${src} sent a message that can't be delivered: ${error}\n  ${text}`,
-    );
+  #reportUndeliverable(
+    src: string,
+    dest: string,
+    body: string,
+    error: unknown,
+  ): void {
+    const line = `{"src":${stringifyJson(src)},"dest":${
+      stringifyJson(dest)
+    },"body":${body}}`;
+    this.#supervisor.undeliverable(line, error);
   }
 
   #unlessFrozen(action: () => void): void {
@@ -337,6 +411,7 @@ export class SimulatedNode implements NodeHost {
   }
 
   #end(): void {
+    this.#supervisor.killed();
     this.#isRunning = false;
     this.#node = undefined;
     this.#scope = undefined;

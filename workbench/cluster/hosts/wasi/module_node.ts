@@ -4,11 +4,10 @@
  *
  * @module
  */
-import { truncate } from "@glomers/common";
 import { type Packet } from "../../network/journal.ts";
 import { type KillKind } from "../../nemeses/kill_kind.ts";
 import { type NodeEvents, type NodeHost } from "../node_host.ts";
-import { MAX_QUOTED_LINE, NodeStdout } from "../../output/node_stdout.ts";
+import { Supervisor } from "../supervisor.ts";
 import {
   type Clock,
   type ClockOptions,
@@ -22,7 +21,6 @@ import { SimulatedFolders } from "../../disk/simulated_folders.ts";
 import { Wasi } from "./wasi.ts";
 import { limitInLog, WasiLimit } from "./wasi_limits.ts";
 import { type LogBudget } from "../../output/log_limit.ts";
-import { NodeStderr } from "../../output/node_stderr.ts";
 import {
   MEMORY_LIMIT,
   type MemoryBudget,
@@ -56,13 +54,12 @@ const OUT_OF_MEMORY = /out of memory|memory allocation of \d+ bytes failed/i;
 
 export class ModuleNode implements NodeHost {
   #wasi: Wasi | undefined;
-  #output: NodeStdout | undefined;
+  readonly #supervisor: Supervisor;
   #starts = 0;
   /**
    * The actions deferred by a pause, or undefined if the node is not paused.
    */
   #frozen: (() => void)[] | undefined;
-  #stderr: NodeStderr | undefined;
   /**
    * The clock of the node's simulated machine. A restart does not reset this
    * clock.
@@ -87,29 +84,23 @@ export class ModuleNode implements NodeHost {
     this.#ahead = random.fork("date").float();
     this.#disk = disk &&
       new SimulatedFolders(random.fork("disk"), disk, FOLDERS);
+    this.#supervisor = new Supervisor(id, events, {
+      now: () => scheduler.now(),
+      log: options.log,
+      logBudget: options.logBudget,
+      disk: this.#disk,
+      halt: () => this.#wasi?.kill(),
+    });
   }
 
   start(): void {
     const { id, scheduler } = this;
-    const { args, env, random, module, logBudget, memoryBudget } = this.options;
+    const { args, env, random, module, memoryBudget } = this.options;
     const incarnationRandom = random.fork(`${++this.#starts}`);
     const clock = this.#clock;
     const isAlive = () => this.#wasi === wasi;
-    const output = new NodeStdout(
-      id,
-      (...message) => {
-        if (isAlive()) this.events.sent(...message);
-      },
-      (message) => {
-        if (isAlive()) this.#abort(message);
-      },
-      () => scheduler.now(),
-    );
-    const stderr = new NodeStderr(this.options.log);
-    const abort = (finding: string): void => {
-      stderr.flush();
-      this.#abort(finding);
-    };
+    const supervisor = this.#supervisor;
+    const streams = supervisor.started();
     const wasi = new Wasi({
       args: ["node", ...args],
       env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
@@ -125,94 +116,58 @@ export class ModuleNode implements NodeHost {
           if (isAlive()) this.#unlessFrozen(() => isAlive() && callback());
         }),
       print: (fd, bytes) => {
-        if (fd === 1) output.add(bytes);
-        else if (logBudget.admit(id, bytes.length, abort)) {
-          stderr.add(bytes);
-        } else wasi.kill(); // Stop it now, in case it is logging in a loop.
+        if (fd === 1) streams.stdout(bytes);
+        // A node that exceeds the log limit may be logging in a loop.
+        else if (!streams.stderr(bytes)) wasi.kill();
       },
       checkMemory: (bytes) => memoryBudget.update(id, bytes),
     });
     this.#wasi = wasi;
-    this.#output = output;
-    this.#stderr = stderr;
     wasi.run(module).then((code) => {
       if (!isAlive()) return;
-      stderr.flush();
-      output.end();
-      this.#ended(wasi, `exited unexpectedly with status ${code}`);
+      streams.flush();
+      this.#exited(wasi, `status ${code}`);
     }, (error) => {
       if (!isAlive()) return;
-      stderr.flush();
-      const { failed, refused = failed } = this.events;
+      streams.flush();
       // An invalid module cannot run with any seed.
       if (error instanceof TypeError) {
-        refused(`The program cannot run: ${error.message}`);
-      } else if (error instanceof WasiLimit) this.#unsupported(error.message);
-      else if (error instanceof MemoryLimitError) this.#abort(error.message);
-      else this.#ended(wasi, `crashed: ${error}`);
+        supervisor.refused(`The program cannot run: ${error.message}`);
+      } else if (error instanceof WasiLimit) {
+        supervisor.unsupported(this.#describeLimit(error.message));
+      } else if (error instanceof MemoryLimitError) {
+        supervisor.violated(error.message);
+      } else this.#exited(wasi, `a trap (${error})`);
     });
   }
 
-  /**
-   * Reports that the module has exited. An exit fails the run unless the node's
-   * disk is full or corrupted, or the node reached a limit of WASI.
-   */
-  #ended(wasi: Wasi, how: string): void {
+  /** Reports an exit, along with any limit that the module had reached. */
+  #exited({ missingCall }: Wasi, cause: string): void {
     this.#wasi = undefined;
     this.options.memoryBudget.release(this.id);
-    const { stopped } = this.events;
-    const diskState = wasi.isDiskFull
-      ? "full"
-      : this.#disk?.isCorrupted
-      ? "damaged"
-      : undefined;
-    if (diskState === undefined || stopped === undefined) {
-      const isOutOfMemory = [how, ...this.#tail]
-        .some((text) => OUT_OF_MEMORY.test(text));
-      if (isOutOfMemory) {
-        return this.#abort(`Node ${this.id} ${how}. ${MEMORY_LIMIT}`);
-      }
-      const limit = limitInLog(this.#tail);
-      if (limit !== undefined) return this.#unsupported(limit);
-      if (wasi.missingCall !== undefined) {
-        return this.#unsupported(
-          `${how} after calling ${wasi.missingCall}, which the simulator does not provide`,
-        );
-      }
-      const { failed, exited = failed } = this.events;
-      return exited(`Node ${this.id} ${how}.${this.evidence}`);
+    const supervisor = this.#supervisor;
+    const { logTail } = supervisor;
+    if ([cause, ...logTail].some((text) => OUT_OF_MEMORY.test(text))) {
+      return supervisor.exited({ cause, exhausted: MEMORY_LIMIT });
     }
-    const last = this.#tail.at(-1);
-    const lastOutput = last === undefined
-      ? ""
-      : `. Its last log line was: ${truncate(last, MAX_QUOTED_LINE)}`;
-    stopped(`${this.id} ${how} while its disk was ${diskState}${lastOutput}`);
+    const limit = limitInLog(logTail) ?? (missingCall &&
+      `exited unexpectedly with ${cause} after calling ${missingCall}, which the simulator does not provide`);
+    supervisor.exited({
+      cause,
+      hostLimit: limit && this.#describeLimit(limit),
+    });
   }
 
-  /** Ends the run without a verdict, because of a limit of WASI. */
-  #unsupported(cause: string): void {
-    const { failed, unsupported = failed } = this.events;
-    unsupported(
-      `Node ${this.id} cannot be simulated as WebAssembly. It ${cause}.${this.evidence}`,
-    );
-  }
-
-  get #tail(): readonly string[] {
-    return this.#stderr?.tail ?? [];
-  }
-
-  /** Fails the run with the given error message and terminates the module. */
-  #abort(finding: string): void {
-    this.events.failed(finding + this.evidence);
-    this.#wasi?.kill();
+  #describeLimit(predicate: string): string {
+    return `Node ${this.id} cannot be simulated as WebAssembly. It ${predicate}.`;
   }
 
   get outputAdvice(): string | undefined {
-    return this.#wasi && this.#output?.outputAdvice;
+    return this.#supervisor.outputAdvice;
   }
 
   get evidence(): string {
-    return this.#stderr?.evidence ?? "";
+    return this.#supervisor.evidence;
   }
 
   deliver(packet: Packet): void {
@@ -232,6 +187,7 @@ export class ModuleNode implements NodeHost {
     const wasi = this.#wasi;
     this.#wasi = undefined;
     this.#frozen = undefined;
+    this.#supervisor.killed();
     wasi?.kill();
     this.options.memoryBudget.release(this.id);
     const losses = this.#disk?.crash(kind) ?? [];

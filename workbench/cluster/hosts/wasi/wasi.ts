@@ -241,11 +241,6 @@ export class Wasi {
     if (!this.#isOver) this.world.checkMemory(this.#memory.data.byteLength);
   }
 
-  /** Whether a write has failed for lack of disk space. */
-  get isDiskFull(): boolean {
-    return this.#files?.isFull ?? false;
-  }
-
   /**
    * The unimplemented WASI function, such as `sock_accept`, that the module has
    * called since it last waited for input.

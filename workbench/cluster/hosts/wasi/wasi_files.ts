@@ -71,8 +71,6 @@ const encoder = new TextEncoder();
 
 export class WasiFiles {
   readonly #opened: Map<number, Opened>;
-  /** Whether a write has failed for lack of space. */
-  isFull = false;
 
   constructor(
     private readonly memory: ModuleMemory,
@@ -385,7 +383,6 @@ export class WasiFiles {
       file.write(at, part.subarray(0, room));
       total += room;
       if (room < part.length) {
-        this.isFull = true;
         if (total === 0) throw new WasiError(errno.noSpace);
         break;
       }
@@ -418,7 +415,6 @@ export class WasiFiles {
   #resize(file: SimulatedFile, size: number): number {
     const more = size - file.length;
     if (more > 0 && this.disk.roomFor(more) < more) {
-      this.isFull = true;
       return errno.noSpace;
     }
     file.resize(size);

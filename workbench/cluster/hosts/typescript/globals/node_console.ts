@@ -1,35 +1,28 @@
 /**
  * The `console` of a simulated node. As in a process, its output goes to the
- * node's log, except for protocol messages, which are sent.
+ * node's log, except for protocol messages, which are sent. Top-level code
+ * prints to stdout, because `run` would not have redirected the console yet.
  *
  * @module
  */
-import { type Message, type Runtime } from "@glomers/maelstrom";
 import { printedMessages } from "@glomers/maelstrom/basics";
-import { parseJson, stringifyJson } from "@glomers/common";
 import { reportsAssertion } from "../../../output/assertions.ts";
 import { hostFeatures } from "./host_features.ts";
-
-/** A node's connection to the network. */
-export interface Sender extends Pick<Runtime, "send"> {
-  readonly id: string;
-}
+import { type NodeProcess } from "./node_process.ts";
 
 /** Creates the console of one incarnation. */
 export function createNodeConsole(
   log: (text: string) => void,
-  sender?: Sender,
+  process?: NodeProcess,
 ): Console {
   // The lab captures the global console instead.
   const output = hostFeatures.createConsole?.(log) ?? console;
   const sending =
     (method: "log" | "info" | "debug") => (...values: unknown[]) => {
-      const lines = sender && printedMessages(values, sender.id);
-      if (lines === undefined) return output[method](...values);
-      for (const line of lines) {
-        const { src, dest, body } = parseJson(line) as Message;
-        sender?.send(src, dest, stringifyJson(body));
-      }
+      const lines = process && printedMessages(values, process.id);
+      if (lines !== undefined) process?.print(`${lines.join("\n")}\n`);
+      else if (process?.isImporting()) process.print(`${format(values)}\n`);
+      else output[method](...values);
     };
   const report = (values: readonly unknown[]): void => {
     const frames = (new Error().stack ?? "").replace(/^Error\n/, "");

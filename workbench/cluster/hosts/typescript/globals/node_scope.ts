@@ -15,7 +15,8 @@ import { type Runtime } from "@glomers/maelstrom";
 import { START_DATE } from "../../../clock/start_date.ts";
 import { type Random } from "@glomers/common/random";
 import { GlobalVariables } from "./global_variables.ts";
-import { createNodeConsole, type Sender } from "./node_console.ts";
+import { createNodeConsole } from "./node_console.ts";
+import { type NodeProcess } from "./node_process.ts";
 import { Timers } from "./timers.ts";
 
 /** The names of the global object. */
@@ -34,6 +35,7 @@ export const SCOPED_GLOBALS: ReadonlySet<string> = new Set([
   ...EVENT_METHODS,
   "AbortSignal",
   "Date",
+  "Deno",
   "Intl",
   "Math",
   "Temporal",
@@ -76,12 +78,12 @@ export class NodeScope {
   /**
    * @param runtime the clock and timers, which implement the node's faults
    * @param parentRandom the stream from which the scope forks its own
-   * @param sender the destination of the messages that the program prints
+   * @param process the node's stdout and exit, unless the scope has no node
    */
   constructor(
     private readonly runtime: Pick<Runtime, "now" | "setTimer" | "log">,
     private readonly parentRandom: Random,
-    private readonly sender?: Sender,
+    readonly process?: NodeProcess,
   ) {
     this.timers = new Timers(runtime);
     this.#startedAt = this.#lastReading = runtime.now();
@@ -117,7 +119,7 @@ export class NodeScope {
   }
 
   get console(): Console {
-    return this.#console ??= createNodeConsole(this.runtime.log, this.sender);
+    return this.#console ??= createNodeConsole(this.runtime.log, this.process);
   }
 
   /** The target of the events that the node dispatches globally. */

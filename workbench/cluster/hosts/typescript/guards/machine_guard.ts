@@ -14,6 +14,7 @@ import { registerHooks, syncBuiltinESMExports } from "node:module";
 import process from "node:process";
 import { Script } from "node:vm";
 import { hostFeatures } from "../globals/host_features.ts";
+import { currentScope } from "../globals/node_scope.ts";
 import { replace } from "../globals/patch.ts";
 import { virtualBuiltIns } from "../globals/virtual_built_ins.ts";
 import { installVirtualGlobals } from "../globals/virtual_globals.ts";
@@ -221,6 +222,28 @@ const functions: Functions = [
   ],
 ];
 
+/** Makes a guarded `exit` end the running node, if there is one. */
+function connectExit(owner: Pick<typeof Deno, "exit">): void {
+  const guarded = owner.exit;
+  owner.exit = (status) => {
+    currentScope()?.process?.exit(status ?? 0);
+    return guarded(status);
+  };
+}
+
+/** Makes `process.stdout` the stdout of the running node, if there is one. */
+function connectStdout(): void {
+  const { stdout, stdout: { write } } = process;
+  stdout.write = (output: string | Uint8Array, ...rest: unknown[]): boolean => {
+    const node = currentScope()?.process;
+    if (!node) return Reflect.apply(write, stdout, [output, ...rest]);
+    node.print(output);
+    const callback = rest.at(-1);
+    if (typeof callback === "function") queueMicrotask(() => callback());
+    return true;
+  };
+}
+
 /**
  * Installs the virtual globals and the guards. The guards take effect after
  * {@linkcode start} is called. Call this function only once.
@@ -271,6 +294,9 @@ export function install(): void {
     guardedObject(Deno, "Deno", denoApis, { refTimer() {}, unrefTimer() {} }),
   );
   replace(globalThis, "process", guardedModule("node:process"));
+  connectExit(Deno);
+  connectExit(globalThis.process);
+  connectStdout();
   // Node's default listener reads `process.pid`, which is guarded.
   process.removeAllListeners("warning");
   process.on("warning", (warning) => console.error(`${warning}`));

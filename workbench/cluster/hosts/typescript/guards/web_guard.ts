@@ -16,11 +16,7 @@ import {
   replaceGetter,
 } from "../globals/patch.ts";
 import { type Draft, textDraft } from "@glomers/checkers/findings";
-
-/**
- * The error thrown when a program uses a host API instead of its node's API.
- */
-class MachineAccess extends Error {}
+import { MachineAccess } from "./machine_access.ts";
 
 /** The alternative to a guarded API, or undefined if there is none. */
 export type Alternative = string | undefined;

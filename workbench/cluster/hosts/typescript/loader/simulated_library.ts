@@ -4,6 +4,7 @@
  * @module
  */
 import * as library from "@glomers/maelstrom";
+import { MachineAccess } from "../guards/machine_access.ts";
 
 /** The package names of the library. */
 export const LIBRARY_NAMES: readonly string[] = [
@@ -17,7 +18,7 @@ export const simulatedLibrary: Readonly<Record<string, unknown>> = Object
   .freeze({
     ...library,
     run(): never {
-      throw new Error(
+      throw new MachineAccess(
         "run() cannot be called in a simulation, which starts the program's " +
           "default export itself. Guard the call with `if (import.meta.main)`",
       );

@@ -21,7 +21,6 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["new MessageChannel()", "new MessageChannel()"],
   ["localStorage", "localStorage"],
   ["process.pid", "`${pid}`"],
-  ["process.exit()", "process.exit()"],
   ["process.getBuiltinModule", "process.getBuiltinModule('timers')"],
   // Indirect access to the same APIs.
   ["fetch()", "globalThis['fe' + 'tch']('data:,')"],
@@ -77,7 +76,6 @@ const accesses: readonly (readonly [name: string, code: string])[] = [
   ["Deno.mainModule", "Deno.mainModule"],
   ["Deno.args", "Deno.args"],
   ["Deno.pid", "Deno.pid"],
-  ["Deno.exit()", "Deno.exit()"],
 ];
 
 Deno.test("machine guard: nondeterministic APIs are blocked, however they are reached", async () => {
@@ -191,7 +189,6 @@ Deno.test("machine guard: console output and warnings do not affect the verdict"
     `import process from "node:process";` + places["a handler"](`
       console.log(1); console.table([1]); console.dir(1); console.count();
       console.clear(); console.group("g"); console.groupEnd();
-      process.stdout.write("no verdict\\n");
       process.emitWarning("careful");`),
   );
   assert.equal(valid, true, explanation.join());
@@ -277,5 +274,24 @@ Deno.test("machine guard: a search prints the error once and exits with 2", asyn
     assert.equal(text.match(/node\.send\(\)/g)?.length, 1, text);
   } finally {
     await Deno.remove(file);
+  }
+});
+
+Deno.test("machine guard: exits and garbage on stdout fail the run, as in a process", async () => {
+  const inHandler = places["a handler"];
+  const cases: readonly (readonly [program: string, finding: RegExp])[] = [
+    [inHandler("Deno.exit(3);"), /status 3/],
+    [
+      `import { exit } from "node:process"; exit(); ${inHandler("")}`,
+      /status 0/,
+    ],
+    [`throw new Error("early"); ${inHandler("")}`, /status 1.*early/s],
+    [inHandler('process.stdout.write("hello\\n");'), /not JSON.*hello/s],
+    [`console.log("hello"); ${inHandler("")}`, /not JSON.*hello/s],
+  ];
+  for (const [program, finding] of cases) {
+    const { valid, explanation } = await runProgram(program);
+    assert.equal(valid, false, program);
+    assert.match(explanation.join("\n"), finding);
   }
 });
