@@ -158,15 +158,14 @@ for (
     }, { file: "mine/x.ts" }));
 }
 
-Deno.test("program: an error at the top level is reported at its line", (t) =>
-  assertRejected(t, {
+Deno.test("program: an error at the top level is a crash at its line", async () => {
+  const { valid, findings: [{ location }] } = await start({
     "mine/x.ts":
       "const a = 1;\n\nthrow new Error(`no ${a}`);\nexport default a;",
-  }, {
-    file: "mine/x.ts",
-    line: 3,
-    column: 7,
-  }));
+  });
+  assert.equal(valid, false);
+  assert.deepEqual(location, { file: "mine/x.ts", line: 3, column: 7 });
+});
 
 Deno.test("program: a missing default export is rejected with an example", (t) =>
   assertRejected(t, { "mine/x.ts": "export const program = 1;\n" }, {
