@@ -34,7 +34,7 @@ Deno.test("stored verdict: a broken invariant is reported again, once", async ()
   assert.equal(code, 1, out);
   const { findings } = JSON.parse(out);
   assert.equal(findings.length, 1);
-  assertMentions(JSON.stringify(findings), "invariant-decided");
+  assertMentions(findings[0], "owner");
 });
 
 Deno.test(
