@@ -3,13 +3,16 @@
  *
  * @module
  */
+import { OPTION_ROWS, type OptionGroup } from "@glomers/cluster/options";
 import { type Command } from "@glomers/flags/command";
 
-export const runFlagGroups: Command["flagGroups"] = {
-  "Workload and node": ["workload", "bin", "program", "env", "vary"],
+type Heading = OptionGroup | "Saved failures" | "Exhaustive search";
+
+/** The headings in order, with the flags that are not in the table of options. */
+const COMMAND_FLAGS: Readonly<Record<Heading, readonly string[]>> = {
+  "Workload and node": ["workload", "bin", "program", "vary"],
   "Runs and seeds": [
     "test-count",
-    "seed",
     "seeds",
     "duration",
     "runs",
@@ -25,55 +28,17 @@ export const runFlagGroups: Command["flagGroups"] = {
     "nodes",
     "nodes-file",
     "concurrency",
-    "time-limit",
-    "rate",
-    "request-mix",
-    "fresh-reads",
-    "no-services",
   ],
-  "Network": [
-    "latency",
-    "latency-dist",
-    "delivery",
-    "down-queue",
-    "p-loss",
-    "p-duplicate",
-    "ordered-links",
-  ],
-  "Faults": [
-    "nemesis",
-    "nemesis-interval",
-    "nemesis-schedule",
-    "max-failed",
-    "clock-skew",
-    "fault-script",
-  ],
-  "Disks": [
-    "disk",
-    "wipe",
-    "disk-latency",
-    "disk-size",
-    "file-system",
-    "p-corrupt",
-    "p-crash",
-  ],
-  "Checks": [
-    "availability",
-    "recovers-within",
-    "failover-within",
-    "fail-on-exception",
-  ],
+  "Network": [],
+  "Faults": [],
+  "Disks": [],
+  "Checks": [],
   "Shrinking and replay": [
     "shrink",
     "shrink-runs",
     "shrink-time",
     "break-at",
     "inspect-port",
-    "timed-randomness",
-    "keep-ops",
-    "keep-faults",
-    "schedule",
-    "journal-hash",
     "host",
   ],
   "Saved failures": ["save-failure", "failures-dir", "skip-saved"],
@@ -86,14 +51,12 @@ export const runFlagGroups: Command["flagGroups"] = {
     "max-steps",
     "warm-up",
   ],
-  "Output": [
-    "verbose",
-    "json",
-    "quiet",
-    "no-report",
-    "as-maelstrom",
-    "log-stderr",
-    "log-net-send",
-    "log-net-recv",
-  ],
+  "Output": ["verbose", "json", "quiet", "no-report"],
 };
+
+export const runFlagGroups: Command["flagGroups"] = Object.fromEntries(
+  Object.entries(COMMAND_FLAGS).map(([heading, names]) => {
+    const rows = OPTION_ROWS.filter(({ group }) => group === heading);
+    return [heading, [...names, ...rows.map(({ name }) => name)]];
+  }),
+);

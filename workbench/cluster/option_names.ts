@@ -4,69 +4,71 @@
  *
  * @module
  */
+import { type Camel, camel } from "@glomers/flags";
+import { defaultsOf, OPTION_ROWS, type OptionKey } from "./options/rows.ts";
+import { type OPTION_TABLE } from "./options/table.ts";
 import { type RunOptions } from "./run_options.ts";
 
-type NameTable = Readonly<Record<string, string>>;
+type Fields = Readonly<Record<string, unknown>>;
 
-/** The camel-case name of each option's flag, where the two differ. */
-const FLAG_NAMES = {
-  timeLimitSeconds: "timeLimit",
-  nemesisIntervalSeconds: "nemesisInterval",
-  recoversWithinSeconds: "recoversWithin",
-  failoverWithinSeconds: "failoverWithin",
-  latencyMs: "latency",
-  clockSkewMs: "clockSkew",
-  diskLatencyMs: "diskLatency",
-} as const satisfies Partial<Record<keyof RunOptions, string>>;
-
-/** The names in files, which keep the former name of `--fault-script`. */
-const STORED_NAMES = { ...FLAG_NAMES, faultScript: "scriptOfFaults" } as const;
-
-type Inverse<N extends NameTable> = { [K in keyof N & string as N[K]]: K };
-
-type Renamed<T, N extends NameTable> = {
-  [K in keyof T as K extends keyof N ? N[K] : K]: T[K];
+type WithFlagNames<T> = {
+  [
+    K in keyof T as K extends OptionKey
+      ? Camel<(typeof OPTION_TABLE)[K]["name"]>
+      : K
+  ]: T[K];
 };
 
-/** A function that copies an object, and renames the fields that `N` lists. */
-type Renamer<N extends NameTable> = <T extends object>(
-  fields: T,
-) => Renamed<T, N>;
-
-const invert = <N extends NameTable>(table: N): Inverse<N> =>
-  Object.fromEntries(Object.entries(table).map((pair) => pair.toReversed()));
-
-const nameIn = (table: NameTable, name: string): string =>
-  Object.hasOwn(table, name) ? table[name] : name;
-
-function renamer<N extends NameTable>(table: N): Renamer<N> {
-  return <T extends object>(fields: T) =>
-    Object.fromEntries(
-      Object.entries(fields).map(([key, value]) => [nameIn(table, key), value]),
-    ) as Renamed<T, N>;
-}
-
-/** Names options after their flags, as commands and workloads require. */
-export const withFlagNames: Renamer<typeof FLAG_NAMES> = renamer(FLAG_NAMES);
-
-/** Converts the parsed values of flags to options. */
-export const fromFlagNames: Renamer<Inverse<typeof FLAG_NAMES>> = renamer(
-  invert(FLAG_NAMES),
+const FLAG_NAMES = new Map(
+  OPTION_ROWS.map(({ key, name }) => [key, camel(name)]),
+);
+const STORED_NAMES = new Map(
+  OPTION_ROWS.map(({ key, storedName }) => [key, storedName]),
+);
+const KEYS = new Map(
+  OPTION_ROWS.map(({ key, storedName }) => [storedName, key]),
 );
 
-/** Returns the option that a flag sets, given the flag's name in camel case. */
-export const optionNameOf = (flag: string): string =>
-  nameIn(invert(FLAG_NAMES), flag);
+const renamed = (fields: object, names: ReadonlyMap<string, string>): Fields =>
+  Object.fromEntries(
+    Object.entries(fields).map((
+      [key, value],
+    ) => [names.get(key) ?? key, value]),
+  );
+
+/** Names options after their flags, as workloads require. */
+export const withFlagNames = <T extends object>(options: T): WithFlagNames<T> =>
+  renamed(options, FLAG_NAMES) as WithFlagNames<T>;
 
 /**
  * Returns options with the field names that all releases use in stored runs,
  * saved failures and the result files of shards.
  */
-export const withStoredNames: Renamer<typeof STORED_NAMES> = renamer(
-  STORED_NAMES,
-);
+export const withStoredNames = (options: object): Fields =>
+  renamed(options, STORED_NAMES);
 
 /** Reverses {@linkcode withStoredNames}. */
-export const fromStoredNames: Renamer<Inverse<typeof STORED_NAMES>> = renamer(
-  invert(STORED_NAMES),
-);
+export const fromStoredNames = (stored: object): Fields =>
+  renamed(stored, KEYS);
+
+/** Adds the options that the release which stored a run did not have. */
+export function withAbsentOptions<T extends Partial<RunOptions>>(run: T): T {
+  return {
+    ...run,
+    ...defaultsOf(OPTION_ROWS.filter(({ key }) => run[key] === undefined)),
+    nemesisSchedule: storedSchedule(run),
+  };
+}
+
+/**
+ * Returns the nemesis schedule of a stored run. Earlier releases had only the
+ * random one and did not record it. Without a nemesis it makes no difference,
+ * so the default keeps the flag out of the replay command.
+ */
+export function storedSchedule(
+  { nemesis = [], nemesisSchedule }: Partial<
+    Pick<RunOptions, "nemesis" | "nemesisSchedule">
+  >,
+): RunOptions["nemesisSchedule"] {
+  return nemesisSchedule ?? (nemesis.length > 0 ? "random" : "guaranteed");
+}

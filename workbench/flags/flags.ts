@@ -75,7 +75,8 @@ export interface Flag<T> {
 
 export type Flags = Readonly<Record<string, Flag<unknown>>>;
 
-type Camel<S extends string> = S extends `${infer A}-${infer B}`
+/** A name in camel case. */
+export type Camel<S extends string> = S extends `${infer A}-${infer B}`
   ? `${A}${Capitalize<Camel<B>>}`
   : S;
 

@@ -18,7 +18,7 @@ import { type History, NEMESIS } from "@glomers/checkers/history";
 import {
   fromStoredNames,
   type RunOptions,
-  storedSchedule,
+  withAbsentOptions,
 } from "@glomers/cluster/options";
 
 /** The format that this version writes. */
@@ -59,9 +59,7 @@ export function storedOptions(stored: Stored): RunOptions {
     "own" in options ? options : upgradeFormat1(options),
   ) as unknown as RunOptions;
   // The options of a checked history have no nemeses.
-  return "nemesis" in options
-    ? { ...run, nemesisSchedule: storedSchedule(run) }
-    : run;
+  return "nemesis" in options ? withAbsentOptions(run) : run;
 }
 
 /** Names the tracer as the host of an executable, unless the run names another. */
@@ -83,7 +81,7 @@ function upgradeFormat1({
     ...options.workload === "broadcast" && { topology },
     ...`${options.workload}`.startsWith("txn-") && txnOptions,
   };
-  return { ...options, own, disk: false, wipe: false, asMaelstrom: false };
+  return { ...options, own, downQueue: "unbounded" };
 }
 
 /**

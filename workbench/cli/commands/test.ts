@@ -7,10 +7,9 @@ import { resolve } from "node:path";
 import { type History } from "@glomers/checkers/history";
 import { number, text, UsageError } from "@glomers/flags";
 import {
-  ignoredBy,
+  idleOptionNotes,
   maelstromRunFlags,
   nodeFlags,
-  ownersOf,
   type RunOptions,
   runOptions,
   simulateCommandFor,
@@ -18,7 +17,6 @@ import {
   withWorkload,
   workbenchRunFlags,
   workload,
-  workloadOf,
 } from "@glomers/cluster/options";
 import { inform, warn } from "@glomers/terminal";
 import {
@@ -30,12 +28,12 @@ import { runTest } from "@glomers/store/run";
 import { exitCode } from "../exit_code.ts";
 import { succeededIn, type TestResult } from "@glomers/cluster";
 import { givenProgram } from "../given_file.ts";
+import { ignoredFlagNotes } from "../idle_flags.ts";
 import { adviseWorkload } from "../missing_workload.ts";
 import { loadCustomWorkload } from "../custom_workload.ts";
 import { printRun } from "../print_run.ts";
 import {
   allWorkloadFlags,
-  jepsenFlagReasons,
   jepsenFlags,
   workloadHelp,
 } from "../run_command_flags.ts";
@@ -130,27 +128,19 @@ export function parseTestOptions(args: readonly string[]): TestOptions {
       "--bin is required: the path of the node's executable",
     );
   }
+  const run = runOptions(given);
+  if (run.faultScript?.steps.some((step) => step.do === "skew")) {
+    throw new UsageError(
+      "--fault-script has a skew step, but test cannot change the clock of " +
+        "a real process; remove the step, or use simulate",
+    );
+  }
   return {
-    ...runOptions(given),
+    ...run,
     ...given.values(reportFlags),
     bin: resolve(bin),
     testCount,
   };
-}
-
-/** Returns a warning for each flag that is accepted only for compatibility. */
-export function flagsWithoutEffect(args: readonly string[]): string[] {
-  const given = new Arguments(args, withWorkload(syntax, args));
-  const workload = workloadOf(args);
-  const ignored = workload === undefined
-    ? []
-    : Object.keys(ignoredBy(workload)).map((name) => [
-      name,
-      `it is for ${ownersOf(name)}, not for ${workload.name}`,
-    ]);
-  return [...Object.entries(jepsenFlagReasons), ...ignored]
-    .filter(([name, reason]) => given.has(name) && reason !== "")
-    .map(([name, reason]) => `--${name} has no effect: ${reason}.`);
 }
 
 async function run(
@@ -161,7 +151,11 @@ async function run(
   const options = parseTestOptions(args);
   prepareOutput(options);
   givenProgram(options.bin);
-  for (const warning of flagsWithoutEffect(args)) warn(warning);
+  const notes = [
+    ...ignoredFlagNotes(syntax, args),
+    ...idleOptionNotes(options),
+  ];
+  for (const note of notes) warn(note);
   for (let number = 1;; number++) {
     const seed = number === 1 ? options.seed : `${options.seed}/${number}`;
     const result = await runWithProgress({ ...options, seed }, signal);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { parseSimulateOptions } from "../commands/simulate/options.ts";
-import { flagsWithoutEffect, parseTestOptions } from "../commands/test.ts";
+import { command as testCommand, parseTestOptions } from "../commands/test.ts";
+import { ignoredFlagNotes } from "../idle_flags.ts";
 import { rejection, rejections } from "@glomers/test-support/system";
 import { assertSnapshot } from "@glomers/test-support";
 import { commandFor, parseRun } from "@glomers/cluster/options";
@@ -31,25 +32,25 @@ Deno.test("options: the defaults match Maelstrom's", () => {
     downQueue: 10,
     pLoss: 0,
     pCorrupt: 0,
-    fileSystem: undefined,
-    pCrash: undefined,
-    requestMix: undefined,
+    fileSystem: "ordered",
+    pCrash: 0,
+    requestMix: "maelstrom",
     nemesisSchedule: "guaranteed",
-    freshReads: undefined,
-    timedRandomness: undefined,
+    freshReads: false,
+    timedRandomness: false,
     pDuplicate: 0,
-    orderedLinks: undefined,
+    orderedLinks: false,
     nemesis: [],
     nemesisIntervalSeconds: 10,
     availability: undefined,
     maxFailed: undefined,
     recoversWithinSeconds: undefined,
     failoverWithinSeconds: undefined,
-    failOnException: undefined,
+    failOnException: false,
     asMaelstrom: false,
     own: {},
     noReport: false,
-    noServices: undefined,
+    noServices: false,
     logStderr: false,
     logNetSend: false,
     logNetRecv: false,
@@ -113,7 +114,11 @@ Deno.test("options: Maelstrom's workload flags are accepted by every workload, w
     keyCount: 5,
     maxWritesPerKey: 7,
   });
-  const warnings = flagsWithoutEffect(["-w", "kafka", ...flags.split(" ")]);
+  const warnings = ignoredFlagNotes(testCommand.syntax, [
+    "-w",
+    "kafka",
+    ...flags.split(" "),
+  ]);
   assert.equal(warnings.length, 3);
   assertSnapshot(
     import.meta.url,
@@ -222,8 +227,11 @@ Deno.test("options: Jepsen's flags for remote machines change nothing", () => {
   const flags = "--username root --password x --ssh-private-key f --no-ssh " +
     "--strict-host-key-checking --leave-db-running --logging-json --seed 1";
   assert.deepEqual(parse(flags), parse("--seed 1"));
-  assert.equal(flagsWithoutEffect(["--leave-db-running"]).length, 1);
-  assert.deepEqual(flagsWithoutEffect(["--no-ssh"]), []);
+  assert.equal(
+    ignoredFlagNotes(testCommand.syntax, ["--leave-db-running"]).length,
+    1,
+  );
+  assert.deepEqual(ignoredFlagNotes(testCommand.syntax, ["--no-ssh"]), []);
 });
 
 Deno.test("options: simulate rejects invalid combinations of flags", async () => {
@@ -277,7 +285,7 @@ Deno.test("options: test rejects invalid flags with a reason", async () => {
     "--nod 3",
     "--log-net",
     "--seeds 3",
-    "--script-of-faults x",
+    "--keep-faults 1",
     "--nemesis partition kill",
     "--rate",
     "--rate -1",

@@ -15,16 +15,7 @@ export {
   testCommandFor,
   wordsFor,
 } from "../flags/replay_command.ts";
-export {
-  executable,
-  maelstromRunFlags,
-  maelstromVerdictFlag,
-  nodeFlags,
-  program,
-  virtualTimeFlags,
-  workbenchRunFlags,
-  workload,
-} from "../flags/tables.ts";
+export { executable, nodeFlags, program, workload } from "../flags/tables.ts";
 export {
   flagTextIn,
   ignoredBy,
@@ -36,17 +27,32 @@ export {
   workloadOf,
 } from "../flags/workload_flags.ts";
 export {
-  fromFlagNames,
   fromStoredNames,
-  optionNameOf,
+  storedSchedule,
+  withAbsentOptions,
   withFlagNames,
   withStoredNames,
 } from "../option_names.ts";
+export { type OptionGroup, ROLES } from "../options/option.ts";
+export { idleOptionNotes } from "../options/requirements.ts";
+export {
+  defaultsOf,
+  maelstromRunFlags,
+  maelstromVerdictFlag,
+  OPTION_ROWS,
+  type OptionKey,
+  type OptionRow,
+  rowsWithRole,
+  STAGE_OPTIONS,
+  valuesOf,
+  virtualTimeFlags,
+  workbenchRunFlags,
+} from "../options/rows.ts";
+export { OPTION_TABLE } from "../options/table.ts";
 export {
   DATA_FOLDER,
   minNodeCount,
   type RunOptions,
   type SimulatedRun,
-  storedSchedule,
 } from "../run_options.ts";
 export { isModulePath, objectsWith } from "../user_file.ts";

@@ -6,21 +6,19 @@
 import { resolve } from "pathe";
 import { freshSeed } from "@glomers/common/random";
 import { checkNodes } from "../nemeses/fault_script.ts";
-import { fromFlagNames } from "../option_names.ts";
+import {
+  OPTION_ROWS,
+  optionFlags,
+  type OptionValues,
+  valuesOf,
+} from "../options/rows.ts";
 import { type RunOptions, type SimulatedRun } from "../run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";
 import { Arguments } from "@glomers/flags/command";
-import { UsageError } from "@glomers/flags";
+import { camel, UsageError } from "@glomers/flags";
 import { displayPath, withScriptName } from "./files.ts";
 import { checkNames, DEFAULT_NODES, numberedNodeIds } from "./node_names.ts";
-import {
-  maelstromRunFlags,
-  nodeFlags,
-  program,
-  virtualTimeFlags,
-  workbenchRunFlags,
-  workload,
-} from "./tables.ts";
+import { nodeFlags, program, workload } from "./tables.ts";
 import { ignoredBy, withWorkload } from "./workload_flags.ts";
 
 /** The flags that define a simulated run. */
@@ -28,9 +26,7 @@ const flags = {
   ...workload,
   ...program,
   ...nodeFlags,
-  ...maelstromRunFlags,
-  ...workbenchRunFlags,
-  ...virtualTimeFlags,
+  ...optionFlags,
 };
 
 /**
@@ -67,12 +63,12 @@ export function simulatedRun(given: Arguments): SimulatedRun {
  * @throws {UsageError}
  */
 export function runOptions(given: Arguments): RunOptions {
-  const settings = given.values({
-    ...workload,
-    ...maelstromRunFlags,
-    ...workbenchRunFlags,
-    ...virtualTimeFlags,
-  });
+  const values = given.values(optionFlags);
+  const settings = {
+    ...given.values(workload),
+    ...valuesOf(OPTION_ROWS, ({ name }) => values[camel(name)]) as OptionValues,
+    seed: given.textsOf("seed").at(-1) ?? freshSeed(),
+  };
   const { nodeCount, node, nodes, nodesFile, concurrency } = given.values(
     nodeFlags,
   );
@@ -106,11 +102,10 @@ export function runOptions(given: Arguments): RunOptions {
   if (known !== undefined) given.values(ignoredBy(known));
   const { clients, each } = concurrency;
   return {
-    ...fromFlagNames(settings),
+    ...settings,
     own: given.values(known?.flags ?? {}),
     args: given.nodeArguments,
     nodeIds,
     concurrency: clients * (each ? nodeIds.length : 1),
-    seed: settings.seed ?? freshSeed(),
   };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { relative } from "pathe";
-import { withFlagNames } from "../option_names.ts";
+import { argumentsOf, defaultsOf, OPTION_ROWS } from "../options/rows.ts";
 import { type RunOptions, type SimulatedRun } from "../run_options.ts";
 import { knownWorkload } from "../workloads/by_name.ts";
 import {
@@ -14,13 +14,7 @@ import {
 } from "@glomers/flags/command";
 import { list, pathArgument, quoted } from "@glomers/flags";
 import { DEFAULT_NODES, numberedNodeIds } from "./node_names.ts";
-import {
-  maelstromRunFlags,
-  nodeFlags,
-  virtualTimeFlags,
-  workbenchRunFlags,
-  workload,
-} from "./tables.ts";
+import { nodeFlags, workload } from "./tables.ts";
 
 /** Returns the shortest command that repeats a simulated run. */
 export const commandFor = (run: SimulatedRun): string =>
@@ -31,7 +25,8 @@ export function testCommandFor(
   run: RunOptions & { readonly bin: string },
   extraFlags: readonly string[] = [],
 ): string {
-  const words = wordsWith(run, [
+  const unsupported = OPTION_ROWS.filter((row) => row.needsVirtualTime);
+  const words = wordsWith({ ...run, ...defaultsOf(unsupported) }, [
     "--bin",
     programArgument(run.bin),
     ...extraFlags,
@@ -99,16 +94,7 @@ function wordsWith(run: RunOptions, programFlags: readonly string[]): string[] {
         : { clients: concurrency, each: false },
     }),
     ...(needsNodeFlags ? nodeIds.map((id) => `--node=${id}`) : []),
-    ...argumentsFor({
-      ...maelstromRunFlags,
-      ...workbenchRunFlags,
-      ...virtualTimeFlags,
-    }, {
-      ...withFlagNames(run),
-      orderedLinks: run.orderedLinks,
-      failOnException: run.failOnException,
-      maxFailed: run.maxFailed,
-    }),
+    ...OPTION_ROWS.flatMap((row) => argumentsOf(row, run[row.key])),
     ...argumentsFor(knownWorkload(run.workload)?.flags ?? {}, run.own),
     ...(args.length > 0 ? ["--", ...args] : []),
   ];

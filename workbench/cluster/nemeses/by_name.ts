@@ -13,8 +13,10 @@ import { kill, pause } from "./kill_and_pause.ts";
 import { Choices } from "../choices.ts";
 import { type RunError } from "@glomers/common";
 import { UnusableError } from "../errors.ts";
-import { type RunOptions } from "../run_options.ts";
 import { guardCycle } from "./guard_cycle.ts";
+
+/** Whether every nemesis is certain to inject a fault that has an effect. */
+export type NemesisSchedule = "guaranteed" | "random";
 
 const EXAMPLE =
   "`export default (cluster, random) => ({ begin() {...}, end() {...} })`";
@@ -58,7 +60,7 @@ export function faultCycles(
   victim: Victim,
   random: Random,
   fail?: (error: RunError) => void,
-  schedule?: RunOptions["nemesisSchedule"],
+  schedule?: NemesisSchedule,
 ): FaultCycle[] {
   return inCycleOrder(kinds).map((kind) => {
     const refuse = (problem: string): never => {

@@ -80,7 +80,7 @@ export function assemble(
     services,
     monitor.fail,
     unexpected,
-    randomKillKinds(options.pCrash ?? 0, random.fork("kill kinds")),
+    randomKillKinds(options.pCrash, random.fork("kill kinds")),
     limit,
   );
   const scriptRunner = new FaultScriptRunner(

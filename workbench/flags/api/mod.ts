@@ -6,6 +6,7 @@
  */
 export { closest, didYouMean } from "../closest.ts";
 export {
+  type Camel,
   camel,
   type Flag,
   type Flags,

@@ -9,7 +9,11 @@ import {
   isFailure,
   type SearchSpace,
 } from "@glomers/search/fuzz";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import {
+  defaultsOf,
+  rowsWithRole,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 import { type SeedRunner } from "@glomers/search";
 import { runOf } from "./plan.ts";
 import { type Search } from "./search.ts";
@@ -20,11 +24,9 @@ const MAX_REQUESTS = 512;
 function searchSpaceOf(run: SimulatedRun): SearchSpace {
   const base: SimulatedRun = {
     ...run,
-    keepOps: undefined,
-    keepFaults: undefined,
+    ...defaultsOf(rowsWithRole("replay", "script")),
     // These requirements are tied to the faults of the original settings.
     recoversWithinSeconds: undefined,
-    failoverWithinSeconds: undefined,
     availability: run.availability === "total" ? "total" : undefined,
   };
   // A lesson's program may be written for one cluster size or topology.

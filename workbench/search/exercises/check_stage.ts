@@ -5,7 +5,7 @@
  * @module
  */
 import { type Stage } from "@glomers/exercises";
-import { type SimulatedRun } from "@glomers/cluster/options";
+import { type SimulatedRun, STAGE_OPTIONS } from "@glomers/cluster/options";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 import {
   flyIoFlags,
@@ -292,7 +292,7 @@ class StageChecker {
   #jobFor(given: SimulatedRun): SeedJob {
     const run = this.#isFlyIo
       ? { ...given, asMaelstrom: true }
-      : { ...given, failOnException: true };
+      : { ...given, ...STAGE_OPTIONS };
     const { isExecutable, host } = this.options;
     // The detector abandons a run, which would leave its processes running.
     return isExecutable

@@ -10,7 +10,11 @@
  */
 import { type Stage } from "@glomers/exercises";
 import { Random } from "@glomers/cluster";
-import { parseRun, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  parseRun,
+  type SimulatedRun,
+  STAGE_OPTIONS,
+} from "@glomers/cluster/options";
 import {
   type ChosenSetting,
   defaultSearchSpace,
@@ -106,7 +110,7 @@ export function stageJob(
   const seed = `${number}`;
   if (number <= EXTREMES) {
     const run = runWith(extremeFlags(stage)[number - 1], program, seed);
-    return { run: { ...withWorstCase(run), failOnException: true } };
+    return { run: { ...withWorstCase(run), ...STAGE_OPTIONS } };
   }
   const claimed = runWith(stage.claims, program, seed);
   const random = new Random(seed).fork("stage");
@@ -119,12 +123,10 @@ export function stageJob(
     ...claimed,
     ...settings,
     requestMix: random.pick(["maelstrom", "probing", "probing"]),
-    // The adversary's partitions may leave no majority.
-    failoverWithinSeconds: undefined,
   };
   const fixed = Object.keys(settings) as ChosenSetting[];
   const { run, faultPlan } = drawJob(
-    { ...defaultSearchSpace(base), fixed: ["nodeIds", ...fixed] },
+    { ...defaultSearchSpace(base), fixed: ["nodeIds", "requestMix", ...fixed] },
     seed,
     number,
     [1000 * base.timeLimitSeconds / SCALES_PER_RUN],
@@ -133,7 +135,7 @@ export function stageJob(
   );
   return {
     // The network is fast, so every run can demand the claimed availability.
-    run: { ...run, availability: claimed.availability, failOnException: true },
+    run: { ...run, availability: claimed.availability, ...STAGE_OPTIONS },
     faultPlan: {
       ...faultPlan,
       kinds: [...faultPlan.kinds, "delay"],

@@ -3,22 +3,18 @@
  *
  * @module
  */
-import { type SimulatedRun } from "@glomers/cluster/options";
+import {
+  defaultsOf,
+  OPTION_ROWS,
+  type OptionKey,
+  type SimulatedRun,
+  valuesOf,
+} from "@glomers/cluster/options";
 import { knownWorkload } from "@glomers/cluster/workloads";
 import { type Variation } from "./variations.ts";
 
 /** The settings that the fuzzer chooses unless the user has fixed them. */
-export type ChosenSetting =
-  | "nodeIds"
-  | "concurrency"
-  | "timeLimitSeconds"
-  | "rate"
-  | "latencyMs"
-  | "latencyDist"
-  | "delivery"
-  | "downQueue"
-  | "diskLatencyMs"
-  | "pCrash";
+export type ChosenSetting = "nodeIds" | "concurrency" | OptionKey<"setting">;
 
 /** A program, the faults that it claims to tolerate, and any fixed settings. */
 export interface SearchSpace {
@@ -27,8 +23,8 @@ export interface SearchSpace {
    * clock skew and disk faults are upper bounds.
    */
   readonly base: SimulatedRun;
-  /** The settings that keep their values from `base`. */
-  readonly fixed: readonly ChosenSetting[];
+  /** The options that keep their values from `base`. */
+  readonly fixed: readonly (ChosenSetting | OptionKey)[];
   /** The sizes of the cluster in ascending order, if the user has named several. */
   readonly nodeCounts?: readonly number[];
   /** The number of clients per node, if the user has fixed it. */
@@ -49,6 +45,9 @@ export interface SearchSpace {
  */
 const MAX_REQUESTS = 8192;
 
+/** The options that a search cannot honor. */
+const IGNORED_ROWS = OPTION_ROWS.filter(({ fuzz }) => fuzz?.ignoredBecause);
+
 /**
  * Returns the search space in which the fuzzer chooses every setting.
  *
@@ -66,7 +65,7 @@ export function defaultSearchSpace(
       values && !fixedWorkloadFlags.includes(name) ? [[name, values]] : []
     );
   return {
-    base,
+    base: { ...base, ...defaultsOf(IGNORED_ROWS) },
     fixed: [],
     clientsPerNode: undefined,
     workloadVariations: Object.fromEntries(varied),
@@ -75,13 +74,23 @@ export function defaultSearchSpace(
   };
 }
 
+/** Returns the base run, with the fuzzer's defaults for options that are not set. */
+export function withFuzzDefaults({ base, fixed }: SearchSpace): SimulatedRun {
+  const unset = OPTION_ROWS.filter(({ key, flag, fuzz, requires }) =>
+    fuzz?.default !== undefined && base[key] === flag.default &&
+    !fixed.includes(key) && (base.disk || !requires?.includes("disk"))
+  );
+  return { ...base, ...valuesOf(unset, ({ fuzz }) => fuzz?.default) };
+}
+
 /** Checks whether a run has the settings that the user has fixed. */
 export function hasFixedSettings(
   { base, fixed, nodeCounts, clientsPerNode }: SearchSpace,
   run: SimulatedRun,
 ): boolean {
   if (nodeCounts?.includes(run.nodeIds.length) === false) return false;
-  const isSame = (name: ChosenSetting) => `${run[name]}` === `${base[name]}`;
+  const isSame = (name: keyof SimulatedRun) =>
+    `${run[name]}` === `${base[name]}`;
   return fixed.every(isSame) && (clientsPerNode === undefined ||
     run.concurrency === clientsPerNode * run.nodeIds.length);
 }

@@ -13,7 +13,11 @@ import { Random } from "@glomers/cluster";
 import { numberedNodeIds, type SimulatedRun } from "@glomers/cluster/options";
 import { type SeedJob } from "../verdict.ts";
 import { drawFocus, drawFocusedLatencies, loadOf } from "./focus.ts";
-import { type ChosenSetting, type SearchSpace } from "./search_space.ts";
+import {
+  type ChosenSetting,
+  type SearchSpace,
+  withFuzzDefaults,
+} from "./search_space.ts";
 import { drawArguments } from "./variations.ts";
 
 /** A run whose faults are chosen by an adversary. */
@@ -321,7 +325,7 @@ class RunDraw {
     const drawn = this.#base.disk && !aimsAtSyncs(this.focus)
       ? this.random.pick([0, 0, 0.5, 0.9])
       : 0;
-    return unlessFixed(this.space, "pCrash", drawn) ?? 0;
+    return unlessFixed(this.space, "pCrash", drawn);
   }
 }
 
@@ -352,12 +356,9 @@ export function drawJob(
   const maxLatency = checksLiveness ? MAX_LIVENESS_LATENCY : MAX_LATENCY;
   const nemesis = draw.nemeses();
   const run: SimulatedRun = {
-    ...base,
+    ...withFuzzDefaults(space),
     ...load,
     seed,
-    requestMix: base.requestMix ?? "probing",
-    timedRandomness: true,
-    fileSystem: base.fileSystem ?? (base.disk ? "posix" : undefined),
     own: draw.workloadFlags(),
     ...draw.timing(timeScale, load.rate, maxLatency),
     ...draw.randomFaults(checksLiveness),

@@ -4,12 +4,7 @@
  * @module
  */
 import { relative } from "node:path";
-import { camel } from "@glomers/flags";
-import {
-  maelstromRunFlags,
-  virtualTimeFlags,
-  workbenchRunFlags,
-} from "@glomers/cluster/options";
+import { OPTION_ROWS } from "@glomers/cluster/options";
 import { type Origin } from "./origin.ts";
 import { lacksSchedule, type TallyFile } from "./tally.ts";
 
@@ -17,9 +12,8 @@ import { lacksSchedule, type TallyFile } from "./tally.ts";
  * The default values to assume for flags that did not exist yet when a result
  * file was written.
  */
-const DEFAULTS: readonly (readonly [setting: string, value: unknown])[] = Object
-  .entries({ ...maelstromRunFlags, ...workbenchRunFlags, ...virtualTimeFlags })
-  .map(([name, flag]) => [camel(name), flag.default]);
+const DEFAULTS: readonly (readonly [setting: string, value: unknown])[] =
+  OPTION_ROWS.map(({ storedName, flag }) => [storedName, flag.default]);
 
 /**
  * Describes the first difference in the settings or input files of two shards,

@@ -14,7 +14,7 @@ import {
 import { isObject } from "@glomers/maelstrom/basics";
 import { type Loss } from "@glomers/cluster";
 import { type FaultStep, justBefore } from "@glomers/cluster/faults";
-import { maelstromRunFlags, type SimulatedRun } from "@glomers/cluster/options";
+import { OPTION_TABLE, type SimulatedRun } from "@glomers/cluster/options";
 import { type RecordedMessage, type RunEvents } from "../run_events.ts";
 
 /** The nemeses whose faults can be written as steps. */
@@ -111,10 +111,11 @@ export function explicitRuns(
       ...usesSeqKv && { freshReads: true },
       ...convertsNemeses && {
         nemesis: [],
-        nemesisIntervalSeconds: maelstromRunFlags["nemesis-interval"].default,
+        nemesisIntervalSeconds:
+          OPTION_TABLE.nemesisIntervalSeconds.flag.default,
         nemesisSchedule: "guaranteed",
         keepFaults: undefined,
-        pCrash: undefined,
+        pCrash: 0,
       },
       faultScript: { file: run.faultScript?.file ?? "", steps },
     };

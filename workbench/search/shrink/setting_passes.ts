@@ -186,7 +186,7 @@ const tryChange = (
 const CALM_SETTINGS = [
   ["pDuplicate", 0],
   ["pLoss", 0],
-  ["pCrash", undefined],
+  ["pCrash", 0],
   ["clockSkewMs", 0],
   ["latencyDist", "constant"],
 ] as const;

@@ -21,6 +21,7 @@ import { buildForRaces } from "../../project/build_for_races.ts";
 import { buildModule } from "../../project/build_module.ts";
 import { buildCommand, buildNode } from "../../project/build_node.ts";
 import { type Project } from "../../project/project.ts";
+import { shrinkFlags } from "../../shrink_flags.ts";
 import { type CheckSettings } from "./failed_run.ts";
 import { suggestHelp } from "./hint.ts";
 import { checkRaces } from "./race_check.ts";
@@ -42,6 +43,11 @@ export const attemptFlags = {
   "real-time": toggle("run real processes instead of simulating seeds"),
   "verbose": toggle("print every finding of a failed run, with its details"),
   ...jobsFlags,
+  ...shrinkFlags,
+  "shrink-runs": {
+    ...shrinkFlags["shrink-runs"],
+    defaultText: "set by the stage",
+  },
 };
 
 export interface AttemptOptions extends CheckSettings {

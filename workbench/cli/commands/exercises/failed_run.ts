@@ -9,6 +9,7 @@ import { formatFindings } from "@glomers/checkers/findings";
 import { indent, inform } from "@glomers/terminal";
 import { notesOf, notesToPrint, type TestResult } from "@glomers/cluster";
 import { ReportQueue } from "../../report_queue.ts";
+import { type ShrinkLimits } from "../../shrink_flags.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
 import { row } from "../../terminal/summary.ts";
 
@@ -21,7 +22,7 @@ const LOGGED_NODES = 3;
 export const SOURCE_CHANGED: Error = new Error("the source has changed");
 
 /** The settings that simulated and real-time checks have in common. */
-export interface CheckSettings {
+export interface CheckSettings extends ShrinkLimits {
   /** The number of worker processes. @default one per core */
   readonly jobs?: number;
   /** Whether to print every finding of a failed run. */

@@ -169,7 +169,10 @@ export async function simulateBurst(
       openPool,
       isDetailed: settings.verbose,
       // The detector's report needs no smaller run.
-      runs: verdict.kinds.includes("data-race") ? 0 : TRACED_STAGE_SHRINK_RUNS,
+      runs: verdict.kinds.includes("data-race")
+        ? 0
+        : settings.shrinkRuns ?? TRACED_STAGE_SHRINK_RUNS,
+      seconds: settings.shrinkTime,
       signal,
     },
   );
@@ -207,7 +210,8 @@ async function runSeeds(
         pool,
         openPool,
         isDetailed: settings.verbose,
-        runs,
+        runs: settings.shrinkRuns ?? runs,
+        seconds: settings.shrinkTime,
         nodeCost,
         signal,
       });

@@ -5,10 +5,17 @@
  * @module
  */
 import { UsageError } from "@glomers/flags";
-import { displayPath, type SimulatedRun } from "@glomers/cluster/options";
+import {
+  displayPath,
+  idleOptionNotes,
+  OPTION_ROWS,
+  type SimulatedRun,
+} from "@glomers/cluster/options";
 import { isCompiled } from "@glomers/cluster/system";
 import { SeedPool } from "@glomers/search/pool";
 import { type CommandModule } from "@glomers/flags/command";
+import { warn } from "@glomers/terminal";
+import { ignoredFlagNotes } from "../../idle_flags.ts";
 import { loadCustomWorkload } from "../../custom_workload.ts";
 import { allWorkloadFlags, workloadHelp } from "../../run_command_flags.ts";
 import { prepareOutput } from "../../terminal/output.ts";
@@ -58,6 +65,19 @@ async function fuzzCommand(
         "runs as an executable or as WebAssembly. Omit --exhaustive to search at random.",
     );
   }
+  const notes = [
+    ...ignoredFlagNotes(
+      fuzzSyntax,
+      args,
+      OPTION_ROWS.map(({ name, fuzz }) => [name, fuzz?.ignoredBecause]),
+    ),
+    ...idleOptionNotes(base, {
+      files: host === "wasi",
+      latency: !given.space.fixed.includes("latencyMs"),
+      kills: exhaustive !== undefined && exhaustive.bounds.kills > 0,
+    }),
+  ];
+  for (const note of notes) warn(note);
   using program = prepareProgram(given.space.base, host);
   // A measured time would make the search depend on the machine's speed.
   const startsSlowly = host === "traced" && !isCompiled(base.program);
@@ -70,6 +90,7 @@ async function fuzzCommand(
         ...program.poolOptions,
         size: given.jobs,
         timeout: given.seedTimeout,
+        showLogs: base.logStderr || base.logNetSend || base.logNetRecv,
         signal,
         ...overrides,
       }),

@@ -3,7 +3,14 @@
  *
  * @module
  */
-import { number, optional, text, toggle, UsageError } from "@glomers/flags";
+import {
+  type Flags,
+  number,
+  optional,
+  text,
+  toggle,
+  UsageError,
+} from "@glomers/flags";
 import { jobsFlags } from "@glomers/search/pool";
 import {
   type SearchSpace,
@@ -13,6 +20,7 @@ import {
 import { Arguments, type Command } from "@glomers/flags/command";
 import {
   executable,
+  OPTION_ROWS,
   program,
   withWorkload,
   workload,
@@ -20,24 +28,21 @@ import {
 import { type Bounds } from "@glomers/cluster/faults";
 import { type Shard } from "@glomers/search/shards";
 import { workloadSpecs } from "@glomers/cluster/workloads";
-import { SHRINK_RUNS, TRACED_SHRINK_RUNS } from "@glomers/search/explain";
+import { shrinkFlags, type ShrinkLimits } from "../../shrink_flags.ts";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { runOfProgram } from "../simulate/prepare_program.ts";
+import { jepsenFlags } from "../../run_command_flags.ts";
 import { runFlagGroups } from "../../run_flag_groups.ts";
 
 /** The options of `fuzz`. */
-export interface FuzzOptions extends ReportOptions {
+export interface FuzzOptions extends ReportOptions, ShrinkLimits {
   readonly space: SearchSpace;
   /** The time after which no further run starts, in seconds. */
   readonly duration: number;
   readonly maxRuns: number;
   /** Whether the search continues after a failure. */
   readonly keepGoing: boolean;
-  /** The number of runs that shrinking may take, if the user has set it. */
-  readonly shrinkRuns: number | undefined;
-  /** The time limit of shrinking, in seconds. */
-  readonly shrinkTime: number;
   readonly saveFailure: boolean;
   /** The folder of the saved failures, if the user has chosen it. */
   readonly failuresDir: string | undefined;
@@ -72,22 +77,7 @@ const limitFlags = {
   "keep-going": toggle(
     "continue after a failure, and report one failure of each kind at the end",
   ),
-  "shrink-runs": optional(number("natural", {
-    value: "N",
-    help:
-      "largest number of runs for shrinking and explaining a failure; a long run counts " +
-      "as several, and 0 reports the run as it was found",
-    default: SHRINK_RUNS,
-    defaultText: `${SHRINK_RUNS}, or ${TRACED_SHRINK_RUNS} for an executable`,
-  })),
-  "shrink-time": optional(number("notNegative", {
-    value: "S",
-    help:
-      "how long to shrink and explain a failure at most, in seconds; the result then " +
-      "depends on the machine's speed",
-    default: 40,
-    defaultText: "unlimited",
-  })),
+  ...shrinkFlags,
   "shard": {
     ...shardFlags.shard,
     help: "search as the Ith of N machines, each of which tries different " +
@@ -163,22 +153,11 @@ const RANDOM_ONLY_FLAGS = [
   "vary",
   "shard",
   "keep-going",
-  "shrink-runs",
-  "shrink-time",
-  "request-mix",
-  "p-duplicate",
-  "ordered-links",
-  "clock-skew",
-  "max-failed",
-  "recovers-within",
-  "time-limit",
-  "rate",
-  "latency",
-  "latency-dist",
-  "delivery",
-  "down-queue",
-  "p-crash",
-] as const;
+  ...Object.keys(shrinkFlags),
+  ...OPTION_ROWS.filter(({ fuzz }) => fuzz?.isRandomOnly).map(({ name }) =>
+    name
+  ),
+];
 
 const modeFlag = {
   "exhaustive": toggle(
@@ -191,7 +170,7 @@ const modeFlag = {
  * The flags of `fuzz`, except those for the workload, the program and the
  * output.
  */
-export const fuzzFlags = {
+export const fuzzFlags: Flags = {
   ...limitFlags,
   ...savedFlags,
   ...searchSpaceFlags,
@@ -239,6 +218,7 @@ export const fuzzSyntax: Command = {
     ...fuzzFlags,
     ...reportFlags,
   },
+  hidden: jepsenFlags,
   takesNodeArguments: true,
   explainUnknownFlag: (name) => replacements.get(name),
 };
@@ -253,7 +233,7 @@ export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
     );
   }
   const space = searchSpaceOf(given, runOfProgram);
-  const { duration, runs, shrinkTime, ...limits } = given.values(limitFlags);
+  const { duration, runs, ...limits } = given.values(limitFlags);
   const exhaustive = exhaustiveOptions(given, space);
   checkShardFlags(given);
   return {
@@ -262,7 +242,6 @@ export function parseFuzzOptions(args: readonly string[]): FuzzOptions {
     space,
     duration: runs === undefined || given.has("duration") ? duration : Infinity,
     maxRuns: runs ?? Infinity,
-    shrinkTime: shrinkTime ?? Infinity,
     ...limits,
     exhaustive,
   };

@@ -20,7 +20,7 @@ const DURATION_SHARE = 0.8;
 export interface SavedOutcome {
   readonly file: string;
   readonly status: "failed" | "passed" | "unknown" | "skipped";
-  /** Whether the status is unknown only because the steps no longer apply. */
+  /** Whether the status is unknown only because the original run cannot be repeated. */
   readonly isOutdated?: true;
   readonly runs: number;
   /** Sentences about the ways in which the test was incomplete. */
@@ -50,7 +50,7 @@ export async function retrySaved(
   }
   const outcomes = tests.map(
     ({ file, saved, retry, ...restored }): SavedOutcome => {
-      const { jobs, needs, ownChecks, drawsOtherFaults } = restored;
+      const { jobs, needs, ownChecks, borrowed, drawsOtherFaults } = restored;
       const { runs, validRuns, missedSteps, isFinished, failure } = retry;
       const requirement = `it needs ${new Intl.ListFormat("en").format(needs)}`;
       if (jobs.length === 0) {
@@ -71,6 +71,10 @@ export async function retrySaved(
         ...kept,
         saved.checks === undefined &&
         `${file} does not record its checks, so it got those of this search.`,
+        borrowed.length > 0 &&
+        `${file} ran with this search's ${
+          borrowed.join(", ")
+        }, but may have been found with other values. No run failed, but the file cannot tell whether its bug remains.`,
         needs.length > 0 &&
         `A part of ${file} was not tried, because ${requirement}.`,
         missedSteps > 0 &&
@@ -85,7 +89,10 @@ export async function retrySaved(
         `The search near ${file} was cut short. Raise --duration, or pass --runs instead.`,
       ].filter((note) => note !== false);
       const isComplete = isFinished && 2 * validRuns >= runs;
-      if (isComplete && (missedSteps > 0 || drawsOtherFaults)) {
+      if (
+        isComplete &&
+        (missedSteps > 0 || drawsOtherFaults || borrowed.length > 0)
+      ) {
         return { file, status: "unknown", isOutdated: true, runs, notes };
       }
       return { file, status: isComplete ? "passed" : "unknown", runs, notes };

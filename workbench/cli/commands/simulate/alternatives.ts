@@ -5,17 +5,16 @@
  */
 import { resolve } from "node:path";
 import {
-  fromFlagNames,
-  type RunOptions,
+  defaultsOf,
+  rowsWithRole,
   simulateCommandFor,
   testCommandFor,
-  virtualTimeFlags,
 } from "@glomers/cluster/options";
-import { Arguments, argumentsFor } from "@glomers/flags/command";
+import { argumentsFor } from "@glomers/flags/command";
 import { reportFlags } from "../../terminal/output.ts";
 import { CAN_TRACE } from "./choose_host.ts";
 import { EXECUTABLE, nativeBuildOf } from "./native_build.ts";
-import { type SimulateOptions, simulateSyntax } from "./options.ts";
+import { type SimulateOptions } from "./options.ts";
 
 /**
  * Returns the commands that run the same test without the host that reached
@@ -49,13 +48,14 @@ export function suggestAlternatives(
   return lines.join("\n");
 }
 
-/** Returns the default values of the flags that require virtual time. */
-const virtualTimeDefaults = (): Partial<RunOptions> =>
-  fromFlagNames(new Arguments([], simulateSyntax).values(virtualTimeFlags));
+/** The defaults of the options that refer to one particular simulated run. */
+const NO_REPLAY = defaultsOf(
+  rowsWithRole("replay", "script").filter((row) => row.needsVirtualTime),
+);
 
 function testCommand(options: SimulateOptions, bin: string): string {
   return testCommandFor(
-    { ...options, ...virtualTimeDefaults(), bin },
+    { ...options, faultScript: undefined, bin },
     argumentsFor(reportFlags, options),
   );
 }
@@ -65,12 +65,12 @@ function testCommand(options: SimulateOptions, bin: string): string {
  * host, so the command omits the flags that refer to one particular run.
  */
 function tracedCommand(options: SimulateOptions, program: string): string {
-  const { clockSkewMs, faultScript, seeds } = options;
+  const { seeds } = options;
   return simulateCommandFor({
     ...options,
-    ...virtualTimeDefaults(),
-    clockSkewMs,
-    faultScript,
+    ...NO_REPLAY,
+    // The disk of an executable consists of real files.
+    diskSize: "unbounded",
     program,
     isExecutable: true,
   }, [

@@ -20,13 +20,15 @@ import { Arguments, type Command } from "@glomers/flags/command";
 import { type Shard } from "@glomers/search/shards";
 import { jepsenFlags } from "../../run_command_flags.ts";
 import { checkShardFlags, shardFlags } from "../../shard_flags.ts";
+import { shrinkFlags, type ShrinkLimits } from "../../shrink_flags.ts";
 import { reportFlags, type ReportOptions } from "../../terminal/output.ts";
 import { INSPECT_PORT } from "./debug.ts";
 import { runOfProgram } from "./prepare_program.ts";
 import { runFlagGroups } from "../../run_flag_groups.ts";
 
 /** The options of `simulate`. */
-export interface SimulateOptions extends SimulatedRun, ReportOptions {
+export interface SimulateOptions
+  extends SimulatedRun, ReportOptions, ShrinkLimits {
   /** The number of seeds to run, or undefined to replay one seed. */
   readonly seeds: number | undefined;
   readonly keepGoing: boolean;
@@ -72,6 +74,7 @@ const searchFlags = {
   "shrink": toggle(
     "reduce the failing run given by `--seed` to a minimal example",
   ),
+  ...shrinkFlags,
   "break-at": optional(number("natural", {
     value: "ID",
     help:

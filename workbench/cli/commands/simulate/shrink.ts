@@ -25,6 +25,7 @@ import {
   type Investigated,
   secureFailure,
 } from "../../investigate.ts";
+import { type ShrinkLimits } from "../../shrink_flags.ts";
 import { type PoolOpener } from "../../store_failure.ts";
 import { inform } from "@glomers/terminal";
 import { type OutputOptions, printResult } from "../../terminal/output.ts";
@@ -32,7 +33,7 @@ import { adviseSaving } from "../../terminal/script_advice.ts";
 
 /** Shrinks a failing run, prints the result, and returns the exit code. */
 export async function shrink(
-  run: SimulatedRun & OutputOptions,
+  run: SimulatedRun & OutputOptions & ShrinkLimits,
   pool: SeedRunner,
   openPool: PoolOpener,
   signal: AbortSignal,
@@ -48,7 +49,15 @@ export async function shrink(
     return 0;
   }
   const isDetailed = run.verbose || run.json;
-  const means = { pool, openPool, signal, isDetailed, wantsTwin: isDetailed };
+  const means = {
+    pool,
+    openPool,
+    signal,
+    isDetailed,
+    wantsTwin: isDetailed,
+    runs: run.shrinkRuns,
+    seconds: run.shrinkTime,
+  };
   const investigate = await secureFailure(
     { run, verdict },
     `Seed ${run.seed} failed`,

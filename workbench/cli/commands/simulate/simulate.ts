@@ -9,10 +9,11 @@ import { type TestResult } from "@glomers/cluster";
 import { UnsupportedError } from "@glomers/cluster/errors";
 import {
   commandFor,
+  idleOptionNotes,
   simulateCommandFor,
   type SimulatedRun,
 } from "@glomers/cluster/options";
-import { inform } from "@glomers/terminal";
+import { inform, warn } from "@glomers/terminal";
 import {
   explainHashMismatch,
   explainTracedMismatch,
@@ -22,6 +23,8 @@ import {
   type SeedPoolOptions,
 } from "@glomers/search/pool";
 import { exitCode } from "../../exit_code.ts";
+import { ignoredFlagNotes } from "../../idle_flags.ts";
+import { shrinkFlags } from "../../shrink_flags.ts";
 import { terminalWidth } from "../../investigate.ts";
 import { type SeedRunner, shortHash, type Verdict } from "@glomers/search";
 import { formatExplanation } from "@glomers/search/explain";
@@ -107,6 +110,16 @@ export async function simulateCommand(
     ...hostFields(given, host),
   };
   checkFlags(options, host);
+  const unused = options.shrink ? [] : Object.keys(shrinkFlags);
+  const notes = [
+    ...ignoredFlagNotes(
+      simulateSyntax,
+      args,
+      unused.map((name) => [name, "it requires --shrink"]),
+    ),
+    ...idleOptionNotes(options, { files: host === "wasi" }),
+  ];
+  for (const note of notes) warn(note);
   try {
     using program = prepareProgram(given, host);
     return await runSeeds(

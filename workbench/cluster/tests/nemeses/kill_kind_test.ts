@@ -71,8 +71,8 @@ Deno.test("kill kinds: a kill keeps its kind when earlier kills are left out", a
 Deno.test("kill kinds: a replay command includes --p-crash only if it was given", () => {
   const options = parseRun(`${FLAGS} --p-crash 0.5`.split(" "));
   assert.equal(parseRun(wordsFor(options)).pCrash, 0.5);
-  const ofEarlierRelease = { ...options, pCrash: undefined };
-  assert.ok(!wordsFor(ofEarlierRelease).includes("--p-process-crash"));
+  const byDefault = parseRun(FLAGS.split(" "));
+  assert.ok(!wordsFor(byDefault).includes("--p-process-crash"));
 });
 
 Deno.test("kill kinds: a scripted kill is a power failure unless it states another kind", async () => {

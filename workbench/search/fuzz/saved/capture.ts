@@ -1,6 +1,6 @@
 /**
- * Extracts the fuzzer's choices from a failure. The user's own choices, such as
- * the program, its arguments and its environment, come from each later search.
+ * Extracts the options and the faults from a failure. The program, its
+ * arguments and its environment come from each later search.
  *
  * @module
  */
@@ -12,21 +12,20 @@ import { type SeedJob } from "../../verdict.ts";
 import { type SearchSpace } from "../search_space.ts";
 import {
   checks,
-  plainSettings,
   readFields,
   type SavedFailure,
   type SavedSettings,
+  settings,
+  VERSION,
 } from "./format.ts";
 
 function settingsOf(run: SimulatedRun): SavedSettings {
-  return {
+  return readFields({
+    ...withStoredNames(run),
     nodeCount: run.nodeIds.length,
-    ...readFields(withStoredNames(run), plainSettings),
     latencyDist: basename(run.latencyDist),
     nemesis: run.nemesis.map((name) => basename(name)),
-    nemesisSchedule: run.nemesis.length > 0 ? run.nemesisSchedule : undefined,
-    host: run.host,
-  };
+  }, settings);
 }
 
 /**
@@ -47,6 +46,7 @@ export function captureFailure(
     value !== undefined && !(name in workloadVariations)
   );
   return {
+    version: VERSION,
     finding: /^[^/\\]+$/.test(headline) ? headline : kinds.join(", "),
     workload: basename(run.workload),
     claimedLoss: base.pLoss,

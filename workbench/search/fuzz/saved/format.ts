@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { type OptionKey, type RunOptions } from "@glomers/cluster/options";
 import {
   FaultScriptError,
   type FaultStep,
@@ -13,10 +14,8 @@ import { UsageError } from "@glomers/flags";
 import {
   array,
   boolean,
-  either,
   isObject,
   json,
-  literal,
   messageOf,
   natural,
   object,
@@ -26,8 +25,10 @@ import {
   type Shape,
   string,
 } from "@glomers/maelstrom/basics";
+import { CHECK_ROWS, SETTING_ROWS, shapeOf } from "./options.ts";
 
-const VERSION = 1;
+/** The version that this release writes. */
+export const VERSION = 2;
 
 const numberThat = (
   expected: string,
@@ -54,33 +55,16 @@ const count = numberThat(
   (n) => Number.isInteger(n) && n >= 1 && n <= 100_000,
 );
 
-/** The options of a run that are stored as they are, by their stored names. */
-export const plainSettings = {
-  seed: string,
-  concurrency: count,
-  timeLimit: amount,
-  rate: amount,
-  latency: amount,
-  delivery: oneOf("maelstrom", "independent"),
-  downQueue: either(natural, literal("unbounded")),
-  diskLatency: amount,
-  pLoss: share,
-  pDuplicate: share,
-  pCorrupt: share,
-  clockSkew: amount,
-  wipe: boolean,
-  nemesisInterval: amount,
-  freshReads: optional(boolean),
-  keepOps: optional(listOf(natural)),
-};
-
-/** The options that the fuzzer chose. A custom module is named without its folder. */
-const settings = {
+/** The options of a run, by their stored names. */
+export const settings = {
   nodeCount: count,
-  ...plainSettings,
+  concurrency: count,
+  ...Object.fromEntries(
+    SETTING_ROWS.map((row) => [row.storedName, shapeOf(row)]),
+  ),
+  // A custom module is named without its folder.
   latencyDist: string,
   nemesis: listOf(string),
-  nemesisSchedule: optional(oneOf("guaranteed", "random")),
   host: optional(oneOf("python", "tracer")),
 };
 
@@ -111,14 +95,11 @@ const plan = {
 export const checks = {
   /** The workload flags that the fuzzer did not choose, by camel-case name. */
   own: record(json),
-  availability: optional(either(share, literal("total"))),
-  recoversWithinSeconds: optional(amount),
-  failoverWithinSeconds: optional(amount),
-  failOnException: optional(boolean),
-  asMaelstrom: boolean,
+  ...Object.fromEntries(CHECK_ROWS.map((row) => [row.key, shapeOf(row)])),
 };
 
 const header = {
+  version: count,
   /** The headline of the finding, for the reader. */
   finding: string,
   workload: string,
@@ -151,6 +132,9 @@ export type SavedSettings = Values<typeof settings>;
 
 /** A failure in two forms, which survive different kinds of edit. */
 export interface SavedFailure extends Values<typeof header> {
+  readonly checks?:
+    & Values<typeof checks>
+    & Partial<Pick<RunOptions, OptionKey<"check">>>;
   /** The shrunk run, whose steps describe their messages by anchors. */
   readonly scripted?: {
     readonly settings: SavedSettings;
@@ -167,7 +151,6 @@ export interface SavedFailure extends Values<typeof header> {
 export function formatSavedFailure(failure: SavedFailure): string {
   const { planned } = failure;
   const file = {
-    version: VERSION,
     ...failure,
     planned: planned && { ...planned, plan: readFields(planned.plan, plan) },
   };
@@ -201,7 +184,7 @@ export function parseSavedFailure(text: string, name: string): SavedFailure {
     const { version } = readFields(file, { version: count });
     if (version <= VERSION) return readFailure(file);
     throw new UsageError(
-      `The saved failure ${name} has format version ${version}, but this release reads only version ${VERSION}. Upgrade glomers.`,
+      `The saved failure ${name} has format version ${version}, but this release reads only versions up to ${VERSION}. Upgrade glomers.`,
     );
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof FaultScriptError)) {

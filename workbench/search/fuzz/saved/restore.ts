@@ -14,15 +14,23 @@ import {
   fromStoredNames,
   latencies,
   numberedNodeIds,
+  type OptionRow,
+  rowsWithRole,
   type SimulatedRun,
-  storedSchedule,
+  valuesOf,
+  withAbsentOptions,
 } from "@glomers/cluster/options";
 import { canonicalJson } from "@glomers/maelstrom/basics";
 import { type SeedJob } from "../../verdict.ts";
-import { hasFixedSettings, type SearchSpace } from "../search_space.ts";
+import {
+  hasFixedSettings,
+  type SearchSpace,
+  withFuzzDefaults,
+} from "../search_space.ts";
 import { MAX_LATENCY } from "../swarm.ts";
 import { canDraw } from "../variations.ts";
 import { type SavedFailure, type SavedSettings } from "./format.ts";
+import { CHECK_ROWS, SETTING_ROWS, unrecordedIn } from "./options.ts";
 
 /** The runs of a saved failure that a search may try. */
 export interface RestoredFailure {
@@ -32,6 +40,8 @@ export interface RestoredFailure {
   readonly needs: readonly string[];
   /** The saved checks that differ from those of the search, as flags. */
   readonly ownChecks: readonly string[];
+  /** The flags whose values come from the search, and may not be the original ones. */
+  readonly borrowed: readonly string[];
   /** Whether the only run has a plan from which other faults are now drawn. */
   readonly drawsOtherFaults: boolean;
 }
@@ -48,23 +58,31 @@ export function restoreFailure(
   }
   if (planned) {
     const { plan, settings } = planned;
+    const run = runOf(saved, space, settings, []);
     jobs.push({
-      run: runOf(saved, space, settings, []),
+      run,
       faultPlan: {
         ...plan,
         timeScale: plan.timeScale,
         focus: FOCUSES.find((focus) => focus === plan.focus),
-        pCrash: fixed.includes("pCrash") ? base.pCrash ?? 0 : plan.pCrash,
+        pCrash: fixed.includes("pCrash") ? base.pCrash : plan.pCrash,
         maxShares: {
-          drop: saved.claimedLoss - settings.pLoss,
-          duplicate: saved.claimedDuplication - settings.pDuplicate,
+          drop: saved.claimedLoss - run.pLoss,
+          duplicate: saved.claimedDuplication - run.pDuplicate,
         },
       },
     });
   }
   const needs = jobs.map((job) => needsOf(job, saved, space));
   const permitted = jobs.filter((_, i) => needs[i].length === 0);
+  const hasOtherKills = permitted.every(({ faultPlan }) =>
+    faultPlan !== undefined && faultPlan.pCrash !== planned?.plan.pCrash
+  );
   return {
+    borrowed: [
+      ...unrecordedIn(saved.version).map(({ name }) => `--${name}`),
+      ...hasOtherKills ? ["--p-process-crash"] : [],
+    ],
     jobs: permitted,
     needs: needs.find(({ length }) => length > 0) ?? [],
     ownChecks: ownChecksOf(saved, space),
@@ -80,30 +98,54 @@ function hasRetiredPlan({ planned, checks }: SavedFailure): boolean {
     (checks === undefined || !FOCUSES.some((known) => known === focus));
 }
 
+/** Describes the value of an option, as in `--disk-size 50` or `no --disk`. */
+function describe(row: OptionRow, value: unknown): string {
+  const { name, flag } = row;
+  const long = `--${flag.alias ?? name}`;
+  if (value === undefined || value === false) return `no ${long}`;
+  return `${long} ${flag.write(value)}`.trimEnd();
+}
+
+const differ = (a: unknown, b: unknown): boolean =>
+  canonicalJson(a ?? false) !== canonicalJson(b ?? false);
+
 function ownChecksOf(
   { checks }: SavedFailure,
   { base }: SearchSpace,
 ): string[] {
-  const { own, ...general } = checks ?? {};
-  const current: Record<string, unknown> = { ...base, ...base.own };
-  return Object.entries({ ...general, ...own })
-    .filter(([name, value]) =>
-      canonicalJson(value ?? false) !== canonicalJson(current[name] ?? false)
+  const saved: Partial<SimulatedRun> = checks ?? {};
+  const general = CHECK_ROWS
+    .filter(({ key }) =>
+      saved[key] !== undefined && differ(saved[key], base[key])
     )
+    .map((row) => describe(row, saved[row.key]));
+  const own = Object.entries(saved.own ?? {})
+    .filter(([name, value]) => differ(value, base.own[name]))
     .map(([name, value]) => {
-      const flag = name.replace(/Seconds$/, "").replaceAll(/[A-Z]/g, "-$&")
-        .toLowerCase();
+      const flag = name.replaceAll(/[A-Z]/g, "-$&").toLowerCase();
       if (typeof value !== "boolean") return `--${flag} ${value}`;
       return value ? `--${flag}` : `no --${flag}`;
     });
+  return [...general, ...own];
 }
 
 function runOf(
-  { workloadFlags, variedArguments, checksLiveness, checks }: SavedFailure,
-  { base, workloadVariations }: SearchSpace,
-  { nodeCount, ...settings }: SavedSettings,
+  { version, workloadFlags, variedArguments, checksLiveness, checks }:
+    SavedFailure,
+  space: SearchSpace,
+  settings: SavedSettings,
   steps: readonly FaultStep[],
 ): SimulatedRun {
+  const { workloadVariations, fixed } = space;
+  const base = withFuzzDefaults(space);
+  const stored: Partial<SimulatedRun> = fromStoredNames(settings);
+  const options = withAbsentOptions({
+    ...stored,
+    ...checks,
+    ...valuesOf(unrecordedIn(version), ({ key }) => base[key]),
+    // Version 1 omitted this option, because every search set it.
+    timedRandomness: stored.timedRandomness ?? true,
+  });
   const pathOf = (name: string): string =>
     [...base.nemesis, base.latencyDist].find((path) =>
       basename(path) === name
@@ -117,22 +159,21 @@ function runOf(
   );
   return {
     ...base,
-    ...fromStoredNames(settings),
-    nodeIds: numberedNodeIds(nodeCount),
+    ...valuesOf(SETTING_ROWS, ({ key }) => options[key]),
+    // The steps and the plan determine the kind of each kill.
+    ...fixed.includes("pCrash") && { pCrash: base.pCrash },
+    concurrency: settings.concurrency,
+    nodeIds: numberedNodeIds(settings.nodeCount),
     latencyDist: pathOf(settings.latencyDist),
     nemesis: settings.nemesis.map(pathOf),
-    nemesisSchedule: storedSchedule(settings),
     // Only a Python script has a choice, and earlier releases always traced it.
     host: base.host && (settings.host ?? "tracer"),
-    requestMix: base.requestMix ?? "probing",
-    timedRandomness: true,
-    fileSystem: base.fileSystem ?? (base.disk ? "posix" : undefined),
     args: [...base.args, ...variedArguments],
     recoversWithinSeconds: checksLiveness
       ? base.recoversWithinSeconds
       : undefined,
     availability: checksLiveness ? base.availability : undefined,
-    ...checks,
+    ...checks && valuesOf(CHECK_ROWS, ({ key }) => options[key]),
     own: { ...base.own, ...checks?.own, ...Object.fromEntries(chosen) },
     faultScript: { file: "", steps },
   };
@@ -144,7 +185,8 @@ function needsOf(
   saved: SavedFailure,
   space: SearchSpace,
 ): string[] {
-  const { base, fixed, variations } = space;
+  const { fixed, variations } = space;
+  const base = withFuzzDefaults(space);
   const steps = run.faultScript?.steps ?? [];
   const kinds = new Set([
     ...faultPlan?.kinds ?? [],
@@ -158,20 +200,34 @@ function needsOf(
   };
   const rateOf = (kind: FaultKind, claimed: number): number =>
     kinds.delete(kind) ? claimed || LOW_RATE : 0;
-  limit("p-loss", base.pLoss, run.pLoss, rateOf("drop", saved.claimedLoss));
-  limit(
-    "p-duplicate",
-    base.pDuplicate,
-    run.pDuplicate,
-    rateOf("duplicate", saved.claimedDuplication),
-  );
-  limit("p-corrupt", base.pCorrupt, run.pCorrupt);
-  limit(
-    "clock-skew",
-    base.clockSkewMs,
-    run.clockSkewMs,
-    ...steps.flatMap((step) => step.do === "skew" ? Math.abs(step.by) : []),
-  );
+  const injected: Partial<SimulatedRun> = {
+    pLoss: rateOf("drop", saved.claimedLoss),
+    pDuplicate: rateOf("duplicate", saved.claimedDuplication),
+    clockSkewMs: Math.max(
+      0,
+      ...steps.flatMap((step) => step.do === "skew" ? Math.abs(step.by) : []),
+    ),
+  };
+  for (const row of rowsWithRole("claim")) {
+    const used = run[row.key];
+    const claimed = base[row.key];
+    if (typeof used === "number") {
+      limit(
+        row.name,
+        Number(claimed ?? 0),
+        used,
+        Number(injected[row.key] ?? 0),
+      );
+    } else if (used === true && !claimed) needs.push(describe(row, used));
+  }
+  for (const row of rowsWithRole("assumption")) {
+    if (differ(run[row.key], base[row.key])) {
+      needs.push(describe(row, run[row.key]));
+    }
+  }
+  if (base.freshReads && steps.some((step) => step.do === "stale-read")) {
+    needs.push("no --fresh-reads");
+  }
   if (!fixed.includes("latencyMs")) {
     limit("latency", MAX_LATENCY, run.latencyMs);
   }
@@ -183,7 +239,6 @@ function needsOf(
   }
   const nemeses = kinds.difference(new Set(base.nemesis));
   if (nemeses.size > 0) needs.push(`--nemesis ${[...nemeses].join()}`);
-  if (run.wipe && !base.wipe) needs.push("--wipe-on-kill");
   if (
     base.pCrash === 1 &&
     steps.some((step) => step.do === "kill" && step.kind !== "crash")

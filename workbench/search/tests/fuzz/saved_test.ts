@@ -47,7 +47,7 @@ Deno.test("the error for a damaged saved failure names the file and the place", 
     const [text, error] of [
       [FILE.slice(0, 99), /f.json is damaged: .*JSON/],
       ["null", /"version" is missing/],
-      ['{"version":2}', /version 2.*Upgrade/],
+      ['{"version":3}', /version 3.*Upgrade/],
       [
         FILE.replace('"rate": 10', '"rate": -1'),
         /"scripted.settings.rate" must be/,
