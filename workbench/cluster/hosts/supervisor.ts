@@ -130,13 +130,19 @@ export class Supervisor {
     const { id } = this;
     const { failed, exited = failed, stopped = failed } = this.events;
     this.#stderr?.flush();
-    this.#stdout?.end();
+    const unfinished = this.#stdout?.end();
     this.#isRunning = false;
     if (this.mayExit) return stopped(this.#describeStop(cause));
     if (hostLimit !== undefined) return this.unsupported(hostLimit);
+    const quotation = unfinished === undefined
+      ? ""
+      : `\n  Its unfinished line on stdout: ${
+        truncate(unfinished, MAX_QUOTED_LINE)
+      }`;
     exited(
       `Node ${id} exited unexpectedly with ${cause} ${this.#stageOfLife}.` +
-        (exhausted === undefined ? "" : ` ${exhausted}`) + this.evidence,
+        (exhausted === undefined ? "" : ` ${exhausted}`) + quotation +
+        this.evidence,
     );
   }
 

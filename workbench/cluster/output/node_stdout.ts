@@ -64,11 +64,22 @@ export class NodeStdout {
     }
   }
 
-  /** Handles the end of the stream. The last line does not need a newline. */
-  end(): void {
+  /**
+   * Handles the end of the stream. The last message does not need a newline.
+   *
+   * @returns any other unterminated text, which the node's exit has cut off
+   */
+  end(): string | undefined {
     const { rest } = this.#lines;
     this.#lines = new Lines();
-    if (rest !== "" && !this.#hasFailed) this.#receive(rest);
+    if (rest === "" || this.#hasFailed) return undefined;
+    try {
+      parseEnvelope(rest);
+    } catch {
+      return rest;
+    }
+    this.#receive(rest);
+    return undefined;
   }
 
   #receive(line: string): void {

@@ -29,6 +29,14 @@ Deno.test("supervisor: an exit on an intact disk is a crash, even with status 0"
   assert.match(events.exited, /status 0.*my disk is damaged/s);
 });
 
+Deno.test("supervisor: a message that a crash cuts off does not hide the crash", () => {
+  const { supervisor, streams, events } = supervise();
+  streams.stdout(bytes('{"src":'));
+  supervisor.exited({ cause: "signal SIGSEGV" });
+  assert.deepEqual(Object.keys(events), ["exited"]);
+  assert.match(events.exited, /SIGSEGV.*"src":/s);
+});
+
 for (const fault of ["damaged", "full"] as const) {
   Deno.test(`supervisor: a ${fault} disk excuses an exit`, () => {
     const { supervisor, streams, events } = supervise(fault);
