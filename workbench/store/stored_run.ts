@@ -61,6 +61,8 @@ const LONG_LINE = 2_000;
 export interface ReportContext {
   /** The command that repeats the run. */
   readonly command?: string;
+  /** The verdict of a new check, which replaces the stored one. */
+  readonly verdict?: Pick<TestResult, "valid" | "findings">;
 }
 
 /** results.json, as {@linkcode Store.finish} writes it. */
@@ -150,8 +152,8 @@ async function readRun(
   const variables = await readVariables(`${folder}/${VARIABLES}`);
   const run = compose({
     workload: options.workload,
-    valid: result.valid,
-    findings: findingsOf(result),
+    valid: context.verdict?.valid ?? result.valid,
+    findings: context.verdict?.findings ?? findingsOf(result),
     logged: result.logged,
     evidence: result.evidence,
     notes,

@@ -37,7 +37,7 @@ export interface Interpretation {
   readonly strict: boolean;
   /**
    * Whether the workbench wrote the file. If so, extra fields are kept as they
-   * are instead of being interpreted.
+   * are instead of being interpreted, and the file may have no records.
    */
   readonly isVerbatim?: boolean;
 }
@@ -114,7 +114,9 @@ function interpretRecords(
   interpretation: Interpretation,
 ): Recording {
   const { records, lines, format, parts: files } = file;
-  if (records.length === 0) throw new HistoryError("the file has no events");
+  if (records.length === 0 && !interpretation.isVerbatim) {
+    throw new HistoryError("the file has no events");
+  }
   const mapping = new Mapping(interpretation.map);
   const log = new Assumptions(interpretation.strict);
   const decoder = new Decoder(mapping, log, records);

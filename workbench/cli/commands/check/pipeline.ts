@@ -126,16 +126,24 @@ async function withStoredRun(
       hasOtherChecks: asksForOtherChecks(options, checked, run.options),
     },
   );
-  const { valid, findings } = again;
-  const notes = [
-    ...verdict.notes,
-    ...again.notes.slice(run.result.notes.length),
-  ];
+  const { valid } = again;
+  const findings = await diagnosedFindings(checked.source.name, again);
+  const notes = [...new Set([...verdict.notes, ...again.notes])];
   return {
     ...checked,
     again,
     verdict: { ...verdict, valid, notes, ...reported(findings) },
   };
+}
+
+/** Adds the causes that a run's journal and logs prove, as for a fresh run. */
+async function diagnosedFindings(
+  folder: string,
+  verdict: TestResult,
+): Promise<TestResult["findings"]> {
+  if (verdict.valid === true) return verdict.findings;
+  const { readStoredRun } = await import("@glomers/store/stored-run");
+  return (await readStoredRun(folder, { verdict })).findings;
 }
 
 /** Checks whether the command line changes a stored run's model or its flags. */

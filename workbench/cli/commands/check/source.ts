@@ -110,10 +110,6 @@ export async function readSource(
           `history file instead: ${join(name, "history.jsonl")}`,
       );
     }
-    const [source, contents] = await readFiles([`${name}/history.jsonl`], {
-      ...reading,
-      isVerbatim: true,
-    });
     const options = readJson(`${name}/test.json`, storedOptions);
     const result = exists(`${name}/results.json`)
       ? readJson(
@@ -121,6 +117,7 @@ export async function readSource(
         storedResults<Partial<TestResult>>,
       )
       : {};
+    const [source, contents] = await readRunHistory(name, result, reading);
     const truncation = describeTruncation(
       source.explaining(() => historyOf(contents)),
       result,
@@ -142,6 +139,22 @@ export async function readSource(
   const setup = readJepsenSetup(name);
   const [source, contents] = await readFiles([file], reading);
   return [{ ...source, name, setup }, contents];
+}
+
+/** Reads a run's history, which is empty if a node failed while it started. */
+async function readRunHistory(
+  folder: string,
+  { operations }: Partial<TestResult>,
+  reading: SourceOptions,
+): Promise<[Source, Contents]> {
+  const name = `${folder}/history.jsonl`;
+  const options = { ...reading, isVerbatim: true };
+  const isEmpty = operations === 0 && statIfExists(name)?.size === 0;
+  if (!isEmpty) return await readFiles([name], options);
+  const explaining = explainerOf([name], options, undefined);
+  const parsed = { records: () => ({ records: [], lines: [], notes: [] }) };
+  const contents = explaining(() => contentsOf(parsed, options));
+  return [{ name, format: "jsonl", explaining }, contents];
 }
 
 /**
