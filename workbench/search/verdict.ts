@@ -97,6 +97,8 @@ export interface Verdict extends UncaughtCount {
   readonly notes?: readonly string[];
   /** Notes about replies that clients ignored, also if the run is valid. */
   readonly replyNotes?: readonly string[];
+  /** A note about the first stop of a node that was excused, if any. */
+  readonly stopNote?: string;
   /** The notes that do not concern the failure. */
   readonly minorNotes?: readonly string[];
   /**
@@ -222,6 +224,7 @@ export function verdictOf(run: Simulation): Verdict {
       { skippedFaultNotes: run.skippedFaultNotes },
     ...run.hasUnusableReplies && { hasUnusableReplies: true },
     ...run.replyNotes && { replyNotes: run.replyNotes },
+    ...run.stopNote && { stopNote: run.stopNote },
     ...run.citedOperations && { citedOperations: run.citedOperations },
     ...run.script && { script: run.script },
     ...run.exploration && { exploration: run.exploration },

@@ -72,6 +72,8 @@ export interface TestResult {
   readonly notes: readonly string[];
   /** The entries of `notes` about replies that clients ignored, if any. */
   readonly replyNotes?: readonly string[];
+  /** The first entry of `notes` about a stop that was excused, if any. */
+  readonly stopNote?: string;
   /** The entries of {@linkcode notesOf} that do not concern the failure. */
   readonly minorNotes?: readonly string[];
   /** The events that could break the same run on Maelstrom, if any. */

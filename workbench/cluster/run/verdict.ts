@@ -78,6 +78,7 @@ export function evaluateRun(
   const aborted = error === undefined ? [] : [abortDraft(error, fatal)];
   const replies = classifyReplies(outcome, valid, combined);
   const replyNotes = replies.notes.flatMap(({ details }) => details);
+  const stops = stopNotes(outcome.stops);
   const hazards = countHazards(outcome);
   const report = reported([
     ...aborted,
@@ -114,7 +115,7 @@ export function evaluateRun(
     notes: [
       ...outcome.skippedFaultNotes,
       ...valid === true ? weakPartitionNotes(outcome, options) : [],
-      ...stopNotes(outcome.stops),
+      ...stops,
       ...valid === false
         ? powerLossNotes(
           outcome.powerLosses,
@@ -130,6 +131,7 @@ export function evaluateRun(
       ...valid === true && hazards ? hazardNotes(hazards) : [],
     ],
     ...replyNotes.length > 0 && { replyNotes },
+    ...stops.length > 0 && { stopNote: stops[0] },
     ...hazards && { hazards },
     ...logged.length > 0 && { logged },
     storePath,

@@ -86,6 +86,8 @@ export class Statistics {
    * effect.
    */
   #membershipNotes: readonly string[] | undefined;
+  /** The note of the first run in which the stop of a node was excused. */
+  #stopNote: string | undefined;
 
   /** The nemeses that had an effect in some run. */
   readonly #effective = new Set<string>();
@@ -130,9 +132,10 @@ export class Statistics {
     return lastNewBehavior > runs * 9 / 10;
   }
 
-  /** Sentences about unchecked runs, and claimed faults that had no effect. */
+  /** Sentences about unchecked runs, excused stops and faults without effect. */
   get notes(): readonly string[] {
-    const notes = this.#membershipNotes ?? [];
+    const notes = [...this.#membershipNotes ?? []];
+    if (this.#stopNote) notes.push(this.#stopNote);
     const group = this.#unchecked.mostCommon;
     return group === undefined ? notes : [
       ...notes,
@@ -177,6 +180,9 @@ export class Statistics {
     if (verdict.uncaughtExceptions) {
       totals.uncaughtExceptions = (totals.uncaughtExceptions ?? 0) +
         verdict.uncaughtExceptions;
+    }
+    if (verdict.stopNote) {
+      this.#stopNote ??= `Run ${number}: ${verdict.stopNote}`;
     }
     totals.operations += verdict.operations;
     totals.messages += verdict.messages;

@@ -68,6 +68,7 @@ export async function search(
   const examples: { seed: string; findings: readonly Finding[] }[] = [];
   let advice: WorkloadAdvice | undefined;
   let hasPrintedNotes = false;
+  let hasPrintedStop = false;
   const verdicts = untilInterrupted(pool.all(jobs(run, seeds, shard)), signal);
   for await (const [job, verdict] of verdicts) {
     if (job.number === shard.index) {
@@ -84,6 +85,11 @@ export async function search(
     if (skippedFaultNotes.length > 0 && !hasPrintedNotes) {
       progress.inform(formatNotes(skippedFaultNotes).join("\n"));
       hasPrintedNotes = true;
+    }
+    if (verdict.stopNote && !hasPrintedStop) {
+      const note = `Seed ${job.run.seed}: ${verdict.stopNote}`;
+      progress.inform(formatNotes([note]).join("\n"));
+      hasPrintedStop = true;
     }
     progress.ended(verdict.valid === false);
     const example = await tally.add(job.number, verdict, async () => {
