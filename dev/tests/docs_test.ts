@@ -430,6 +430,8 @@ function runsOn(page: string): string[][] {
 
 /** Throws if a command does not exist or does not accept its flags. */
 function checkCommand(page: string, line: readonly string[]): void {
+  const setsVariable = /^[A-Z_]+=/.test(line[0]);
+  if (setsVariable) return checkCommand(page, line.slice(1));
   const [program, command, ...args] = withScripts(page, line);
   const { tasks } = JSON.parse(read("deno.json"));
   if (["chmod", "ln", "mkdir"].includes(program)) return;

@@ -13,15 +13,15 @@ import { type NodeProcess } from "./node_process.ts";
 /** Creates the console of one incarnation. */
 export function createNodeConsole(
   log: (text: string) => void,
-  process?: NodeProcess,
+  owner?: NodeProcess,
 ): Console {
   // The lab captures the global console instead.
   const output = hostFeatures.createConsole?.(log) ?? console;
   const sending =
     (method: "log" | "info" | "debug") => (...values: unknown[]) => {
-      const lines = process && printedMessages(values, process.id);
-      if (lines !== undefined) process?.print(`${lines.join("\n")}\n`);
-      else if (process?.isImporting()) process.print(`${format(values)}\n`);
+      const lines = owner && printedMessages(values, owner.id);
+      if (lines !== undefined) owner?.print(`${lines.join("\n")}\n`);
+      else if (owner?.isImporting()) owner.print(`${format(values)}\n`);
       else output[method](...values);
     };
   const report = (values: readonly unknown[]): void => {
