@@ -42,7 +42,7 @@ export class ErrorReports {
       return { type: "error", code, text: message };
     }
     this.report(`handling ${describe(request.body)}`, error);
-    return { type: "error", code: ErrorCode.crash, text: String(error) };
+    return { type: "error", code: ErrorCode.crash, text: textOf(error) };
   }
 
   /**
@@ -87,10 +87,19 @@ export class ErrorReports {
  */
 export function traceOf(error: unknown): string {
   if (!(error instanceof Error) || !error.stack) {
-    return `a value without a stack trace: ${String(error)}`;
+    return `a value without a stack trace: ${textOf(error)}`;
   }
   const { stack, message } = error;
   return stack.includes(message) ? stack : `${error}\n${stack}`;
+}
+
+/** Converts any thrown value to text, even an object without `toString`. */
+function textOf(value: unknown): string {
+  try {
+    return String(value);
+  } catch {
+    return Object.prototype.toString.call(value);
+  }
 }
 
 /** Returns the message of a failed assertion as one line. */

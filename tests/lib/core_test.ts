@@ -126,6 +126,10 @@ Deno.test("errors: a bug is logged with its stack and the start of its request",
       [withStack("Error: bug\n at f"), "x: Error: bug\n at f"],
       [withStack("f@node.ts"), "x: Error: bug\nf@node.ts"], // As in Firefox.
       [withStack(), "x: a value without a stack trace: Error: bug"],
+      [
+        Object.create(null),
+        "x: a value without a stack trace: [object Object]",
+      ],
       [null, "x: a value without a stack trace: null"],
     ] as const
   ) {
@@ -137,7 +141,7 @@ Deno.test("errors: a bug is logged with its stack and the start of its request",
     assert.deepEqual(sent[0].body, {
       type: "error",
       code: 13,
-      text: `${thrown}`,
+      text: thrown && !thrown.toString ? "[object Object]" : `${thrown}`,
       in_reply_to: 1,
     });
     assert.match(logged[0], /^n0.*work/);

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { format } from "node:util";
 import { reported } from "@glomers/checkers/findings";
 import { Console } from "node:console";
 import { createHash } from "node:crypto";
@@ -354,6 +355,7 @@ export async function work(): Promise<void> {
     try {
       const job: WorkerJob = JSON.parse(line);
       // With --log-stderr, the node's log is printed already.
+      hostFeatures.format = format;
       hostFeatures.createConsole = (log) =>
         createLogConsole(log, !job.run.logStderr);
       answer(await worker.perform(job, report, watcher));

@@ -13,14 +13,25 @@ import { isFrame, locationOfReport } from "./stack_traces.ts";
  * words. A line such as `assertion failed 0 times` is an ordinary log line.
  */
 const ASSERTION = /(?:^|\n)assertion failed(?::|[ \t\r]*(?:\n|$))/i;
+/** Matches the report of C's `assert` in glibc. Other libraries use the prefix. */
+const GLIBC_ASSERTION =
+  /^\S+: (\S+):(\d+): (.{1,500}?): Assertion `(.*)' failed\.$/gm;
 /** The number of characters to keep from an assertion's message. */
 const MAX_MESSAGE = 1000;
 /** The number of stack frames to keep. */
 const MAX_FRAMES = 20;
 
+/** Removes colors, and rewrites glibc's reports in the form of WASI's library. */
+function normalize(text: string): string {
+  const plain = withoutColors(text);
+  return plain.includes("' failed.")
+    ? plain.replace(GLIBC_ASSERTION, "Assertion failed: $4 ($1: $3: $2)")
+    : plain;
+}
+
 /** Checks whether any line of a text reports a failed assertion. */
 export const reportsAssertion = (text: string): boolean =>
-  ASSERTION.test(withoutColors(text));
+  ASSERTION.test(normalize(text));
 
 /** The error that ends a run in which a node reported a failed assertion. */
 export class AssertionFailed extends RunError {
@@ -67,7 +78,7 @@ export class AssertionWatcher {
       this.#lastTexts.set(node, text);
       return;
     }
-    for (const line of withoutColors(text).split("\n")) {
+    for (const line of normalize(text).split("\n")) {
       this.#addLine(line, node, at);
     }
   }

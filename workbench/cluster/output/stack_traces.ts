@@ -7,7 +7,7 @@
 import { type SourceLocation } from "@glomers/checkers/findings";
 import { type MemoryAccess } from "@glomers/checkers/run";
 import { isLibraryFile } from "./library_files.ts";
-import { beginsReport } from "./uncaught.ts";
+import { beginsReport, isFailedCall } from "./uncaught.ts";
 
 /** The content of a stack trace. */
 interface Trace {
@@ -162,6 +162,26 @@ const python: TraceFormat = {
   },
 };
 
+/** Matches the margin of a line within an exception group. */
+const GROUP_MARGIN = /^ +\| ?/;
+/** Matches the line that precedes each member of a group, or follows the last. */
+const GROUP_SEPARATOR = /^ +\+-.*$/m;
+
+/** A group counts as its first member that is not just a failed call. */
+const pythonGroup: TraceFormat = {
+  start: /^ +\+ Exception Group Traceback /,
+  continues: (line) => GROUP_MARGIN.test(line) || GROUP_SEPARATOR.test(line),
+  parse(lines, before) {
+    const members = lines.join("\n").split(GROUP_SEPARATOR).slice(1)
+      .map((member) =>
+        member.split("\n").map((line) => line.replace(GROUP_MARGIN, ""))
+      )
+      .flatMap((member) => python.parse(member, before) ?? [])
+      .filter(({ text }) => !/ sub-exceptions?\)$|^and \d+ more /.test(text));
+    return members.find(({ text }) => !isFailedCall(text)) ?? members.at(0);
+  },
+};
+
 const GO_LOCATION = /^\t(?<file>.+\.go):(?<line>\d+)/;
 const GO_TRACE_LINE =
   /^$|^\t|^goroutine |^\[signal |^created by |^runtime stack:|^\S+\(.*\)$/;
@@ -225,6 +245,7 @@ export const traceFormats: readonly TraceFormat[] = [
   javaScriptOrJvm,
   thrownValue,
   startupError,
+  pythonGroup,
   python,
   go,
   rust,

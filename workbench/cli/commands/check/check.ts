@@ -29,6 +29,7 @@ import {
 import { type CommandModule } from "@glomers/flags/command";
 import { exitCode } from "../../exit_code.ts";
 import { formatNotes } from "../../terminal/run_text.ts";
+import { kindsOf } from "@glomers/cluster";
 import { usageOfModels } from "./usage.ts";
 import {
   formatQuantiles,
@@ -136,17 +137,16 @@ export function printChecked(
 const titleOf = ({ source, checker }: Checked) =>
   `${source.name}: ${checker.name}`;
 
-/**
- * Returns the types of anomaly in a verdict. A stored run may have failed an
- * assertion or a check of its own, such as recovery, that the model lacks.
- */
+/** Returns the types of anomaly. Those of a stored run are named as when it ran. */
 function kindsIn(
-  { valid, checked, findings }: Checked["verdict"],
+  { verdict: { valid, checked, findings }, again }: Pick<
+    Checked,
+    "verdict" | "again"
+  >,
   typesOf = anomalyTypes,
 ): string[] {
   if (valid === true) return [];
-  const assertions = findings.filter(({ called }) => called === "assertion");
-  const kinds = [...assertions.map(({ type }) => type), ...typesOf(checked)];
+  const kinds = again ? kindsOf(again, typesOf) : typesOf(checked);
   return kinds.length === 0 && valid === false
     ? [...new Set(findings.map(({ type }) => type))]
     : kinds;
@@ -154,14 +154,14 @@ function kindsIn(
 
 /** Returns the object that `--json` prints for one history. */
 export function summaryOf(
-  { source, checker, own, verdict }: Checked,
+  { source, checker, own, verdict, again }: Checked,
   stored: StoredPaths | undefined,
 ): Summary {
   const { valid, explanation, notes, operations } = verdict;
   return {
     valid,
-    kinds: kindsIn(verdict),
-    anomalyCounts: countAnomalies(kindsIn(verdict), verdict.checked),
+    kinds: kindsIn({ verdict, again }),
+    anomalyCounts: countAnomalies(kindsIn({ verdict, again }), verdict.checked),
     isolation: verdict.checked.isolation,
     findings: explanation,
     notes,
@@ -286,7 +286,7 @@ interface StoredPaths extends ReportOffer {
  * test run.
  */
 function formatChecked(
-  { source, checker, own, verdict }: Checked,
+  { source, checker, own, verdict, again }: Checked,
   { asMaelstrom, verbose }: CheckOptions,
   { folder = "not stored", ...offer }: StoredPaths,
 ): string {
@@ -302,7 +302,11 @@ function formatChecked(
     ...isDetailed ? row("latency", formatQuantiles(latencies)) : [],
     ...isDetailed || offer.report === undefined ? row("results", folder) : [],
     ...row("report", formatOffer(offer)),
-    formatVerdictLine(valid, kindsIn(verdict, explainedTypes)),
+    formatVerdictLine(
+      valid,
+      kindsIn({ verdict, again }, explainedTypes),
+      again?.findings,
+    ),
     ...asMaelstrom ? [formatMaelstromVerdict(verdict.asMaelstrom)] : [],
   ];
   return [
@@ -318,11 +322,11 @@ function formatChecked(
  * checked.
  */
 function formatLine(
-  { source, checker, verdict }: Checked,
+  { source, checker, verdict, again }: Checked,
   stored: StoredPaths | undefined,
 ): string {
   const { valid, outcomes } = verdict;
-  const kinds = kindsIn(verdict);
+  const kinds = kindsIn({ verdict, again });
   return [
     `${verdictName(valid).padEnd(11)} ${source.name}`,
     `  ${

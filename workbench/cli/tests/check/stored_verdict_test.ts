@@ -32,7 +32,8 @@ Deno.test("stored verdict: a broken invariant is reported again, once", async ()
   );
   const { code, out } = await recheck(run.folder, "--json");
   assert.equal(code, 1, out);
-  const { findings } = JSON.parse(out);
+  const { findings, kinds } = JSON.parse(out);
+  assert.deepEqual(kinds, ["invariant-decided"]);
   assert.equal(findings.length, 1);
   assertMentions(findings[0], "owner");
 });

@@ -126,7 +126,7 @@ export class ModuleNode implements NodeHost {
     wasi.run(module).then((code) => {
       if (!isAlive()) return;
       streams.flush();
-      this.#exited(wasi, `status ${code}`);
+      this.#exited(wasi, `status ${code & 0xff}`);
     }, (error) => {
       if (!isAlive()) return;
       streams.flush();

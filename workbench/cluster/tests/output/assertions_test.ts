@@ -57,6 +57,13 @@ Deno.test("assertions: only a line with the whole prefix counts", () => {
   assert.deepEqual([...reports, ...others].filter(reportsAssertion), reports);
 });
 
+Deno.test("assertions: C's assert has the same finding natively and in WebAssembly", () => {
+  assert.deepEqual(
+    findingIn("node: node.c:5: main: Assertion `term > 0' failed."),
+    findingIn("Assertion failed: term > 0 (node.c: main: 5)"),
+  );
+});
+
 Deno.test("assertions: the type depends on the words, not on the values", () => {
   const typeOf = (text: string) => findingIn(`assertion failed: ${text}`).type;
   assert.equal(typeOf("Term 3 of n1 decreased"), "assertion-term-of-decreased");

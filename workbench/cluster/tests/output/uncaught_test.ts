@@ -14,6 +14,17 @@ const traceback = (...errors: string[]): string =>
     "\n\nDuring handling of the above exception, another exception occurred:\n\n",
   );
 
+const group = (...errors: string[]): string =>
+  [
+    "  + Exception Group Traceback (most recent call last):",
+    `  | ExceptionGroup: tasks (${errors.length} sub-exceptions)`,
+    ...errors.flatMap((error, i) => [
+      `    +---------------- ${i + 1} ----------------`,
+      traceback(error).replace(/^/gm, "    | "),
+    ]),
+    "    +------------------------------------",
+  ].join("\n");
+
 /** Returns the source lines of the programming errors in a log. */
 function uncaughtLines(...log: string[]): (number | undefined)[] {
   const scanner = new LogScanner();
@@ -33,6 +44,7 @@ Deno.test("uncaught: the reports of libraries and runtimes count", () => {
       }${FRAME}`,
       THREAD + traceback("KeyError: 1"),
       THREAD + traceback("maelstrom.RPCError: no reply", "KeyError: 1"),
+      THREAD + group("TimeoutError", "KeyError: 1"),
       "thread '<unnamed>' panicked at src/main.rs:7:3:\nindex out of bounds",
     ]
   ) assert.deepEqual(uncaughtLines(log), [7], log);
@@ -46,6 +58,7 @@ Deno.test("uncaught: failed calls and a node's own logging do not count", () => 
       `n0: task: started\nretrying after ${BUG}`,
       traceback("KeyError: 1"),
       THREAD + traceback("KeyError: 1", "maelstrom.RPCError: no reply"),
+      THREAD + group("TimeoutError", "maelstrom.RPCError: no reply"),
       "panic: recovered\ngoroutine 1 [running]:\nmain.add()\n\t/main.go:7",
     ]
   ) assert.deepEqual(uncaughtLines(log), [], log);

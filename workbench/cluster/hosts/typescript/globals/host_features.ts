@@ -8,6 +8,8 @@
 interface HostFeatures {
   /** Creates a console that passes its formatted output to a node's log. */
   createConsole?: (log: (text: string) => void) => Console;
+  /** Formats values as `console.log` does. */
+  format?: (...values: unknown[]) => string;
   /** Binds a callback to the current stores of `AsyncLocalStorage`. */
   bindContext?: (callback: () => void) => () => void;
 }

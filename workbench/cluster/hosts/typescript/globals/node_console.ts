@@ -42,13 +42,15 @@ export function createNodeConsole(
     error: watched("error"),
     warn: watched("warn"),
     assert(condition: unknown, ...values: unknown[]): void {
-      if (!condition) report(["Assertion failed:", ...values]);
+      if (!condition) report(["Assertion failed:", format(values)]);
     },
   });
 }
 
-const format = (values: readonly unknown[]): string =>
-  values.map(formatValue).join(" ");
+/** Formats the arguments of a console's method, with placeholders if possible. */
+function format(values: readonly unknown[]): string {
+  return hostFeatures.format?.(...values) ?? values.map(formatValue).join(" ");
+}
 
 function formatValue(value: unknown): string {
   if (typeof value !== "object" || value instanceof Error) return String(value);

@@ -226,9 +226,18 @@ const functions: Functions = [
 function connectExit(owner: Pick<typeof Deno, "exit">): void {
   const guarded = owner.exit;
   owner.exit = (status) => {
-    currentScope()?.process?.exit(status ?? 0);
+    const node = currentScope()?.process;
+    node?.exit((status ?? node.exitCode ?? 0) & 0xff);
     return guarded(status);
   };
+  const ofWorker = Object.getOwnPropertyDescriptor(owner, "exitCode");
+  Object.defineProperty(owner, "exitCode", {
+    set(status: number): void {
+      const node = currentScope()?.process;
+      if (node) node.exitCode = status;
+      else ofWorker?.set?.call(owner, status);
+    },
+  });
 }
 
 /** Makes `process.stdout` the stdout of the running node, if there is one. */

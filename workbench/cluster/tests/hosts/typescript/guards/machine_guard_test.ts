@@ -281,6 +281,9 @@ Deno.test("machine guard: exits and garbage on stdout fail the run, as in a proc
   const inHandler = places["a handler"];
   const cases: readonly (readonly [program: string, finding: RegExp])[] = [
     [inHandler("Deno.exit(3);"), /status 3/],
+    [inHandler("Deno.exitCode = 7; Deno.exit();"), /status 7/],
+    [inHandler("Deno.exit(-1);"), /status 255/],
+    [inHandler('console.assert(false, "k is %d", 2);'), /k is 2/],
     [
       `import { exit } from "node:process"; exit(); ${inHandler("")}`,
       /status 0/,
