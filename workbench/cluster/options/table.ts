@@ -425,6 +425,20 @@ export const OPTION_TABLE = {
         "seed of the search; the same seed tries the same runs in the same order",
     },
   }),
+  receiveIntervalMs: option({
+    name: "receive-interval",
+    role: "setting",
+    group: "Network",
+    needsVirtualTime: true,
+    flag: number("notNegative", {
+      value: "MS",
+      help: "make each node receive its waiting messages at once, every MS " +
+        "ms, so that their handlers overlap; 0 delivers each message on arrival",
+      see: "[the network](#the-network)",
+      default: 0,
+    }, "a number of ms"),
+    fuzz: { isRandomOnly: true },
+  }),
   clockSkewMs: option({
     name: "clock-skew",
     role: "claim",
@@ -536,6 +550,18 @@ export const OPTION_TABLE = {
       "make seq-kv answer from its newest state, except for the `stale-read` " +
         "steps of a fault script",
     ),
+  }),
+  switchAtLocks: option({
+    name: "switch-at-locks",
+    role: "technique",
+    group: "Cluster and load",
+    needsVirtualTime: true,
+    flag: toggle(
+      "on the Python host, also switch threads at locks and queues, as the " +
+        "check of an exercise does",
+      "[threads](languages.md#threads-and-races)",
+    ),
+    fuzz: { isRandomOnly: true },
   }),
   keepOps: option({
     name: "keep-ops",

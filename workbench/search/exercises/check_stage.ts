@@ -188,11 +188,13 @@ class StageChecker {
   }
 
   async #runSeeds(): Promise<void> {
-    const { runner, stopAtFirstFailure } = this.options;
+    const { runner, stopAtFirstFailure, host } = this.options;
+    // The benchmark does without these switches, because they add latency.
+    const switchAtLocks = host === "python" && !this.#isFlyIo;
     const jobs = this.#jobs.map((job, index) => ({
       ...job,
       index,
-      ...this.#jobFor(job.run),
+      ...this.#jobFor({ ...job.run, switchAtLocks }),
     }));
     for await (const [job, verdict] of runner.all(jobs)) {
       const { index } = job;

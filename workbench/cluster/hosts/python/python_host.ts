@@ -78,6 +78,7 @@ export class PythonHost implements TracedProgram, Disposable {
       temporaryFolder: nodeEnvironment(run).TMPDIR ?? folder,
       args: nodeArguments(run),
       startDate: START_DATE,
+      switchAtLocks: run.switchAtLocks,
     };
     const random = new Random(run.seed);
     let pid = FIRST_PID + random.fork("process IDs").integer(FIRST_PID);

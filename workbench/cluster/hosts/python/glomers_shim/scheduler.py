@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import gc
 import sys
+from _imp import lock_held as is_import_lock_held
 from _signal import ITIMER_PROF, setitimer
 from _thread import allocate_lock, start_new_thread
+from _thread import get_ident as get_real_ident
 from collections.abc import Callable
 from math import ceil, inf
 from random import Random
@@ -44,6 +46,7 @@ def never() -> bool:
 class VirtualThread:
     def __init__(self, ident: int) -> None:
         self.ident = ident
+        self.real_ident: int | None = None
         self.is_ready: Callable[[], object] = never
         self.deadline: float = 0
         self.idle_polls = 0
@@ -66,9 +69,12 @@ class Scheduler:
         self._random = Random(0)
         self._stall_probability = 0.0
         self._no_stall_before = 0.0
+        self._switches_at_locks = False
 
-    def start(self, seed: str) -> None:
+    def start(self, seed: str, switches_at_locks: bool) -> None:
         """Wait for the first step of a new node."""
+        self._switches_at_locks = switches_at_locks
+        self.current.real_ident = get_real_ident()
         self._random.seed(f"{seed}/threads")
         self._stall_probability = self._random.choice(_STALL_PROBABILITIES)
         self.current.ident = self._last_ident = self._random.getrandbits(46)
@@ -90,6 +96,7 @@ class Scheduler:
         functions = [function]
 
         def run() -> None:
+            thread.real_ident = get_real_ident()
             self.current.baton.release()
             thread.baton.acquire()
             try:
@@ -116,13 +123,20 @@ class Scheduler:
             seconds = self._count_poll()
         else:
             thread.idle_polls = 0
-        thread.is_ready = is_ready
-        thread.deadline = inf if seconds is None else self.now + ceil(seconds * SECOND)
-        self.current = self._choose()
-        if self.current is not thread:
-            self.current.baton.release()
-            thread.baton.acquire()
+        deadline = inf if seconds is None else self.now + ceil(seconds * SECOND)
+        self._suspend(is_ready, deadline)
         return bool(is_ready())
+
+    def may_switch(self) -> None:
+        """Let other threads run at a lock, as an operating system might."""
+        if not self._switches_at_locks or len(self._threads) == 1:
+            return
+        # The import lock is real, so it could block the next thread forever. The
+        # finalizers of thread-local data run after their thread's last turn.
+        if is_import_lock_held() or get_real_ident() != self.current.real_ident:
+            return
+        self.may_stall()
+        self._suspend(never, self.now)
 
     def may_stall(self) -> None:
         """Sometimes deschedule the thread, so that handlers overlap and can race."""
@@ -133,6 +147,16 @@ class Scheduler:
             seconds = _SHORTEST_STALL_SECONDS * ratio ** self._random.random()
             self._no_stall_before = self.now + seconds * SECOND / _MAX_STALLED_SHARE
             self.wait(never, seconds)
+
+    def _suspend(self, is_ready: Callable[[], object], deadline: float) -> None:
+        """End the current thread's turn, and return when it is chosen again."""
+        thread = self.current
+        thread.is_ready = is_ready
+        thread.deadline = deadline
+        self.current = self._choose()
+        if self.current is not thread:
+            self.current.baton.release()
+            thread.baton.acquire()
 
     def _count_poll(self) -> float:
         """Return the seconds for which a poll naps, so that it cannot stop time."""

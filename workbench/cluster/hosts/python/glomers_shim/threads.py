@@ -30,6 +30,8 @@ class Lock:
             raise ValueError("can't specify a timeout for a non-blocking call")
         if timeout != -1 and timeout < 0:
             raise ValueError("timeout value must be positive")
+        if not self._is_locked:
+            scheduler.may_switch()
         if self._is_locked and blocking:
             seconds = None if timeout == -1 else timeout
             scheduler.wait(lambda: not self._is_locked, seconds)
@@ -42,6 +44,7 @@ class Lock:
         if not self._is_locked:
             raise RuntimeError("release unlocked lock")
         self._is_locked = False
+        scheduler.may_switch()
 
     def locked(self) -> bool:
         return self._is_locked
