@@ -60,7 +60,7 @@ export class Cluster implements Victim {
     private readonly limit?: FailureLimit,
   ) {
     for (const [id, host] of hosts) {
-      network.connect(id, (packet) => {
+      network.connectNode(id, (packet) => {
         // A delayed `init` may be meant for an incarnation that has been
         // killed.
         const incarnation = this.#initializers.get(packet.src);

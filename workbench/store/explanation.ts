@@ -67,6 +67,7 @@ const explanationShape: Shape<Explanation> = object({
   faults: array(entryShape),
   isMinimal: boolean,
   randomChoices: array(string),
+  overlap: optional(entryShape),
   timeline: array(entryShape),
   omittedMessages: natural,
   twin: optional(string),

@@ -87,6 +87,8 @@ export interface Explanation {
   readonly isMinimal: boolean;
   /** The sources of randomness that could not be turned into steps. */
   readonly randomChoices: readonly string[];
+  /** Two messages that a node received at once, under `--receive-interval`. */
+  readonly overlap?: TimelineEntry;
   /** The faults and the selected messages, in chronological order. */
   readonly timeline: readonly TimelineEntry[];
   /** The number of messages that the timeline omits. */

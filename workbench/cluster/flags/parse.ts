@@ -87,6 +87,11 @@ export function runOptions(given: Arguments): RunOptions {
       "--ordered-links never duplicates a message; remove --p-duplicate",
     );
   }
+  if (settings.receiveIntervalMs > 0 && settings.schedule !== undefined) {
+    throw new UsageError(
+      "--receive-interval cannot be combined with --schedule, whose steps deliver one message each",
+    );
+  }
   if (settings.orderedLinks && settings.schedule !== undefined) {
     throw new UsageError(
       "--schedule sets the order of messages itself; remove --ordered-links",

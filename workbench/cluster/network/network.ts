@@ -12,6 +12,7 @@ import { type Body } from "@glomers/maelstrom";
 import { isClient } from "@glomers/checkers/history";
 import { involvesClient, type Journal, type Loss, Packet } from "./journal.ts";
 import { ReceiverFlooded, UnknownDestination } from "../errors.ts";
+import { BatchReceiver } from "./batch_receiver.ts";
 import { OrderedLinks } from "./ordered_links.ts";
 import { type Random } from "@glomers/common/random";
 import { type LatencyDistribution } from "../latencies/latency.ts";
@@ -64,6 +65,11 @@ export interface NetworkOptions {
    * node then buffers every message, and a killed node loses every message.
    */
   readonly downQueue: number;
+  /**
+   * The time between the batches in which a node receives its messages, in ms.
+   * With 0, it receives each message on arrival. @default 0
+   */
+  readonly receiveIntervalMs?: number;
 }
 
 /**
@@ -128,10 +134,30 @@ export class Network {
 
   /** Registers the receiver for an address. */
   connect(id: string, receive: (packet: Packet) => void): void {
+    this.#connect(id, receive, this.scheduler);
+  }
+
+  /** Registers a node. Unlike a client or a service, it may receive batches. */
+  connectNode(id: string, receive: (packet: Packet) => void): void {
+    const { scheduler, options: { receiveIntervalMs } } = this;
+    this.#connect(
+      id,
+      receive,
+      receiveIntervalMs
+        ? new BatchReceiver(scheduler, receiveIntervalMs)
+        : scheduler,
+    );
+  }
+
+  #connect(
+    id: string,
+    receive: (packet: Packet) => void,
+    scheduler: DeliveryScheduler,
+  ): void {
     this.#endpoints.set(
       id,
       new Endpoint(
-        this.scheduler,
+        scheduler,
         this.options.delivery === "maelstrom",
         this.options.downQueue,
         this.hasOrderedLinks ? new OrderedLinks() : undefined,
@@ -456,6 +482,12 @@ class Delivery implements Timed {
   ) {}
 }
 
+/** The scheduler of one receiver's deliveries. */
+interface DeliveryScheduler extends Pick<Scheduler, "now" | "at"> {
+  /** Returns the time at which a new message is due. @default its arrival */
+  dueTimeOf?(arrival: number): number;
+}
+
 /** A receiver's queue, and the message that the receiver is waiting for. */
 class Endpoint {
   readonly #queue = new TimeQueue<Delivery>();
@@ -484,7 +516,7 @@ class Endpoint {
   #gone: ((packet: Packet) => void) | undefined;
 
   constructor(
-    private readonly scheduler: Scheduler,
+    private readonly scheduler: DeliveryScheduler,
     private readonly inOrder: boolean,
     private readonly downQueue: number,
     private readonly links: OrderedLinks | undefined,
@@ -515,7 +547,7 @@ class Endpoint {
       );
     }
     this.links?.add(packet);
-    this.#add(new Delivery(due, packet));
+    this.#add(new Delivery(this.scheduler.dueTimeOf?.(due) ?? due, packet));
   }
 
   /** An ordered link stalls while its receiver is down, and never overflows. */

@@ -17,7 +17,8 @@ export function describeSearch(stage: Stage): string {
     : "";
   return `The first run has a light load and no faults, and ${requirement}. ` +
     `The others have up to ${rate} requests per second from several clients ` +
-    `per node, but only briefly.${delays} An uncaught exception fails a run.`;
+    `per node, but only briefly.${delays} In some runs, a node receives ` +
+    `several messages at once. An uncaught exception fails a run.`;
 }
 
 /** The message for a learner whose program passes only at fly.io's level. */

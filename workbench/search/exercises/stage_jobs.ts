@@ -50,6 +50,11 @@ export const MAX_HOLD = 30;
 /** The number of the adversary's time scales in a drawn run. */
 const SCALES_PER_RUN = 20;
 
+/** The number of drawn runs among which one delivers messages in batches. */
+const BATCH_PERIOD = 6;
+/** The shortest time between a node's batches, in ms. */
+const MIN_RECEIVE_INTERVAL = 10;
+
 /** The request rate of the burst. Larger clusters get less, because of gossip. */
 const BURST_RATE = 300;
 const BURST_NODES = 3;
@@ -107,6 +112,32 @@ export function stageJob(
   program: string,
   number: number,
 ): SeedJob {
+  const job = unbatchedJob(stage, program, number);
+  return hasBatches(stage, number)
+    ? { ...job, run: withBatches(job.run) }
+    : job;
+}
+
+/** Checks whether the nodes of a run receive several messages at once. */
+function hasBatches({ seeds }: Stage, number: number): boolean {
+  // A stage without drawn runs uses its last one.
+  if (seeds <= EXTREMES) return number === EXTREMES;
+  return number > EXTREMES && number % BATCH_PERIOD === 1;
+}
+
+function withBatches(run: SimulatedRun): SimulatedRun {
+  const { latencyMs } = run;
+  const receiveIntervalMs = Math.min(
+    MAX_HOLD,
+    Math.max(MIN_RECEIVE_INTERVAL, latencyMs),
+  );
+  // The wait for a batch replaces a part of the latency, so that a correct but
+  // slow protocol does not fall behind.
+  const replaced = Math.min(latencyMs, receiveIntervalMs) / 2;
+  return { ...run, receiveIntervalMs, latencyMs: latencyMs - replaced };
+}
+
+function unbatchedJob(stage: Stage, program: string, number: number): SeedJob {
   const seed = `${number}`;
   if (number <= EXTREMES) {
     const run = runWith(extremeFlags(stage)[number - 1], program, seed);

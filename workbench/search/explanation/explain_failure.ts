@@ -22,6 +22,7 @@ import { decisiveMoments } from "./decisive_messages.ts";
 import { describeChanges, VERBOSE } from "./details.ts";
 import { type Deviation, deviationsOf } from "./deviations.ts";
 import { MessageIndex, partyOf } from "./message_index.ts";
+import { findOverlap } from "./overlap.ts";
 import { selectMoments } from "./select_moments.ts";
 import { firstDifference } from "./state_changes.ts";
 import { symptomOf } from "./symptom.ts";
@@ -77,9 +78,14 @@ export async function explainFailure(
   const symptom = symptomOf(verdict.findings[0], index);
   const facts = { index, flow, deviations, symptom };
   const found = findDamage(verdict.findings[0], run, index, symptom);
+  const overlap = findOverlap(run, facts, isMinimal);
   const selection = selectMoments(
     facts,
-    [...found?.moments ?? [], ...await decisiveMoments(failure, facts, seeds)],
+    [
+      ...found?.moments ?? [],
+      ...overlap?.moments ?? [],
+      ...await decisiveMoments(failure, facts, seeds),
+    ],
   );
   const shown = new Set(
     [...selection.all].flatMap(({ message }) => message ?? []),
@@ -93,6 +99,7 @@ export async function explainFailure(
         ? ["stale reads of seq-kv"]
         : [],
     ],
+    ...overlap && { overlap: overlap.entry },
     timeline: timelineOf(facts, selection, isMinimal, found),
     omittedMessages: events.messages.length - shown.size,
     twin: wantsTwin

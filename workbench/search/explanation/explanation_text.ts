@@ -58,7 +58,7 @@ function formatPath(
   explanation: Explanation,
   { finding, verbose, width = DEFAULT_WIDTH }: ExplanationContext,
 ): string[] {
-  const { faults, randomChoices, twin } = explanation;
+  const { faults, randomChoices, overlap, twin } = explanation;
   // A lost message that the finding has already traced needs no second account.
   // It knows no variables, so it cannot show that a node also discarded data.
   const isTraced =
@@ -71,7 +71,7 @@ function formatPath(
     );
   const diskNote = fileSystemNote(explanation);
   const diskNotes = diskNote ? [diskNote] : [];
-  if (isTraced && !verbose) return diskNotes;
+  if (isTraced && !overlap && !verbose) return diskNotes;
   const timeline = shownEntries(explanation, verbose);
   const note = randomChoicesNote(explanation);
   const list = faults.flatMap(({ at, fault, text }) =>
@@ -82,6 +82,7 @@ function formatPath(
       ? [faultsHeading(explanation), ...list]
       : [faultsSummary(explanation, timeline)],
     ...note ? [note] : [],
+    ...overlap ? wrap("", overlap.text, width) : [],
     ...timeline.length > 0
       ? [
         ...wrap("", pathHeading(explanation, verbose), width),

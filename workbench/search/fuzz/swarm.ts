@@ -104,6 +104,15 @@ const MAX_LIVENESS_LATENCY = 20;
  */
 const MAX_LIVENESS_RATE = 30;
 
+/** The number of runs among which one may deliver messages in batches. */
+const BATCH_PERIOD = 8;
+/** The first such run. Its position is odd, so all of these runs are small. */
+const FIRST_BATCHED_RUN = 15;
+/** The longest time between a node's batches, in ms. */
+const MAX_RECEIVE_INTERVAL = 100;
+/** The factor by which the requests of such a run are closer together. */
+const BATCH_COMPRESSION = 4;
+
 /** Rounds a setting to two digits, so that the replay command is readable. */
 const rounded = (value: number): number => Number(value.toPrecision(2));
 
@@ -329,6 +338,27 @@ class RunDraw {
   }
 }
 
+/** Makes the nodes of a run receive several messages at once. */
+function withBatches(
+  { fixed }: SearchSpace,
+  run: SimulatedRun,
+  timeScale: number,
+): SimulatedRun {
+  if (fixed.includes("receiveIntervalMs")) return run;
+  const random = new Random(run.seed).fork("batches");
+  const interval = timeScale * random.logUniform(1 / 10, 1 / 2);
+  const isLoadFixed = fixed.includes("rate") ||
+    fixed.includes("timeLimitSeconds");
+  return {
+    ...run,
+    receiveIntervalMs: rounded(Math.min(MAX_RECEIVE_INTERVAL, interval)),
+    ...!isLoadFixed && {
+      rate: run.rate * BATCH_COMPRESSION,
+      timeLimitSeconds: run.timeLimitSeconds / BATCH_COMPRESSION,
+    },
+  };
+}
+
 /**
  * Draws a run.
  *
@@ -381,8 +411,12 @@ export function drawJob(
     drop: base.pLoss - run.pLoss,
     duplicate: base.pDuplicate - run.pDuplicate,
   };
+  // The wait for a batch is a delay, and would upset the timing of a focus.
+  const hasBatches = mayDelay && focus === undefined &&
+    number >= FIRST_BATCHED_RUN &&
+    (number - FIRST_BATCHED_RUN) % BATCH_PERIOD === 0;
   return {
-    run,
+    run: hasBatches ? withBatches(space, run, timeScale) : run,
     faultPlan: {
       kinds: permittedFaults(base.nemesis, maxShares, mayDelay),
       maxShares,

@@ -73,7 +73,9 @@ export function explicitRuns(
   record: RunEvents,
   keepOps: readonly number[],
 ): SimulatedRun[] {
-  const journeys = journeysOf(record);
+  const journeys = journeysOf(record).map((journey) =>
+    withoutBatchWait(journey, run)
+  );
   const convertsNemeses = run.nemesis.every((name) =>
     CONVERTIBLE.includes(name)
   );
@@ -155,6 +157,26 @@ function journeysOf({ messages, events }: RunEvents): Journey[] {
   return [...journeys.values()].filter(({ message: { src, dest }, loss }) =>
     !isClient(src) && !isClient(dest) || loss === "dropped by hand"
   );
+}
+
+/**
+ * Moves each arrival from the time of its batch to a time at which the message
+ * is due for that batch, if possible after the normal latency.
+ */
+function withoutBatchWait(
+  journey: Journey,
+  { receiveIntervalMs, latencyMs, nodeIds }: SimulatedRun,
+): Journey {
+  if (!receiveIntervalMs || !nodeIds.includes(journey.message.dest)) {
+    return journey;
+  }
+  const normal = journey.sentAt + latencyMs;
+  const arrivals = journey.arrivals.map((batch) => {
+    const opensAt = Math.max(journey.sentAt, batch - receiveIntervalMs);
+    const isNormal = opensAt - TOLERANCE <= normal && normal <= batch;
+    return isNormal ? normal : (opensAt + batch) / 2;
+  });
+  return { ...journey, arrivals };
 }
 
 /** The largest difference from the normal latency that is not a delay, in ms. */

@@ -183,6 +183,15 @@ const tryChange = (
   change: Partial<SimulatedRun>,
 ): Promise<boolean> => reseed(shrinker, [shrinker.changed(change)]);
 
+/** Delivers each message on arrival, unless the failure needs a batch. */
+export const removeBatches: Pass = async (shrinker) => {
+  if (!shrinker.run.receiveIntervalMs) return;
+  const unbatched = shrinker.changed({ receiveIntervalMs: 0 });
+  if (await shrinker.adopt([unbatched])) return;
+  // With another seed, the remaining operations would be different ones.
+  if (shrinker.run.keepOps === undefined) await reseed(shrinker, [unbatched]);
+};
+
 const CALM_SETTINGS = [
   ["pDuplicate", 0],
   ["pLoss", 0],

@@ -50,6 +50,7 @@ const repeat = (...passes: Pass[]): Pass => async (shrinker) => {
 
 /** An adversary adapts to a smaller run, whereas a script would no longer fit. */
 const reducePlan = sequence(
+  settings.removeBatches,
   settings.removePhases,
   settings.removeNodes,
   settings.calmNetwork,
@@ -58,6 +59,7 @@ const reducePlan = sequence(
 const reduceSettings = sequence(
   settings.endAfterFinding,
   settings.removeScript,
+  settings.removeBatches,
   settings.removeKindsOfFault,
   settings.removeNodes,
   settings.reduceLoad,
@@ -89,6 +91,7 @@ const removeSmallParts = repeat(
     script.removeRandomness,
   ),
   script.removeTimingFaults,
+  settings.removeBatches,
 );
 
 /**

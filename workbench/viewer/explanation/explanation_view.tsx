@@ -96,6 +96,7 @@ export function ExplanationView(
           </details>
         )}
       {note && <p>{note}</p>}
+      {explanation.overlap && <p>{explanation.overlap.text}</p>}
       {entries.length > 0 && (
         <>
           <p class="path-heading">{pathHeading(explanation, isVerbose)}</p>

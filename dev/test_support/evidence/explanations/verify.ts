@@ -1,5 +1,5 @@
 /**
- * Verifies the damaging step and the descriptions of faults against the raw
+ * Verifies the damaging step, the overlap and the faults against the raw
  * history and journal. A sentence that no rule recognizes is rejected.
  *
  * @module
@@ -14,13 +14,22 @@ import { indexEvents } from "../recorded.ts";
 import { type Problem } from "../verify.ts";
 import { FAULT_RULES } from "./faults.ts";
 import { MARK_RULES } from "./marks.ts";
-import { isClient, senderOf, type Statement } from "./statement.ts";
+import { OVERLAP_RULES } from "./overlaps.ts";
+import {
+  isClient,
+  senderOf,
+  type SentenceRule,
+  type Statement,
+} from "./statement.ts";
 
 /** The name of a message, with its parties. The rules see only `MESSAGE`. */
 const NAME = /(?:(\w+)'s )?(\S+) #(\d+)(?: from ([\w-]+))?(?: to ([\w-]+))?/g;
 
 export function verifyExplanation(
-  { faults, timeline }: Pick<Explanation, "faults" | "timeline">,
+  { faults, timeline, overlap }: Pick<
+    Explanation,
+    "faults" | "timeline" | "overlap"
+  >,
   history: History,
   journal: readonly JournalEvent[],
 ): Problem[] {
@@ -31,20 +40,30 @@ export function verifyExplanation(
       ...message,
       body: JSON.parse(texts.get(message.id)!),
     }));
-  return [...faults, ...timeline.filter(({ damage }) => damage)].flatMap((
-    entry,
-  ) =>
+  const verify = (
+    entry: TimelineEntry,
+    where: string,
+    rules: readonly SentenceRule[],
+  ): Problem[] =>
     (entry.damage ?? entry).text.split(/(?<=\.) /).flatMap((text) => {
-      const flaw = flawOf(text, entry, { history, journal, messages });
-      const where = entry.damage ? "the mark" : `fault ${entry.fault}`;
+      const flaw = flawOf(text, entry, rules, { history, journal, messages });
       return flaw ? [{ ...flaw, where, text }] : [];
-    })
-  );
+    });
+  return [
+    ...faults.flatMap((entry) =>
+      verify(entry, `fault ${entry.fault}`, FAULT_RULES)
+    ),
+    ...timeline.filter(({ damage }) => damage).flatMap((entry) =>
+      verify(entry, "the mark", MARK_RULES)
+    ),
+    ...overlap ? verify(overlap, "the overlap", OVERLAP_RULES) : [],
+  ];
 }
 
 function flawOf(
   sentence: string,
   entry: TimelineEntry,
+  rules: readonly SentenceRule[],
   run: Pick<Statement, "history" | "journal" | "messages">,
 ): Pick<Problem, "rule" | "reason"> | undefined {
   const { evidence } = entry.damage ?? entry;
@@ -74,7 +93,7 @@ function flawOf(
     named.push(message);
   }
   const words = sentence.replaceAll(NAME, "MESSAGE").slice(0, -1);
-  for (const [form, isTrue] of entry.damage ? MARK_RULES : FAULT_RULES) {
+  for (const [form, isTrue] of rules) {
     const groups = form.exec(words)?.slice(1);
     if (groups === undefined) continue;
     return isTrue({ ...run, entry, cited, events, named }, ...groups)

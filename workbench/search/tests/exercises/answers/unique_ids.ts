@@ -49,3 +49,15 @@ export const interleaveIntegers = (mistake?: Mistake): Program => (node) => {
     generate: async () => ({ type: "generate_ok", id: await nextId() }),
   });
 };
+
+/** Repeats an ID only if two requests arrive at once. */
+export const awaitBeforeIncrement: Program = (node) => {
+  let count = 0;
+  node.serve("unique-ids", {
+    async generate() {
+      const previous = await Promise.resolve(count);
+      count = previous + 1;
+      return { type: "generate_ok", id: `${node.id}-${count}` };
+    },
+  });
+};

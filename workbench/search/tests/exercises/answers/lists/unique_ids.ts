@@ -10,7 +10,7 @@ import {
   mistakes,
   type WrongAnswer,
 } from "../answer.ts";
-import { interleaveIntegers } from "../unique_ids.ts";
+import { awaitBeforeIncrement, interleaveIntegers } from "../unique_ids.ts";
 
 const stages = ["2"];
 const duplicated = /duplicated/;
@@ -24,6 +24,10 @@ export const correct: readonly Answer[] = [
 export const wrong: readonly WrongAnswer[] = [
   { ...await lesson(stages, "unique_ids/1_count"), anomaly: duplicated },
   { ...await lesson(stages, "unique_ids/4_ask_one"), anomaly: /unavailable/ },
+  {
+    ...answer(stages, "await before the increment", awaitBeforeIncrement),
+    anomaly: duplicated,
+  },
   ...mistakes(stages, interleaveIntegers, {
     "node name only": duplicated,
     "millisecond only": duplicated,
