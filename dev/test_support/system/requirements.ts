@@ -43,6 +43,7 @@ const PROBES = {
   node: () => succeeds("node --version"),
   npm: () => succeeds("npm --version"),
   python3: () => succeeds("python3 --version"),
+  "python3.11": () => succeeds("python3 -", "from asyncio import TaskGroup"),
   rustc: () => succeeds("rustc --version"),
   unzip: () => onPath("unzip") !== undefined,
   zsh: () => onPath("zsh") !== undefined,

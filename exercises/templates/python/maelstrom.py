@@ -218,7 +218,13 @@ class Node:
             else:
                 text = f"{self.id} has no handler for {message_type}"
                 raise RPCError(ErrorCode.NOT_SUPPORTED, text)
-        except RPCError as error:
+        except Exception as raised:
+            # As with `asyncio.gather`, the first error decides the reply.
+            error, *others = _ungroup(raised)
+            if not isinstance(error, RPCError):
+                raise
+            for other in others:
+                _report(other)
             log(f"{message_type} from {request.src} failed: {error}")
             body = {"type": "error", "code": error.code, "text": error.text}
             self.reply(request, body)
@@ -300,14 +306,23 @@ def _handle_uncaught_error(
     _report(context.get("exception") or RuntimeError(context["message"]))
 
 
+def _ungroup(error: BaseException) -> list[BaseException]:
+    """Return the errors that a task group has wrapped, or else the error itself."""
+    if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):
+        return [cause for inner in error.exceptions for cause in _ungroup(inner)]
+    return [error]
+
+
 def _report(error: BaseException) -> None:
     """Log a failed request, or stop the node after any other error.
 
     Requests are expected to fail on a faulty network. Any other error is a
     bug, which could go unnoticed if the node kept running.
     """
-    if isinstance(error, (RPCError, asyncio.TimeoutError)):
-        log(f"A background task failed: {str(error) or 'timeout'}")
+    causes = _ungroup(error)
+    if all(isinstance(cause, (RPCError, asyncio.TimeoutError)) for cause in causes):
+        for cause in causes:
+            log(f"A background task failed: {str(cause) or 'timeout'}")
         return
     traceback.print_exception(type(error), error, error.__traceback__)
     sys.stderr.flush()
