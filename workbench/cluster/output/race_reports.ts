@@ -12,12 +12,8 @@ const FRAME = /^ {2}(?<name>\S.*)\n {6}(?<file>.+\.go):(?<line>\d+)/gm;
 const PACKAGE = /^(?:[\w.-]+\/)*[\w-]+/;
 /** Matches the files of the runtime and of downloaded modules. */
 const LIBRARY = /\/src\/(?:runtime|internal)\/|@v\d|\/vendor\//;
-/**
- * Maelstrom's library stores the node's name without a lock, which a program
- * cannot change. A peer's early message is enough to race with that write,
- * so the race is only counted beside the verdict.
- */
-const LIBRARY_INIT = "maelstrom/demo/go.(*Node).Init()";
+/** Matches a method of the node in Maelstrom's library. */
+const NODE_METHOD = /maelstrom\/demo\/go\.\(\*Node\)\.(\w+)\(\)$/;
 
 /** The report of a program that was built with `-race`. */
 export const raceReport: TraceFormat = {
@@ -28,21 +24,33 @@ export const raceReport: TraceFormat = {
     const stacks = lines
       .filter((line) => /^$|^ {2}/.test(line) || ACCESS.test(line))
       .join("\n").split("\n\n").filter((stack) => ACCESS.test(stack));
+    if (stacks.some(isLibraryInit)) return undefined;
     const accesses = stacks.flatMap(accessIn);
-    const location = accesses.at(0)?.location;
-    return stacks.some((stack) => stack.includes(LIBRARY_INIT))
-      ? {
-        text: "data race with the node library's init",
-        location,
-        hasEscaped: true,
-      }
-      : { text: "data race", location, accesses };
+    return { text: "data race", location: accesses.at(0)?.location, accesses };
   },
 };
 
+/** Lists the frames of a stack, starting with the innermost. */
+const framesOf = (stack: string): Record<string, string>[] =>
+  [...stack.matchAll(FRAME)].map(({ groups = {} }) => groups);
+
+/**
+ * Checks whether Maelstrom's library was decoding or storing the node IDs. It
+ * holds no lock then, which a program cannot change, and a peer's early message
+ * is enough to race with it. The program's own handler of `init` is not exempt.
+ */
+function isLibraryInit(stack: string): boolean {
+  const names = framesOf(stack).map(({ name }) => name);
+  return names.some((name, depth) => {
+    const method = NODE_METHOD.exec(name)?.[1];
+    const isDecoding = names[depth - 1] === "encoding/json.Unmarshal()";
+    return method === "Init" || method === "handleInitMessage" && isDecoding;
+  });
+}
+
 /** Locates an access in the node's own code, or else in a library. */
 function accessIn(stack: string): MemoryAccess[] {
-  const frames = [...stack.matchAll(FRAME)].map(({ groups = {} }) => groups);
+  const frames = framesOf(stack);
   const frame = frames.find(({ name, file }) =>
     name.startsWith("main.") ||
     !LIBRARY.test(file) && !file.includes(`/src/${PACKAGE.exec(name)}/`)

@@ -67,10 +67,31 @@ Deno.test("a truncated report and a crash on a map are races", async () => {
   }
 });
 
-Deno.test("a race with the library's init is only reported", async () => {
-  const { valid, logged } = await runLogging(REPORT.replace(
-    "runtime.grow",
-    "github.com/jepsen-io/maelstrom/demo/go.(*Node).Init",
-  ));
-  assert.deepEqual([valid, logged?.[0].isUncaught], [true, true]);
+const NODE = "github.com/jepsen-io/maelstrom/demo/go.(*Node)";
+const DECODING = ["reflect.Value.SetString", "encoding/json.Unmarshal"];
+
+/** Returns a report whose write has the given functions on its stack. */
+const reportOfWriteIn = (...names: string[]): string =>
+  REPORT.replace(
+    / {2}runtime\.grow.*?\n(?=\n)/s,
+    names.map((name) => `  ${name}()\n      /a@v1/a.go:1 +0x1\n`).join(""),
+  );
+
+Deno.test("a race with the library's init neither fails a run nor hides a race", async () => {
+  for (const callees of [[`${NODE}.Init`], DECODING]) {
+    const report = reportOfWriteIn(...callees, `${NODE}.handleInitMessage`);
+    const { valid, logged = [] } = await runLogging(report);
+    assert.deepEqual([valid, logged], [true, []]);
+    const { findings } = await runLogging(`${report}\n${REPORT}`);
+    assertMentions(plain(findings[0].headline), "store.go:7");
+  }
+});
+
+Deno.test("a race in the program's own handler of init fails a run", async () => {
+  const report = reportOfWriteIn(
+    ...DECODING,
+    "main.onInit",
+    `${NODE}.handleInitMessage`,
+  );
+  assert.deepEqual(kindsOf(await runLogging(report)), ["data-race"]);
 });
