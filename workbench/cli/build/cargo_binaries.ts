@@ -9,6 +9,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
+import process from "node:process";
 import { RunError } from "@glomers/common";
 import { severalPrograms } from "./several_programs.ts";
 
@@ -30,6 +31,7 @@ interface Package {
 
 /** A binary or an example of a package. */
 interface Binary {
+  readonly name: string;
   /** The real path of the package's folder. */
   readonly folder: string;
   /** The real path of the file that contains `main`. */
@@ -86,6 +88,15 @@ export function cargoBinaryArguments(
   throw severalPrograms(path, candidates.map(({ source }) => source));
 }
 
+/** Returns the file that contains `main` of a workspace's binary, if any. */
+export function findCargoSource(
+  folder: string,
+  name: string,
+): string | undefined {
+  return binariesOf(folder, process.env)
+    ?.find((binary) => binary.name === name && !binary.isExample)?.source;
+}
+
 /**
  * Returns the binaries that a project folder may refer to. A package's own
  * binaries take precedence over those of other workspace members.
@@ -130,6 +141,7 @@ function binariesOfPackage(crate: Package): Binary[] {
     if (kind === undefined || !existsSync(target.src_path)) return [];
     const features = target["required-features"] ?? [];
     return {
+      name: target.name,
       folder: realpathSync(dirname(crate.manifest_path)),
       source: realpathSync(target.src_path),
       isExample: kind === "example",

@@ -4,7 +4,7 @@
  * @module
  */
 import { copyFileSync, mkdirSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import process from "node:process";
 import { RunError } from "@glomers/common";
 import { UnsupportedError } from "@glomers/cluster/errors";
@@ -20,15 +20,18 @@ import { type Project } from "./project.ts";
  * @throws {UnsupportedError} if this node cannot be built
  */
 export function buildModule(
-  { root, language }: Pick<Project, "root" | "language">,
+  project: Project,
   { input, target }: WasiBuild,
   exercise: string,
+  module: string = join(
+    project.root,
+    `${project.language.program(exercise)}.wasm`,
+  ),
   env?: Readonly<Record<string, string>>,
 ): string {
-  const module = join(root, `${language.program(exercise)}.wasm`);
   try {
     using built = buildProgram(
-      join(root, input(exercise)),
+      input(resolve(project.sourceOf(exercise))),
       { ...process.env, ...env },
       target,
     );

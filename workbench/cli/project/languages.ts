@@ -4,13 +4,18 @@
  *
  * @module
  */
-import { type LanguageId } from "@glomers/exercises/service-calls";
-import { withGoPauses, withRustPauses } from "./pauses.ts";
+import { dirname } from "node:path";
+import { type TemplateId } from "@glomers/exercises/service-calls";
+import { findCargoSource } from "../build/cargo_binaries.ts";
+import { findGoSource } from "./find_go_source.ts";
+import { buildGoForRaces } from "./races/go_build.ts";
+import { type RaceProgram, type RaceRequest } from "./races/race_build.ts";
+import { buildRustForRaces } from "./races/rust_build.ts";
 
 /** The layout and tools of one language. Paths are relative to the project. */
 export interface Language {
   /** The name of the language on the command line, and of its template. */
-  readonly id: LanguageId;
+  readonly id: TemplateId;
   readonly title: string;
   /** The pattern of the file names that can affect a node. */
   readonly sourceFiles: RegExp;
@@ -21,11 +26,13 @@ export interface Language {
   /** The build for WebAssembly, if the language has one. */
   readonly wasi?: WasiBuild;
   /** The build that exposes races, if handlers run in threads. */
-  readonly races?: RaceBuild;
+  readonly races?: (request: RaceRequest) => Promise<RaceProgram>;
   /** The steps of a GitHub Actions job that install the toolchain. */
   readonly workflowSteps: readonly string[];
   /** Returns the file that the learner edits. */
   source(exercise: string): string;
+  /** Returns the absolute path of that file if the learner has moved it. */
+  findSource?(root: string, exercise: string): string | undefined;
   /** Returns the file that runs as a node. */
   program(exercise: string): string;
 }
@@ -47,21 +54,8 @@ export interface Toolchain {
 export interface WasiBuild {
   /** The Rust target. */
   readonly target?: string;
-  /** Returns the file or folder to compile. */
-  input(exercise: string): string;
-}
-
-/** How a copy of a node is built for the check for races. */
-export interface RaceBuild {
-  /** The folder of the copy, which Git and the toolchain must ignore. */
-  readonly folder: string;
-  /** The pattern of the file names that a build needs. */
-  readonly inputs: RegExp;
-  /** Additional environment variables for the toolchain. */
-  readonly env?: Readonly<Record<string, string>>;
-  /** The flag that enables the race detector, and how to get the detector. */
-  readonly detector?: { readonly flag: string; readonly advice: string };
-  withPauses(text: string, path: string, id: number): string;
+  /** Returns the file or folder to compile, given the main source file. */
+  input(source: string): string;
 }
 
 export const languages: readonly Language[] = [
@@ -107,23 +101,14 @@ export const languages: readonly Language[] = [
         `./cmd/${exercise}`,
       ],
     },
-    races: {
-      folder: "bin/.races",
-      inputs: /\.go$|^go\.(?:mod|sum|work)$|^modules\.txt$/,
-      detector: {
-        flag: "-race",
-        advice:
-          "To get Go's race detector, install a C compiler such as gcc and set CGO_ENABLED=1. " +
-          "See https://go.dev/doc/articles/race_detector for the supported systems.",
-      },
-      withPauses: withGoPauses,
-    },
-    wasi: { input: (exercise) => `cmd/${exercise}` },
+    races: buildGoForRaces,
+    wasi: { input: dirname },
     workflowSteps: [
       "- uses: actions/setup-go@v7",
       "  with: { go-version: stable }",
     ],
     source: (exercise) => `cmd/${exercise}/main.go`,
+    findSource: findGoSource,
     program: (exercise) => `bin/${exercise}`,
   },
   {
@@ -137,6 +122,7 @@ export const languages: readonly Language[] = [
       buildArguments: (exercise) => [
         "build",
         "--release",
+        "--workspace",
         // Name the output folder, because Cargo's configuration may move it.
         "--target-dir",
         "target",
@@ -144,20 +130,22 @@ export const languages: readonly Language[] = [
         exercise,
       ],
     },
-    races: {
-      folder: "target/races",
-      inputs: /\.rs$|^Cargo\.(?:toml|lock)$/,
-      // Optimizing would take longer than the run.
-      env: { CARGO_PROFILE_RELEASE_OPT_LEVEL: "0" },
-      withPauses: withRustPauses,
-    },
-    wasi: {
-      target: "wasm32-wasip1-threads",
-      input: (exercise) => `src/bin/${exercise}.rs`,
-    },
+    races: buildRustForRaces,
+    wasi: { target: "wasm32-wasip1-threads", input: (source) => source },
     workflowSteps: [],
     source: (exercise) => `src/bin/${exercise}.rs`,
+    findSource: findCargoSource,
     program: (exercise) => `target/release/${exercise}`,
+  },
+  {
+    id: "other",
+    title: "any language",
+    // Every file counts, except the progress, logs and the backups of editors.
+    sourceFiles: /^(?!glomers\.json).*(?<!\.log|[~#])$/,
+    isTraced: true,
+    workflowSteps: ["# Install your language's tools here."],
+    source: (exercise) => exercise,
+    program: (exercise) => exercise,
   },
 ];
 

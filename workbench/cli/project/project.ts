@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import process from "node:process";
 import { UsageError } from "@glomers/flags";
@@ -31,6 +31,7 @@ export interface StageProgress {
 /** The content of {@linkcode PROJECT_FILE}. */
 interface ProjectFile {
   readonly language: string;
+  readonly build?: string;
   /** The stage that commands use if the learner does not name one. */
   readonly current?: string;
   readonly stages?: Readonly<Record<string, StageProgress>>;
@@ -65,7 +66,7 @@ export class Project {
     if (root !== undefined) return new Project(root);
     throw new UsageError(
       "this folder is not part of an exercise project. Change to your " +
-        `project's folder, or create a project in ${formatLanguages()}:\n` +
+        `project's folder, or create a project (${formatLanguages()}):\n` +
         `  ${calledAs("new")} python my-glomers`,
     );
   }
@@ -74,6 +75,11 @@ export class Project {
   static initialize(root: string, language: Language): Project {
     writeFileSync(join(root, PROJECT_FILE), format({ language: language.id }));
     return new Project(root);
+  }
+
+  /** The shell command that builds the nodes of an `other` project, if any. */
+  get build(): string | undefined {
+    return this.language.id === "other" ? this.#read().build : undefined;
   }
 
   /** The ID of the stage that the learner is working on, if one is saved. */
@@ -87,7 +93,10 @@ export class Project {
 
   /** Returns the learner's file for an exercise, as a path to display. */
   sourceOf(exercise: string): string {
-    return relative("", join(this.root, this.language.source(exercise)));
+    const { root, language } = this;
+    const starter = join(root, language.source(exercise));
+    if (existsSync(starter)) return relative("", starter);
+    return relative("", language.findSource?.(root, exercise) ?? starter);
   }
 
   progressOf(stage: string): StageProgress {
@@ -146,9 +155,10 @@ const format = (file: ProjectFile): string =>
 
 function isProjectFile(value: unknown): value is ProjectFile {
   if (!isObject(value)) return false;
-  const { language, current = "", stages = {} } = value;
+  const { language, build = "", current = "", stages = {} } = value;
   return typeof language === "string" && typeof current === "string" &&
-    isObject(stages) && Object.values(stages).every(isStageProgress);
+    typeof build === "string" && isObject(stages) &&
+    Object.values(stages).every(isStageProgress);
 }
 
 function isStageProgress(value: unknown): value is StageProgress {

@@ -21,10 +21,11 @@ import { buildForRaces } from "../../project/build_for_races.ts";
 import { buildModule } from "../../project/build_module.ts";
 import { buildCommand, buildNode } from "../../project/build_node.ts";
 import { type Project } from "../../project/project.ts";
+import { type SourceWatcher } from "../../project/source_watcher.ts";
 import { shrinkFlags } from "../../shrink_flags.ts";
 import { type CheckSettings } from "./failed_run.ts";
 import { suggestHelp } from "./hint.ts";
-import { checkRaces } from "./race_check.ts";
+import { checkRaces, describeRacesWithoutBurst } from "./race_check.ts";
 import { checkInRealTime } from "./real_time_check.ts";
 import { nextUnsolved, type Selection } from "./select_stage.ts";
 import {
@@ -53,6 +54,8 @@ export const attemptFlags = {
 export interface AttemptOptions extends CheckSettings {
   /** Whether to skip the simulator even if it is available. */
   readonly realTime: boolean;
+  /** The watcher that must not mistake the output of a build for a save. */
+  readonly watcher?: SourceWatcher;
 }
 
 /** The result of a check. */
@@ -162,7 +165,8 @@ export async function buildAndCheck(
   const { exercise, stage } = selection;
   const source = project.sourceOf(exercise.id);
   inform(`${formatTitle(stage)} (${source})`);
-  const program = await buildNode(project, exercise.id, options.signal);
+  const build = () => buildNode(project, exercise.id, options.signal);
+  const program = await (options.watcher?.build(build) ?? build());
   const outcome = program === undefined
     ? { isBroken: true }
     : await check(project, selection, program, {
@@ -185,7 +189,13 @@ async function check(
   const options = { ...given, pools, hasFewerRuns: project.language.isTraced };
   const outcome = await checkRuns(project, selection, node, options);
   if (outcome.level !== "strict") return outcome;
-  const { program, warning } = await buildForRaces(
+  const { language } = project;
+  if (language.races === undefined) {
+    const note = describeRacesWithoutBurst(language, node, options.realTime);
+    if (note !== undefined) inform(`\n${wrap(note)}`);
+    return outcome;
+  }
+  const { program, warning, hasDetector } = await buildForRaces(
     project,
     exercise.id,
     options.signal,
@@ -193,7 +203,8 @@ async function check(
   );
   options.signal.throwIfAborted();
   if (warning) inform(`\n${warning}`);
-  const passed = !program || await checkRaces(stage, program, options);
+  const passed = !program ||
+    await checkRaces(stage, program, options, hasDetector);
   if (passed === false) return {};
   return { ...outcome, skippedRaces: passed !== true || warning !== undefined };
 }

@@ -53,7 +53,11 @@ import { formatFigures } from "./stage_text.ts";
  */
 const SMALL_RUN_TIMEOUT = 20;
 
-const hostOf = (program: string, isExecutable: boolean): SimulatedRun["host"] =>
+/** Returns the host that simulates a program, unless it is the default one. */
+export const hostOf = (
+  program: string,
+  isExecutable: boolean,
+): SimulatedRun["host"] =>
   isExecutable ? hostFields({ program }, "traced").host : undefined;
 
 /** The worker processes of one check, which all of its executables share. */

@@ -1,0 +1,73 @@
+/**
+ * Builds a Go node with pauses and the race detector. The changed files are an
+ * overlay, so Go finds everything else as it does in the ordinary build.
+ *
+ * @module
+ */
+import { spawnSync } from "node:child_process";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { UnsupportedError } from "@glomers/cluster/errors";
+import {
+  type RaceProgram,
+  type RaceRequest,
+  readSource,
+  runTool,
+} from "./race_build.ts";
+
+/** The time for which a program is tried with its detector, in ms. */
+const PROBE_TIMEOUT = 500;
+
+const NO_DETECTOR = "Data races were not checked. " +
+  "To get Go's race detector, install a C compiler such as gcc and set CGO_ENABLED=1. " +
+  "See https://go.dev/doc/articles/race_detector for the supported systems.";
+
+/** Builds an executable, because WebAssembly has no race detector. */
+export async function buildGoForRaces(
+  request: RaceRequest,
+): Promise<RaceProgram> {
+  const { root, exercise } = request;
+  const source = `./cmd/${exercise}`;
+  const tools = join(root, "bin/.races");
+  const program = join(tools, "bin", exercise);
+  const folder = join(tools, "overlays", exercise);
+  mkdirSync(folder, { recursive: true });
+  for (const name of ["insert_pauses.go", "pauses.go"]) {
+    writeFileSync(join(tools, name), readSource(name));
+  }
+  const inserter = join(tools, "insert_pauses.go");
+  await runTool(request, ["go", "run", inserter, source, folder]);
+  const build = (...flags: string[]): Promise<string> =>
+    runTool(request, [
+      "go",
+      "build",
+      ...flags,
+      "-buildvcs=false",
+      `-overlay=${join(folder, "overlay.json")}`,
+      `-o=${program}`,
+      source,
+    ]);
+  try {
+    await build("-race");
+    probeDetector(program);
+    return { program, hasDetector: true };
+  } catch (error) {
+    if (!(error instanceof UnsupportedError)) throw error;
+    await build();
+    return { program, warning: `${NO_DETECTOR}\n${error.message}` };
+  }
+}
+
+/** Throws an `UnsupportedError` if the detector cannot start on this kernel. */
+function probeDetector(program: string): void {
+  const { stderr } = spawnSync(program, {
+    input: "",
+    encoding: "utf8",
+    env: { ...process.env, GORACE: "atexit_sleep_ms=0" },
+    timeout: PROBE_TIMEOUT,
+    killSignal: "SIGKILL",
+  });
+  const failure = /.*ThreadSanitizer.*/.exec(stderr);
+  if (failure !== null) throw new UnsupportedError(failure[0]);
+}
