@@ -84,6 +84,16 @@ Deno.test(
         },
       );
     }
+    await t.step("switches at locks change a run, and repeat", async () => {
+      for (const style of ["threads", "pool", "executor"]) {
+        const plain = runOf(style, "uuid.uuid4()");
+        const run = { ...plain, switchAtLocks: true };
+        const { valid, host, hash, explanation } = await store(pool, run);
+        assert.deepEqual([valid, host], [true, "python"], explanation.join());
+        assert.equal((await other.run({ run })).hash, hash);
+        assert.notEqual((await pool.run({ run: plain })).hash, hash);
+      }
+    });
     await t.step("nodes and seeds share no random state", async () => {
       for (const source of RANDOM) {
         const ids: string[] = [];
