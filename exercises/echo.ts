@@ -32,8 +32,8 @@ export const echo: Exercise = {
         "communicate only by sending messages. Your program is one node. It " +
         "receives requests from clients and sends replies.",
         "Each message has a JSON body with a `type`. The type of a reply is " +
-        "the type of its request followed by `_ok`. The node library " +
-        "handles addressing and startup, so you only write a handler for " +
+        "the type of its request followed by `_ok`. With a node library, " +
+        "which handles addressing and startup, you only write a handler for " +
         "each type of request.",
         "In this stage, a client sends some text to a single node. Reply to " +
         "every request with the same text.",

@@ -10,6 +10,9 @@ import { type Request } from "../exercise.ts";
 /** The languages that have a node library. */
 export type LanguageId = "typescript" | "python" | "go" | "rust";
 
+/** The kinds of project. A project of the kind `other` has no node library. */
+export type TemplateId = LanguageId | "other";
+
 /** A call of the node library, and the sentences that explain it. */
 export interface LibraryCall {
   readonly code: string;

@@ -7,7 +7,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { exercises } from "@glomers/exercises";
-import { type LanguageId } from "@glomers/exercises/service-calls";
+import { type TemplateId } from "@glomers/exercises/service-calls";
 import { INSTALLATION } from "./installation.ts";
 
 /** The text of each file, keyed by the file's relative path. */
@@ -17,12 +17,15 @@ type Files = Map<string, string>;
 const GIT_ATTRIBUTES = "* text=auto eol=lf\n";
 
 /** Returns a language's starters, node library, README and configuration. */
-export function projectTemplate(language: LanguageId): Files {
+export function projectTemplate(language: TemplateId): Files {
   const files: Files = new Map();
   for (const [name, text] of readFolder(`exercises/templates/${language}`)) {
     files.set(nameInProject(name), text);
   }
   files.set(".gitattributes", GIT_ATTRIBUTES);
+  if (language === "other") {
+    for (const { id } of exercises) files.set(id, wrapperScript(id));
+  }
   if (language !== "typescript") return files;
   for (const [name, text] of readFolder("lib")) files.set(`lib/${name}`, text);
   // In a project, the library is a plain folder instead of a package.
@@ -32,6 +35,21 @@ export function projectTemplate(language: LanguageId): Files {
     files.set(`${id}.ts`, text.replaceAll('"../../lib/', '"./lib/'));
   }
   return files;
+}
+
+/** Returns the starter of an exercise in a project without a node library. */
+function wrapperScript(exercise: string): string {
+  return `#!/bin/sh
+# Replace this file with your program, or replace the last two lines with a
+# command that starts it, such as one of these. See README.md.
+#
+#   exec node "$(dirname "$0")/${exercise}.mjs"
+#   exec java -cp "$(dirname "$0")/build" Main ${exercise}
+#   exec "$(dirname "$0")/build/${exercise}"
+
+echo "Edit the file ${exercise} so that it starts your program." >&2
+exit 1
+`;
 }
 
 /**

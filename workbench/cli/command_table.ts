@@ -32,7 +32,7 @@ export const stageCommand: UserCommand = {
 const exerciseCommands: readonly UserCommand[] = [
   {
     name: "new",
-    summary: "Create a project in TypeScript, Python, Go or Rust",
+    summary: "Create a project in the language of your choice",
     load: () => import("./commands/exercises/new.ts"),
   },
   {

@@ -81,4 +81,5 @@ export const TOOLS_BY_LANGUAGE: Readonly<
   python: ["python3"],
   go: ["go"],
   rust: ["cargo"],
+  other: [],
 };

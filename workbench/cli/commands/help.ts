@@ -25,7 +25,7 @@ const COLUMNS = 80;
 /** The one row for learners that is shown outside a project. */
 const forLearners: CommandEntry = {
   name: "new LANGUAGE DIR",
-  summary: "Solve the challenges in TypeScript, Python, Go or Rust",
+  summary: "Solve the challenges in the language of your choice",
 };
 
 const challengeRow = (table: CommandTable): CommandEntry => ({

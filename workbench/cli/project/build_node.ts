@@ -1,5 +1,6 @@
 /**
- * Builds the node program of an exercise with its language's toolchain.
+ * Builds the node program of an exercise with its language's toolchain, or with
+ * the project's own build command.
  *
  * @module
  */
@@ -23,7 +24,12 @@ export async function buildNode(
   exercise: string,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const { root, language } = project;
+  const { root, language, build } = project;
+  if (build !== undefined) {
+    const args = ["-c", buildScript(build, exercise)];
+    if (!await succeeds("/bin/sh", args, root, signal)) return undefined;
+  }
+  // The project's build command may have created this file.
   const source = project.sourceOf(exercise);
   if (!isFile(source)) {
     throw new RunError(
@@ -34,48 +40,70 @@ export async function buildNode(
   const program = join(root, language.program(exercise));
   if (language.toolchain === undefined) return program;
   const { command, homepage, buildArguments } = language.toolchain;
-  const child = spawn(command, buildArguments(exercise), {
-    cwd: root,
+  const advice = `This project requires ${language.title}. Install it from ` +
+    `${homepage} and try again.`;
+  const args = buildArguments(exercise);
+  if (!await succeeds(command, args, root, signal, advice)) return undefined;
+  skipLauncher(language.toolchain, root);
+  return program;
+}
+
+/**
+ * Runs a build tool, and returns whether it succeeded.
+ *
+ * @throws {RunError} with the advice, if the tool cannot be started
+ */
+async function succeeds(
+  command: string,
+  args: readonly string[],
+  cwd: string,
+  signal: AbortSignal,
+  advice: string = "Install it and try again.",
+): Promise<boolean> {
+  const child = spawn(command, args, {
+    cwd,
     stdio: ["ignore", "inherit", "inherit"],
     signal,
   });
   const code = await new Promise<number | null>((resolve, reject) => {
     child.once("close", resolve);
     child.once("error", (error) => {
-      // After an interruption, wait until the toolchain has exited.
+      // After an interruption, wait until the tool has exited.
       if (signal.aborted) return;
       reject(
         new RunError(
-          `This project requires ${language.title}, but the command ` +
-            `\`${command}\` cannot be started (${error.message}). Install ` +
-            `${language.title} from ${homepage} and try again.`,
+          `The command \`${command}\` cannot be started (${error.message}). ${advice}`,
         ),
       );
     });
   });
   signal.throwIfAborted();
-  if (code !== 0) return undefined;
-  skipLauncher(language.toolchain, root);
-  return program;
+  return code === 0;
 }
+
+/** Inserts the name of an exercise into a project's build command. */
+const buildScript = (build: string, exercise: string): string =>
+  build.replaceAll("{challenge}", exercise);
 
 /**
  * Returns the shell command that builds a node, or undefined if the node runs
  * from its source.
  */
 export function buildCommand(
-  { root, language }: Project,
+  { root, language, build }: Project,
   exercise: string,
 ): string | undefined {
+  if (build !== undefined) return inFolder(root, buildScript(build, exercise));
   const { toolchain } = language;
   const isScript = language.program(exercise) === language.source(exercise);
   if (toolchain === undefined || isScript) return undefined;
-  const build = quoted([
-    toolchain.command,
-    ...toolchain.buildArguments(exercise),
-  ]);
-  const folder = relative("", root);
-  return folder === "" ? build : `(cd ${quoted([folder])} && ${build})`;
+  const words = [toolchain.command, ...toolchain.buildArguments(exercise)];
+  return inFolder(root, quoted(words));
+}
+
+function inFolder(path: string, command: string): string {
+  const folder = relative("", path);
+  return folder === "" ? command : `(cd ${quoted([folder])} && ${command})`;
 }
 
 /**

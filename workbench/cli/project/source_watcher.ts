@@ -16,12 +16,67 @@ const POLL_INTERVAL = 250;
 /** Matches hidden files, and folders that contain generated files. */
 const IGNORED = /^(\..*|target|node_modules|__pycache__|venv)$/;
 
-/** Returns a text that changes whenever a source file is saved or removed. */
-export function fingerprintSources({ root, language }: Project): string {
-  return listFiles(root, language.sourceFiles).flatMap((path) => {
+/** The largest number of builds for one check. */
+const MAX_BUILDS = 3;
+
+/** The modification time and size of each file, by path. */
+type Stamps = ReadonlyMap<string, string>;
+
+/** Distinguishes the learner's changes to a project from those of its build. */
+export class SourceWatcher {
+  #stamps: Stamps;
+  #version = 0;
+  #isBuilding = false;
+  /** The files that changed during the latest build. */
+  #outputs: ReadonlySet<string> = new Set();
+
+  constructor(private readonly project: Project) {
+    this.#stamps = stampsOf(project);
+  }
+
+  /** Returns a text that changes whenever a source file is saved or removed. */
+  fingerprint(): string {
+    if (!this.#isBuilding && this.#scan().size > 0) this.#version++;
+    return `${this.#version}`;
+  }
+
+  /**
+   * Runs a build. A project's own command may write any file, so changes do not
+   * count while it runs. If an existing file changes that the previous build
+   * left alone, the learner may have saved it, so the build is repeated.
+   */
+  async build<T>(run: () => Promise<T>): Promise<T> {
+    if (this.project.build === undefined) return await run();
+    for (let builds = 1;; builds++) {
+      const inputs = new Set(this.#stamps.keys()).difference(this.#outputs);
+      this.#isBuilding = true;
+      const result = await run().finally(() => {
+        this.#outputs = this.#scan();
+        this.#isBuilding = false;
+      });
+      const isCurrent = inputs.isDisjointFrom(this.#outputs);
+      if (isCurrent || builds === MAX_BUILDS) return result;
+    }
+  }
+
+  /** Returns the files that have changed since the previous scan. */
+  #scan(): Set<string> {
+    const before = this.#stamps;
+    const after = this.#stamps = stampsOf(this.project);
+    const paths = [...before.keys(), ...after.keys()];
+    return new Set(
+      paths.filter((path) => before.get(path) !== after.get(path)),
+    );
+  }
+}
+
+function stampsOf({ root, language }: Project): Stamps {
+  const stamps = new Map<string, string>();
+  for (const path of listFiles(root, language.sourceFiles)) {
     const stats = statSync(path, { throwIfNoEntry: false });
-    return stats ? [`${path} ${stats.mtimeMs} ${stats.size}`] : [];
-  }).join("\n");
+    if (stats) stamps.set(path, `${stats.mtimeMs} ${stats.size}`);
+  }
+  return stamps;
 }
 
 /** Lists the files whose names match a pattern, except generated ones. */

@@ -27,11 +27,12 @@ import { allStages } from "./select_stage.ts";
 const syntax: Command = {
   name: "new",
   synopsis: "LANGUAGE DIR",
-  examples: ["python my-glomers", "go my-glomers"],
+  examples: ["python my-glomers", "go my-glomers", "other my-glomers"],
   positionalNames: languages.map(({ id }) => id),
   description: "Creates a project in which you solve the challenges " +
     "yourself. It has a node library, an unsolved starter for each challenge " +
-    `and a CI workflow. LANGUAGE is ${formatLanguages()}. DIR must be a new ` +
+    `and a CI workflow. LANGUAGE is ${formatLanguages()}. With other, you can ` +
+    "use any language, and the project has no library. DIR must be a new " +
     "or empty folder.",
   flags: {},
   takesPositionals: true,
@@ -73,7 +74,8 @@ function languageNamed(name: string): Language {
   if (language !== undefined) return language;
   const suggestion = didYouMean(name, languages.map(({ id }) => id));
   throw new UsageError(
-    `unknown language ${name}${suggestion}; choose ${formatLanguages()}`,
+    `unknown language ${name}${suggestion}; choose ${formatLanguages()}, ` +
+      "which works with any language",
   );
 }
 
@@ -91,7 +93,7 @@ function formatWelcome(language: Language, folder: string): string {
   const [{ exercise, stage }] = allStages;
   const isHere = relative("", folder) === "";
   return [
-    `Created a ${language.title} project in ${folder}.`,
+    `Created a project for ${language.title} in ${folder}.`,
     "",
     "Read the first task:",
     ...isHere ? [] : [`  cd ${quoted([pathArgument(folder)])}`],

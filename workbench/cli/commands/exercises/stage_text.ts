@@ -19,6 +19,10 @@ import { type Selection } from "./select_stage.ts";
 /** The maximum length of a line of prose, in characters. */
 const WIDTH = 80;
 
+const WITHOUT_LIBRARY = "This project has no node library, so your program " +
+  "reads and writes the messages itself, and also replies to `init`. " +
+  "README.md describes the format.";
+
 /** A command without the program's name, and a description of its effect. */
 export type Suggestion = readonly [command: string, purpose: string];
 
@@ -61,6 +65,7 @@ export function formatTask(
   const sections = [
     formatTitle(stage),
     ...stage.task.map((paragraph) => wrap(paragraph)),
+    project?.language.id === "other" && wrap(WITHOUT_LIBRARY),
     formatRequests("Requests that your node receives:", stage.requests),
     formatRequests(
       "Requests that your node can send:",
@@ -86,9 +91,12 @@ function formatRequests(
   project?: Project,
 ): string {
   if (requests.length === 0) return "";
+  const language = project?.language.id ?? "other";
   const entries = requests.flatMap((request) => {
     const { type, fields } = request;
-    const call = project && libraryCall(request, project.language.id);
+    const call = language === "other"
+      ? undefined
+      : libraryCall(request, language);
     const message = fields.length === 0
       ? type
       : `${type} { ${fields.join(", ")} }`;

@@ -13,10 +13,7 @@ import {
   type CommandModule,
 } from "@glomers/flags/command";
 import { Project } from "../../project/project.ts";
-import {
-  fingerprintSources,
-  waitForChange,
-} from "../../project/source_watcher.ts";
+import { SourceWatcher, waitForChange } from "../../project/source_watcher.ts";
 import { attemptFlags, type AttemptOptions, attemptStage } from "./attempt.ts";
 import { SOURCE_CHANGED } from "./failed_run.ts";
 import { currentStage, selectStage, stageIds } from "./select_stage.ts";
@@ -44,9 +41,10 @@ export const command: CommandModule = {
     const options = given.values(attemptFlags);
     const project = Project.open();
     project.current = selectStage(given.words, () => project).stage.id;
+    const watcher = new SourceWatcher(project);
     await repeatOnChange(
-      () => fingerprintSources(project),
-      (signal) => checkCurrentStage(project, { ...options, signal }),
+      () => watcher.fingerprint(),
+      (signal) => checkCurrentStage(project, { ...options, signal, watcher }),
       signal,
     );
     return 0;

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { repeatOnChange } from "../../commands/exercises/watch.ts";
-import { fingerprintSources } from "../../project/source_watcher.ts";
+import { SourceWatcher } from "../../project/source_watcher.ts";
 import { linesOf } from "@glomers/common";
 import { TRIES_ALL } from "@glomers/test-support";
 import { ENVIRONMENT, Learner, RUN_SH } from "@glomers/test-support/system";
@@ -12,14 +12,38 @@ const INTERRUPTED = 130;
 
 Deno.test("watch: only source files count as a change", () => {
   using learner = new Learner("rust");
-  const before = fingerprintSources(learner.project);
+  const watcher = new SourceWatcher(learner.project);
+  const before = watcher.fingerprint();
   Deno.mkdirSync(join(learner.root, "target"));
   learner.write("target/generated.rs", "");
   learner.write("src/bin/.#echo.rs", "");
   learner.project.record("1", { hints: 1 });
-  assert.equal(fingerprintSources(learner.project), before);
+  assert.equal(watcher.fingerprint(), before);
   learner.write("src/bin/echo.rs", "");
-  assert.notEqual(fingerprintSources(learner.project), before);
+  assert.notEqual(watcher.fingerprint(), before);
+});
+
+Deno.test("watch: the output of a build is no change, and a save during it is built", async () => {
+  using learner = new Learner("other");
+  learner.write("glomers.json", '{"language": "other", "build": "make"}');
+  learner.write("echo.zig", "old");
+  const watcher = new SourceWatcher(learner.project);
+  const before = watcher.fingerprint();
+  let builds = 0;
+  const build = async () => {
+    const source = await Deno.readTextFile(join(learner.root, "echo.zig"));
+    learner.write("echo.out", source.repeat(++builds));
+    if (builds === 2) learner.write("echo.zig", "newer");
+    assert.equal(watcher.fingerprint(), before);
+    return source;
+  };
+  assert.equal(await watcher.build(build), "old");
+  assert.equal(await watcher.build(build), "newer");
+  assert.equal(builds, 3);
+  learner.project.record("1", { hints: 1 });
+  assert.equal(watcher.fingerprint(), before);
+  learner.write("echo.zig", "newest");
+  assert.notEqual(watcher.fingerprint(), before);
 });
 
 Deno.test("watch: a change cancels the check before the next one starts", async () => {

@@ -69,6 +69,7 @@ const requests = allStages.flatMap(({ stage }) => stage.services ?? []);
 
 for (const language of languages) {
   const { id, title } = language;
+  if (id === "other") continue;
 
   Deno.test(`a task in ${title} shows the calls of its library`, () => {
     using learner = new Learner(id);

@@ -105,7 +105,7 @@ function exchange(
   return { status, stderr, reply };
 }
 
-for (const language of languages.filter(({ isTraced }) => isTraced)) {
+for (const language of languages.filter(({ toolchain }) => toolchain)) {
   const { id, title } = language;
   const { bug, lint, imports } = DIALECTS[id];
   const tools = ["linux-x64", ...TOOLS_BY_LANGUAGE[id]] as const;
