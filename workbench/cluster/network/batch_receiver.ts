@@ -15,6 +15,9 @@ import {
   type Timer,
 } from "../clock/scheduler.ts";
 
+/** A time that only serves to order events, in ms. */
+const INSTANT = 1e-4;
+
 interface PendingDelivery extends Timed {
   deliver(): void;
 }
@@ -24,12 +27,15 @@ export class BatchReceiver {
   readonly #pending = new TimeQueue<PendingDelivery>();
   /** The times of the batches that have been scheduled. */
   readonly #batches = new Set<number>();
-  #isReceiving = false;
 
-  /** @param interval the time between batches, in ms */
+  /**
+   * @param interval the time between batches, in ms
+   * @param rank the node's position among the nodes, from 0
+   */
   constructor(
     private readonly scheduler: Scheduler,
     private readonly interval: number,
+    private readonly rank: number,
   ) {}
 
   now(): number {
@@ -40,11 +46,8 @@ export class BatchReceiver {
   at(time: number, deliver: () => void): Timer {
     const delivery = { time, deliver, position: -1 };
     this.#pending.add(delivery);
-    const batch = this.#batchAfter(Math.max(time, this.now()));
-    if (!this.#batches.has(batch)) {
-      this.#batches.add(batch);
-      this.scheduler.at(batch, () => this.#receive(batch));
-    }
+    const batch = this.#batchFor(time);
+    if (!this.#batches.has(batch)) this.#schedule(batch);
     return {
       cancel: () => {
         if (delivery.position >= 0) this.#pending.remove(delivery);
@@ -53,27 +56,39 @@ export class BatchReceiver {
   }
 
   /**
-   * Returns the time at which a new message is due. A message that the node
-   * sends to itself cannot join the batch that the node is handling.
+   * Returns the time at which a new message is due. It cannot join a batch of
+   * this instant, which may be the one that led to it.
    */
   dueTimeOf(arrival: number): number {
-    const wouldJoin = this.#isReceiving && arrival <= this.now();
-    return wouldJoin ? this.now() + this.interval / 2 : arrival;
+    return Math.max(arrival, this.now() + INSTANT);
   }
 
-  #batchAfter(time: number): number {
-    const nearest = Math.round(time / this.interval);
-    const isLater = nearest * this.interval > time;
-    return (isLater ? nearest : nearest + 1) * this.interval;
+  /**
+   * Schedules a batch at the last moment, so that it follows the timers and the
+   * lower ranks of the same instant. The order would otherwise depend on when a
+   * delay was decided, which differs between a search and its replay.
+   */
+  #schedule(batch: number): void {
+    const { scheduler } = this;
+    this.#batches.add(batch);
+    scheduler.at(batch - INSTANT / (this.rank + 1), () => {
+      scheduler.at(batch, () => this.#receive(batch));
+    });
+  }
+
+  /** Returns the time of the first future batch that is not before a given time. */
+  #batchFor(due: number): number {
+    const nearest = Math.round(Math.max(due, this.now()) / this.interval);
+    const batch = nearest * this.interval;
+    const fits = batch >= due && batch > this.now();
+    return fits ? batch : (nearest + 1) * this.interval;
   }
 
   #receive(batch: number): void {
     this.#batches.delete(batch);
-    this.#isReceiving = true;
     // A delivery may schedule the one that was queued behind it.
     while ((this.#pending.peek()?.time ?? Infinity) <= batch) {
       this.#pending.pop()?.deliver();
     }
-    this.#isReceiving = false;
   }
 }

@@ -144,7 +144,7 @@ export class Network {
       id,
       receive,
       receiveIntervalMs
-        ? new BatchReceiver(scheduler, receiveIntervalMs)
+        ? new BatchReceiver(scheduler, receiveIntervalMs, this.#endpoints.size)
         : scheduler,
     );
   }
@@ -543,7 +543,8 @@ class Endpoint {
     }
     if (waiting >= MAX_BACKLOG) {
       throw new ReceiverFlooded(
-        `${packet.dest} is flooded: ${MAX_BACKLOG} messages are queued for it`,
+        `${packet.dest} is flooded: ${MAX_BACKLOG} messages are queued for it, ` +
+          `and the next one has the type \`${packet.body.type}\``,
       );
     }
     this.links?.add(packet);
@@ -736,8 +737,9 @@ class Endpoint {
       .filter(({ packet }) => packet.id === id);
     if (copies.length !== 1) return undefined;
     const [{ packet, originalTime, time: due }] = copies;
+    const earliest = this.scheduler.dueTimeOf?.(time) ?? time;
     // A script states a delay in whole microseconds.
-    const by = Math.ceil((time - originalTime) * 1000) / 1000;
+    const by = Math.ceil((earliest - originalTime) * 1000) / 1000;
     const arrival = originalTime + by;
     if (by <= 0 || arrival >= due) return undefined;
     this.#remove(copies);

@@ -22,11 +22,10 @@ interface Overlap {
 /**
  * Returns the simultaneous messages that are closest to a failure.
  *
- * @param isMinimal whether the failure needs every request of the run.
- * Otherwise, the finding must cite one of the two messages.
+ * @param isMinimal whether the failure needs every request of the run
  */
 export function findOverlap(
-  { receiveIntervalMs, nodeIds }: SimulatedRun,
+  { receiveIntervalMs, nodeIds, keepOps }: SimulatedRun,
   { index, symptom }: FailureFacts,
   isMinimal: boolean,
 ): Overlap | undefined {
@@ -36,9 +35,11 @@ export function findOverlap(
     nodeIds.includes(moment.node) && !isSetup(moment)
   );
   const cited = new Set([...symptom.exchanges, ...symptom.triggers]);
+  // In a run that has not been shrunk, most overlaps are harmless.
+  const isShrunk = isMinimal || keepOps !== undefined;
   let best: Pair | undefined;
   for (const pair of simultaneousPairs(arrivals, index)) {
-    if (!isMinimal && !pair.some((moment) => cited.has(moment))) continue;
+    if (!isShrunk && !pair.some((moment) => cited.has(moment))) continue;
     if (!best || relevance(pair, cited) > relevance(best, cited)) best = pair;
   }
   return best && { moments: best, entry: entryOf(best) };
