@@ -49,6 +49,7 @@ export class SeedPool implements SeedRunner {
   /** The `TMPDIR` of workers that trace executables. */
   readonly #temporaryFolder: string | undefined;
   #closed = false;
+  #hasTracedPython = false;
 
   /** @throws {RunError} if the temporary folder cannot be created */
   constructor(private readonly options: SeedPoolOptions) {
@@ -60,6 +61,11 @@ export class SeedPool implements SeedRunner {
     this.#watchdog = new Watchdog();
     this.#closed = options.signal?.aborted ?? false;
     options.signal?.addEventListener("abort", () => this.close());
+  }
+
+  /** Whether a run of the Python host had to be repeated on the tracer. */
+  get hasTracedPython(): boolean {
+    return this.#hasTracedPython;
   }
 
   /**
@@ -146,7 +152,11 @@ export class SeedPool implements SeedRunner {
   }
 
   async #verdict(process: SeedProcess, job: SeedJob): Promise<Verdict> {
-    const verdict = await performWithFallback(process, job);
+    const perform: SeedProcess["perform"] = (attempt) => {
+      this.#hasTracedPython ||= attempt.run.host !== job.run.host;
+      return process.perform(attempt);
+    };
+    const verdict = await performWithFallback({ perform }, job);
     if (this.#closed) throw new Error("interrupted");
     if ("internalError" in verdict) {
       throw new InternalError(verdict.internalError);

@@ -191,7 +191,12 @@ async function check(
   if (outcome.level !== "strict") return outcome;
   const { language } = project;
   if (language.races === undefined) {
-    const note = describeRacesWithoutBurst(language, node, options.realTime);
+    const note = describeRacesWithoutBurst(
+      language,
+      node,
+      options.realTime,
+      pools.hasTracedPython,
+    );
     if (note !== undefined) inform(`\n${wrap(note)}`);
     return outcome;
   }

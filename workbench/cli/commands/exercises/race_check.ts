@@ -28,10 +28,15 @@ export function describeRacesWithoutBurst(
   { id }: Language,
   program: string,
   isRealTime: boolean,
+  hasTracedPython: boolean = false,
 ): string | undefined {
   // A TypeScript node has only one thread.
   if (id === "typescript") return undefined;
   if (isRealTime) return "No check for races between threads ran.";
+  if (hasTracedPython) {
+    return "Races between threads were not checked in the runs that needed " +
+      "the tracer, which switches threads only at system calls.";
+  }
   return hostOf(program, true) === "python"
     ? "If your node has threads, the runs switched between them at locks " +
       "and queues. Races on variables without a lock were not checked."

@@ -63,12 +63,17 @@ export const hostOf = (
 /** The worker processes of one check, which all of its executables share. */
 export class StagePools implements AsyncDisposable {
   /** The pools, by program. All executables have the key "". */
-  readonly #pools = new Map<string, SeedRunner & AsyncDisposable>();
+  readonly #pools = new Map<string, SeedPool>();
 
   constructor(
     private readonly stage: Stage,
     private readonly settings: CheckSettings,
   ) {}
+
+  /** Whether a run of the Python host had to be repeated on the tracer. */
+  get hasTracedPython(): boolean {
+    return this.#pools.values().some((pool) => pool.hasTracedPython);
+  }
 
   /** Returns the pool for a program, and a function that opens more like it. */
   open(
@@ -78,7 +83,7 @@ export class StagePools implements AsyncDisposable {
     const { stage, settings } = this;
     if (hostOf(program, isExecutable) === "python") checkExecutable(program);
     else if (isExecutable) requireTracer(program);
-    const openPool: PoolOpener = (overrides) =>
+    const openPool = (overrides?: Parameters<PoolOpener>[0]) =>
       new SeedPool({
         size: settings.jobs,
         programs: isExecutable ? [] : [program],

@@ -133,6 +133,7 @@ Deno.test(
     await using pool = openPool();
     const countInits = (journal: string) => journal.split("init_ok").length;
     const controlled = await store(pool, runOf("loop", "src, count"));
+    assert.equal(pool.hasTracedPython, false);
     for (
       const call of [
         "open('/dev/urandom', 'rb').read(8)",
@@ -145,6 +146,7 @@ Deno.test(
       const run = runOf("loop", `src, count, count or ${call}`);
       const { valid, host, journal } = await store(pool, run);
       assert.deepEqual([valid, host], [true, "tracer"], call);
+      assert.equal(pool.hasTracedPython, true);
       assert.equal(countInits(journal), countInits(controlled.journal));
     }
   },
