@@ -6,11 +6,16 @@
  */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { say, token } from "@glomers/checkers/findings";
-import { PlaybackControls, Player, Ring, SentenceText } from "@glomers/viewer";
+import {
+  hasMouse,
+  PlaybackControls,
+  Player,
+  Ring,
+  SentenceText,
+} from "@glomers/viewer";
 import { type Target } from "@glomers/viewer/playback";
 import { LiveCluster } from "../run/live_cluster.ts";
-import { liveCaption } from "../run/live_caption.ts";
-import { hasMouse } from "./has_mouse.ts";
+import { liveCaption, withoutLoneWords } from "../run/live_caption.ts";
 
 /**
  * The playback speed, in ms of virtual time per ms of real time. At this speed,
@@ -93,7 +98,7 @@ function LiveScreen({ live }: { readonly live: LiveCluster }) {
     <main class="screen start">
       <section class="narrative">
         <div class="first" aria-live="polite">
-          <h1 data-state={state}>{title}</h1>
+          <h1 data-state={state}>{withoutLoneWords(title)}</h1>
           <p class="next">
             {next}
             {button === "compare" && (

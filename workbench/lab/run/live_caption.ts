@@ -99,3 +99,17 @@ export function liveCaption(live: LiveCluster, click: string): LiveCaption {
     next: `${click} a node to kill it.`,
   };
 }
+
+const NO_BREAK_SPACE = "\u00a0";
+
+/**
+ * Joins the words of a title in pairs, so that no line has a single word. If
+ * their number is odd, the first three stay together.
+ */
+export function withoutLoneWords(title: string): string {
+  const words = title.split(" ");
+  return words.reduce((text, word, index) => {
+    const beginsPair = index > 1 && (words.length - index) % 2 === 0;
+    return text + (beginsPair ? " " : NO_BREAK_SPACE) + word;
+  });
+}

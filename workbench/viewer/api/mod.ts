@@ -28,3 +28,4 @@ export { createPoller } from "../ui/changes.ts";
 export { type Colors, useColors } from "../ui/colors.ts";
 export { NodeVariables } from "../variables/node_variables.tsx";
 export { DamageNote } from "../explanation/damage_note.tsx";
+export { hasMouse } from "../ui/has_mouse.ts";

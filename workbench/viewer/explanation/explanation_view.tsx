@@ -19,6 +19,7 @@ import {
 } from "@glomers/analysis/explanation";
 import { useSize } from "../ui/canvas.ts";
 import { OneOf } from "../ui/choice.tsx";
+import { hasMouse } from "../ui/has_mouse.ts";
 import { DamageNote } from "./damage_note.tsx";
 import { PathDiagram } from "./path_diagram.tsx";
 import { layOutPath } from "./path_layout.ts";
@@ -102,7 +103,9 @@ export function ExplanationView(
           <p class="path-heading">{pathHeading(explanation, isVerbose)}</p>
           {stepping && (
             <p class="path-hint grey">
-              Click a step to inspect it, then use ↑ and ↓.
+              {hasMouse()
+                ? "Click a step to inspect it, then use ↑ and ↓."
+                : "Tap a step to inspect it."}
             </p>
           )}
           <Path entries={entries} stepping={stepping} {...links} />

@@ -118,8 +118,12 @@ function missingValues(run: RunDocument): Curve {
     },
   );
   return {
-    caption: "Values missing from a node",
-    shortCaption: "Missing values",
+    ...run.valid === true
+      ? { caption: "Values in transit", shortCaption: "Values in transit" }
+      : {
+        caption: "Values missing from a node",
+        shortCaption: "Missing values",
+      },
     steps: overlap(stretches),
   };
 }
@@ -133,8 +137,9 @@ function sumErrors(run: RunDocument): Curve {
     steps.push([end, Math.max(...latest.values())]);
   }
   return {
-    caption: "Largest error in a read",
-    shortCaption: "Read error",
+    ...run.valid === true
+      ? { caption: "How far reads lag behind", shortCaption: "Read lag" }
+      : { caption: "Largest error in a read", shortCaption: "Read error" },
     steps,
   };
 }
@@ -143,6 +148,7 @@ function duplicateIds(run: RunDocument): Curve {
   const times = idsOf(run).duplicates.flatMap(({ operations }) =>
     operations.slice(1).map((at) => run.operations[at].end ?? run.duration)
   ).toSorted((a, b) => a - b);
+  if (times.length === 0) return requests(run);
   return {
     caption: "Duplicate IDs",
     shortCaption: "Duplicate IDs",
@@ -160,8 +166,12 @@ function messagesUnread(run: RunDocument): Curve {
 
 function writesUnseen(run: RunDocument): Curve {
   return {
-    caption: "Writes missed by later reads",
-    shortCaption: "Missed writes",
+    ...run.valid === true
+      ? { caption: "Writes not yet visible", shortCaption: "Not yet visible" }
+      : {
+        caption: "Writes missed by later reads",
+        shortCaption: "Missed writes",
+      },
     steps: missedWrites(run),
   };
 }

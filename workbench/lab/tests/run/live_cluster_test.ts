@@ -1,7 +1,7 @@
 /** Tests of the live cluster on the start screen. */
 import assert from "node:assert/strict";
 import { LiveCluster } from "../../run/live_cluster.ts";
-import { liveCaption } from "../../run/live_caption.ts";
+import { liveCaption, withoutLoneWords } from "../../run/live_caption.ts";
 import { loadWording } from "@glomers/test-support";
 
 const wording = loadWording(import.meta.url);
@@ -136,4 +136,11 @@ Deno.test("live cluster: its state does not keep growing", async () => {
   const before = size();
   await live.pass(100_000);
   assert.ok(size() < 2 * before);
+});
+
+Deno.test("a title can wrap only between groups of words", () => {
+  const groupSizes = (title: string): number[] =>
+    withoutLoneWords(title).split(" ").map((group) => group.split(/\s/).length);
+  assert.deepEqual(groupSizes("a b c d"), [2, 2]);
+  assert.deepEqual(groupSizes("a b c d e f g"), [3, 2, 2]);
 });

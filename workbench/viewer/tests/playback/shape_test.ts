@@ -80,3 +80,29 @@ Deno.test("shape: few requests at a steady rate leave no gaps", () => {
   const { steps } = shapeOf(runOf({ workload: "bank", operations }));
   assert.ok(steps.every(([, rate]) => rate === 20), `${steps}`);
 });
+
+Deno.test("shape: a valid run does not have the caption of a failure", () => {
+  const operations = [0, 2].map((index) =>
+    operationOf({
+      f: "generate",
+      node: "n0",
+      index,
+      completed: index + 1,
+      start: 0,
+      end: 10,
+      result: 1,
+    })
+  );
+  const failures = [
+    runOf({ workload: "unique-ids", operations }),
+    ...["broadcast", "g-counter", "txn-rw-register"].map((workload) =>
+      runOf({ workload })
+    ),
+  ];
+  for (const run of failures) {
+    const failed = shapeOf({ ...run, valid: false });
+    const passed = shapeOf({ ...run, valid: true, operations: [] });
+    assert.notEqual(passed.caption, failed.caption);
+    assert.notEqual(passed.shortCaption, failed.shortCaption);
+  }
+});

@@ -14,7 +14,7 @@ export function titleOf({ role, seed }: ShownRun): string {
     case "smaller":
       return "Failing run (shrinking gave up)";
     case "fixed":
-      return `Seed ${seed}, which failed in an earlier check`;
+      return `Seed ${seed}, which now passes`;
     case "chosen":
     case "sample":
       return `Seed ${seed}`;

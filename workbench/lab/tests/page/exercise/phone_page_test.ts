@@ -1,6 +1,12 @@
 /** A browser test of an exercise at the size of a phone. */
 import assert from "node:assert/strict";
-import { show, Site, testPage, write } from "@glomers/test-support/browser";
+import {
+  rightAnswer,
+  show,
+  Site,
+  testPage,
+  write,
+} from "@glomers/test-support/browser";
 import { LOSES_UPDATE } from "../wrong_answers.ts";
 
 testPage(
@@ -26,3 +32,17 @@ testPage(
   },
   { isForCi: true },
 );
+
+testPage("a phone shows the whole title of the next stage", async () => {
+  await using site = new Site();
+  await using shown = await show(site.address("#exercise/3a"), {
+    viewport: { width: 320, height: 600 },
+  });
+  const { page } = shown;
+  await page.getByRole("button", { name: "Code", exact: true }).click();
+  await write(page, rightAnswer);
+  await page.getByRole("button", { name: "Check", exact: true }).click();
+  const overflow = await page.locator(".exercise-next a")
+    .evaluate((link) => link.scrollWidth - link.clientWidth);
+  assert.equal(overflow, 0);
+}, { isForCi: true });
