@@ -5,7 +5,12 @@
  *
  * @module
  */
-import { involvesClient, type JournalSink } from "@glomers/cluster";
+import {
+  involvesClient,
+  type JournalEvent,
+  type JournalSink,
+} from "@glomers/cluster";
+import { describeTypes, SAMPLE } from "./message_types.ts";
 
 /** An observer that is notified whenever a WebAssembly node runs. */
 export interface NodeWatcher {
@@ -26,6 +31,8 @@ export interface SeedProgress {
   readonly isOver: boolean;
   /** The WebAssembly node that has been running without waiting. */
   readonly stuckNode?: string;
+  /** A sentence about the latest messages, if there are enough for a storm. */
+  readonly traffic?: string;
 }
 
 // Save the real clock now, because access to it is blocked during a simulation.
@@ -50,6 +57,8 @@ const SHORT_HISTORY = 50;
 /** Tracks the progress of one run and reports it periodically. */
 export class SeedProgressReporter {
   readonly #reach = { time: 0, messages: 0, ofClients: 0, isOver: false };
+  /** The latest messages, as a ring buffer. */
+  readonly #latest: JournalEvent["packet"][] = [];
   #events = 0;
   #reportedAt = now();
 
@@ -68,6 +77,7 @@ export class SeedProgressReporter {
 
   readonly onMessage: JournalSink = ({ type, packet }) => {
     if (type !== "send") return;
+    this.#latest[this.#reach.messages % SAMPLE] = packet;
     this.#reach.messages++;
     if (involvesClient(packet)) this.#reach.ofClients++;
   };
@@ -80,8 +90,15 @@ export class SeedProgressReporter {
       now() - this.#reportedAt < INTERVAL
     ) return;
     this.#reportedAt = now();
-    this.report(this.#reach);
+    this.report(this.progress);
   };
+
+  /** The progress so far. */
+  get progress(): SeedProgress {
+    if (!isMessageStorm(this.#reach, 0)) return this.#reach;
+    const types = this.#latest.map(({ body }) => body.type);
+    return { ...this.#reach, traffic: describeTypes(types) };
+  }
 
   readonly onEnd = (): void => {
     this.watcher?.leave();
@@ -148,8 +165,7 @@ export function explainTimeout(
       "--seed-timeout. WebAssembly cannot interrupt such a loop to run other " +
       "goroutines. In Go, a select with an empty default case causes this.";
   }
-  const { time, messages, ofClients, isOver } = reach;
-  const why = isOver
+  const why = reach.isOver
     ? "The nodes finished, but the checkers did not. Raise --seed-timeout."
     : silence > MAX_SILENCE
     ? `Then virtual time stopped advancing: ${loops}`
@@ -157,9 +173,36 @@ export function explainTimeout(
     ? "This is a message storm. Check whether nodes forward messages that they " +
       "have already seen, or reply to each other's replies. A replay with --log-net-send prints the messages."
     : "It was still making progress. Raise --seed-timeout or lower --time-limit.";
+  return `The run reached ${describeProgress(reach)}\n${why}`;
+}
+
+/** The real time after which heavy traffic is worth a notice, in ms. */
+const NOTICE_DELAY = 5000;
+/** The number of messages below which traffic does not explain a slow run. */
+const MIN_NOTICED_MESSAGES = 5000;
+
+/**
+ * Describes the traffic of a slow run that may be a storm. The run continues,
+ * because correct nodes can send as many messages.
+ *
+ * @param elapsed the run's real time so far, in ms
+ */
+export function trafficNotice(
+  reach: SeedProgress,
+  elapsed: number,
+): string | undefined {
+  const isHeavy = reach.traffic !== undefined &&
+    reach.messages >= MIN_NOTICED_MESSAGES;
+  return isHeavy && elapsed >= NOTICE_DELAY
+    ? `Still running, after ${describeProgress(reach)}`
+    : undefined;
+}
+
+function describeProgress(
+  { time, messages, ofClients, traffic }: SeedProgress,
+): string {
   const n = (count: number) => count.toLocaleString("en");
-  return `The run reached ${(time / 1000).toFixed(3)} s of virtual time and ` +
-    `${n(messages)} messages, ${
-      n(ofClients)
-    } of them to or from clients.\n${why}`;
+  return `${(time / 1000).toFixed(3)} s of virtual time and ` +
+    `${n(messages)} messages, ${n(ofClients)} of them to or from clients.` +
+    (traffic === undefined ? "" : ` ${traffic}`);
 }

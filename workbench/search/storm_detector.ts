@@ -9,10 +9,8 @@ import { formatTime } from "@glomers/analysis/explanation";
 import { type JournalEvent } from "@glomers/cluster";
 import { ProgramError } from "@glomers/cluster/loader";
 import { type SimulatedRun } from "@glomers/cluster/options";
+import { describeTypes, SAMPLE } from "./message_types.ts";
 import { lineIn, senderStack } from "./sender_stack.ts";
-
-/** The number of messages beyond the limit that the error describes. */
-const SAMPLE = 100;
 
 /** The number of messages that the nodes may send in even the smallest run. */
 const MIN_MESSAGE_LIMIT = 300_000;
@@ -62,7 +60,7 @@ export class StormDetector {
   /** @throws {MessageStorm} if the nodes have exceeded the limit */
   check(): void {
     if (this.#sample.length < SAMPLE) return;
-    const [[type, messages]] = [
+    const [[, messages]] = [
       ...Map.groupBy(this.#sample, ({ type }) => type),
     ].sort(([, a], [, b]) => b.length - a.length);
     const [{ line }] = messages;
@@ -70,8 +68,8 @@ export class StormDetector {
     throw new MessageStorm(
       `The run was stopped because the nodes had sent more than ` +
         `${this.limit.toLocaleString("en")} messages by ` +
-        `${formatTime(this.#time)}. Of the last ${SAMPLE} messages, ` +
-        `${messages.length} had the type \`${type}\`. ` +
+        `${formatTime(this.#time)}. ` +
+        `${describeTypes(this.#sample.map(({ type }) => type))} ` +
         "Check for messages that are forwarded or resent forever.",
       isOneLine ? { file: this.main, line } : {},
     );

@@ -31,6 +31,7 @@ export async function captured(
  * fuzzing, and every count of seeds except the last.
  */
 const PERIODIC_PROGRESS = [
+  /^Still running, after .*\n/gm,
   /^Shrinking: .* left \(.*\n/gm,
   /^\d+ s: [\d,]+ (run|schedule)s?, .*\n/gm,
   /^\d+\/[\d,]+ seeds?, .*\/s\n(?=[^]*^\d+\/[\d,]+ seeds?, )/gm,

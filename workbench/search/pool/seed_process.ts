@@ -13,7 +13,8 @@ import {
   Watchdog,
 } from "@glomers/cluster/system";
 import { afterCpuTime } from "./cpu_time.ts";
-import { type SeedProgress } from "../seed_progress.ts";
+import { warn } from "@glomers/terminal";
+import { type SeedProgress, trafficNotice } from "../seed_progress.ts";
 import { type SeedJob, type WorkerAnswer } from "../verdict.ts";
 import { v8Flags } from "./worker_flags.ts";
 import { WorkerLog } from "./worker_log.ts";
@@ -106,8 +107,16 @@ export class SeedProcess {
       }
       reach = JSON.parse(value).reach;
       reportedAt = now;
+      const notice = reach && trafficNotice(reach, now - began);
+      if (notice !== undefined && !SeedProcess.#hasNoticedTraffic) {
+        SeedProcess.#hasNoticedTraffic = true;
+        warn(notice);
+      }
     }
   }
+
+  /** Whether this command has already printed a notice about heavy traffic. */
+  static #hasNoticedTraffic = false;
 
   #ready: Promise<IteratorResult<string>> | undefined;
 

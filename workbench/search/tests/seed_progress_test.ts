@@ -5,6 +5,7 @@ import {
   explainTimeout,
   type SeedProgress,
   SeedProgressReporter,
+  trafficNotice,
 } from "../seed_progress.ts";
 import { assertMentions, loadWording } from "@glomers/test-support";
 
@@ -42,4 +43,30 @@ Deno.test("seed timeout: the end of a run is reported unless a built-in checker 
   assert.equal(reportsEnd(12, true), false);
   assert.equal(reportsEnd(12, false), true);
   assert.equal(reportsEnd(200, true), true);
+});
+
+Deno.test("seed timeout: the types that flood a run are named, also before the timeout", () => {
+  const reporter = new SeedProgressReporter(() => {});
+  const send = (src: string, type: string, count: number): void => {
+    const packet = { src, dest: "n0", body: { type } };
+    for (let n = 0; n < count; n++) {
+      reporter.onMessage({ type: "send", packet } as JournalEvent);
+    }
+  };
+  send("c1", "broadcast", 50);
+  send("n1", "hello", 6000);
+  assert.equal(trafficNotice(reporter.progress, 10_000), undefined);
+
+  send("n1", "gossip", 6000);
+  send("n1", "ack", 60);
+  const { progress } = reporter;
+  assert.equal(trafficNotice(progress, 100), undefined);
+  assertMentions(
+    trafficNotice(progress, 10_000) ?? "",
+    "gossip",
+    40,
+    "ack",
+    60,
+  );
+  assertMentions(explainTimeout(progress, 0), "gossip", 40, "ack", 60);
 });
