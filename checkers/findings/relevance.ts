@@ -14,6 +14,7 @@ const EXPLANATORY_TYPES: ReadonlySet<string> = new Set([
   "malformed-reply",
   "misaddressed-reply",
   "no-handler",
+  "unsent-collection",
   "unterminated-line",
 ]);
 

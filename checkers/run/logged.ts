@@ -10,9 +10,10 @@ import { type SourceLocation } from "../findings/finding.ts";
 export interface LoggedProblem {
   /**
    * The kind of problem. `exception` is a stack trace or a panic. `no-handler`
-   * and `malformed` mean that a node library rejected a message.
+   * and `malformed` mean that a node library rejected a message. `incomplete`
+   * means that it sent a `Set` or `Map` as `{}`.
    */
-  readonly kind: "exception" | "no-handler" | "malformed";
+  readonly kind: "exception" | "no-handler" | "malformed" | "incomplete";
   /** The exception's class and message, or the line that was logged. */
   readonly text: string;
   /**

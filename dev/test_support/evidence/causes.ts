@@ -15,7 +15,7 @@ import {
 import { isReply } from "./facts.ts";
 import { isFault, type Message, type Recorded, timeOf } from "./recorded.ts";
 import { VALUE_CAUSES } from "./value_causes.ts";
-import { mentions } from "./values.ts";
+import { isSame, mentions } from "./values.ts";
 
 /** The difference in ms up to which the history and journal may disagree. */
 const SKEW = 0.01;
@@ -27,6 +27,9 @@ function deliveriesLike(example: Message, { journal }: Citation): Message[] {
     body.type === example.body.type
   );
 }
+
+const involvesClient = ({ src, dest }: Message): boolean =>
+  /^c\d+$/.test(src) || /^c\d+$/.test(dest);
 
 const DEFINITIONS: Readonly<Record<string, CauseDefinition>> = {
   ...VALUE_CAUSES,
@@ -44,6 +47,32 @@ const DEFINITIONS: Readonly<Record<string, CauseDefinition>> = {
       ),
     };
   },
+  "passed-on-again": (citation) => {
+    const { messages: calls } = citation;
+    const [first, ...later] = calls;
+    const contentOf = ({ body }: Message) => ({ ...body, msg_id: 0 });
+    return {
+      "a call that returns to its first link": later.some(({ src, dest }) =>
+        src === first.src && dest === first.dest
+      ),
+      "equal calls": later.every((call) =>
+        isSame(contentOf(call), contentOf(first))
+      ),
+      "calls between a delivery and its reply": later.every((call, i) =>
+        call.src === calls[i].dest &&
+        call.sent[0] >= calls[i].delivered[0] - SKEW &&
+        answersTo(calls[i], citation).every(({ id }) => id > call.id)
+      ),
+    };
+  },
+  "not-json": ({ messages: [example] }) => ({
+    "a message with an empty object": JSON.stringify(example.body).includes(
+      "{}",
+    ),
+  }),
+  "no-communication": ({ journal }) => ({
+    "no message between servers": journal.every(involvesClient),
+  }),
   "early-reply": (citation) => {
     const { messages: [request, call, reply], journal } = citation;
     const triggers = journal.filter(({ id, dest, delivered }) =>
@@ -91,9 +120,7 @@ const DEFINITIONS: Readonly<Record<string, CauseDefinition>> = {
   "same-everywhere": ({ finding, recorded: { history }, journal }) => ({
     "operations on different nodes":
       new Set(finding.operations.map((index) => history[index].node)).size > 1,
-    "no message between servers": journal.every(({ src, dest }) =>
-      /^c\d+$/.test(src) || /^c\d+$/.test(dest)
-    ),
+    "no message between servers": journal.every(involvesClient),
   }),
   "during-a-fault": ({ words, journal, recorded }) => {
     const { history, counterparts } = recorded;

@@ -19,7 +19,7 @@ export function faultsHeading(
 ): string {
   if (faults.length === 0) {
     return randomChoices.length === 0
-      ? "The bug needs no fault."
+      ? "The failure occurs even when the network and the machines work normally."
       : `The run has ${list(randomChoices)}, but no other fault.`;
   }
   const count = counted(faults.length, "fault");

@@ -24,6 +24,8 @@ export interface Mismatch {
   readonly field?: string;
   /** A phrase that follows "the reply", such as "lacks the field `id`". */
   readonly text: string;
+  /** A sentence about a common reason for this difference. */
+  readonly advice?: string;
 }
 
 /**
@@ -76,5 +78,9 @@ function mistyped(body: Body, field: string, expected: string): Mismatch {
   return {
     field,
     text: `has ${value} in the field \`${field}\` (expected: ${expected})`,
+    ...value === "{}" && expected.startsWith("[") && {
+      advice: "The field must be a list, but {} is an empty object. In " +
+        "JavaScript, a Set or Map becomes {} in JSON, so convert it to an array.",
+    },
   };
 }

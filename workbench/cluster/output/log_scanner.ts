@@ -41,6 +41,9 @@ const NO_HANDLER =
  */
 const MALFORMED =
   /: ignored a message from \S+: (?<text>malformed (?<type>\S+): .*)/;
+/** Matches the line that this project's library logs for a `Set` or `Map`. */
+const INCOMPLETE =
+  /^\S+: sent an incomplete (?<type>\S+): (?<text>The (?:Set|Map) .*)/;
 /** Matches the line that this project's library logs for a late request. */
 const DROPPED = /^\S+: dropped the .* --client-timeout /;
 /** A message's type in JSON, or in a Python or Ruby dictionary. */
@@ -115,8 +118,8 @@ export class LogScanner {
       return;
     }
     if (DROPPED.test(line)) this.firstDrop ??= line;
-    const refusal = refusalIn(line);
-    if (refusal !== undefined) this.#record(refusal, occurrence);
+    const sighting = incompleteMessageIn(line) ?? refusalIn(line);
+    if (sighting !== undefined) this.#record(sighting, occurrence);
     log.before.push(line);
     // The message of an uncaught exception may be long, as a diff is.
     const limit = beginsReport(log.before[0])
@@ -168,6 +171,17 @@ export class LogScanner {
       problem.occurrences.push(occurrence);
     }
   }
+}
+
+function incompleteMessageIn(line: string): Sighting | undefined {
+  const match = INCOMPLETE.exec(line)?.groups;
+  return match &&
+    {
+      kind: "incomplete",
+      text: match.text,
+      messageType: match.type,
+      excerpt: line,
+    };
 }
 
 /**

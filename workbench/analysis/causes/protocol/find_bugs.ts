@@ -11,6 +11,7 @@ import {
   rejectionBugs,
 } from "./error_replies.ts";
 import { type FailedRequest, failuresAt, preferring } from "./failures.ts";
+import { findForwardingLoops } from "./forwarding_loops.ts";
 import { loggedBug, quotes } from "./logs.ts";
 import { findSilences } from "./silence.ts";
 import { type Traffic } from "./traffic.ts";
@@ -35,11 +36,14 @@ export function findBugs(
   const unlogged = rejections.filter((rejection) =>
     !logged.some((problem) => quotes(rejection, problem))
   );
+  const ranked = preferring(decisive, failures);
+  const loops = findForwardingLoops(traffic, ranked);
   const specific = withoutRepeats([
     ...logged.flatMap((problem) =>
       loggedBug(traffic, problem, rejections, failures, decisive) ?? []
     ),
-    ...findWaitCycles(traffic, preferring(decisive, failures)),
+    // The calls of a loop wait for each other too, but only as a consequence.
+    ...loops.length > 0 ? loops : findWaitCycles(traffic, ranked),
     ...rejectionBugs(traffic, unlogged, errors),
     ...findServiceErrors(traffic, errors),
   ]);

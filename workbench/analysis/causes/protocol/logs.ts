@@ -8,9 +8,15 @@ import { inHistoryOrder, say, type Step } from "@glomers/checkers/findings";
 import { times } from "@glomers/common";
 import { describeException, type LoggedProblem } from "@glomers/checkers/run";
 import { ROUNDING } from "../../run/document.ts";
-import { type Message } from "../journal_view.ts";
+import { type Message, sentDuring } from "../journal_view.ts";
 import { deliveredFact, sentFact } from "../steps.ts";
-import { type Bug, failureSteps, receiptStep, typeOf } from "./bug.ts";
+import {
+  type Bug,
+  failureSteps,
+  receiptStep,
+  sendingStep,
+  typeOf,
+} from "./bug.ts";
 import { failuresDueTo, type Rejection } from "./error_replies.ts";
 import {
   deadlineOf,
@@ -42,9 +48,33 @@ export function loggedBug(
 ): Bug | undefined {
   // A race report has a finding of its own, and interrupts no handler.
   if (problem.accesses !== undefined) return undefined;
+  if (problem.kind === "incomplete") return collectionBug(traffic, problem);
   return problem.kind === "exception"
     ? exceptionBug(traffic, problem, rejections, failures, decisive)
     : refusalBug(traffic, problem, failures);
+}
+
+function collectionBug(
+  { journal }: Traffic,
+  { messageType, text, occurrences }: LoggedProblem,
+): Bug | undefined {
+  const example = occurrences.values()
+    .flatMap(({ node, at }) => sentDuring(journal.sentBy(node), at))
+    .find((message) =>
+      message.type === messageType && message.text.includes("{}")
+    );
+  return example && {
+    draft: {
+      type: "unsent-collection",
+      headline: say`${example.from} sent ${
+        typeOf(example)
+      } with {} in place of its data`,
+      cause: { type: "not-json", text: [text], facts: [sentFact(example)] },
+      steps: [sendingStep(example)],
+    },
+    failures: [],
+    isNoteworthy: true,
+  };
 }
 
 function exceptionBug(

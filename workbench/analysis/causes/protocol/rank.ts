@@ -13,6 +13,7 @@ import {
 } from "@glomers/checkers/findings";
 import { type LoggedProblem } from "@glomers/checkers/run";
 import { type RunDocument } from "../../run/document.ts";
+import { LOCAL_WORKLOADS } from "../no_communication.ts";
 import { operationsOf } from "../steps.ts";
 import { type Bug, summarize } from "./bug.ts";
 import { withLastDeliveries } from "./crash.ts";
@@ -45,9 +46,6 @@ const REPLY_TYPES: ReadonlySet<string> = new Set([
   "unexpected-reply",
   "unterminated-line",
 ]);
-
-/** The workloads that need no messages between nodes. */
-const LOCAL_WORKLOADS: ReadonlySet<string> = new Set(["echo", "unique-ids"]);
 
 /** The maximum number of bugs to report as notes. */
 const MAX_NOTES = 3;
@@ -219,6 +217,8 @@ function isRelevant(
   const { type } = bug.draft;
   // Only the node's author knows what its assertion depends on.
   if (finding.called === "assertion") return false;
+  // The journal cannot show which data a message should have contained.
+  if (type === "unsent-collection") return finding.type !== "error";
   if (finding.type === "exception") return false;
   // A node that omits the newline after its messages only appears not to reply,
   // so no protocol bug explains this finding.

@@ -60,7 +60,7 @@ export function findWaitCycles(
         type: "unanswered-cycle",
         text: say`${list(calls)} were delivered, and ${
           Math.round(time - since)
-        } ms later they still had no reply. Check whether a handler holds a lock while it waits for a call.`,
+        } ms later they still had no reply. Check whether a node can answer its peers while it waits for a reply.`,
         facts: cycle.flatMap((call) => [deliveredFact(call), {
           kind: "never-sent",
           from: [call.to],

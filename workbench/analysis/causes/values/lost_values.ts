@@ -101,7 +101,7 @@ function rootKind(trace: Trace, focus: Gap): Gap["kind"] {
 function headlineOf({ run, value, gaps }: Trace): Sentence {
   const subject = token(value);
   if (gaps.length === run.nodes.length) {
-    return say`${subject} is missing from every node`;
+    return say`The value ${subject} is missing from every node`;
   }
   const nodes = formatNodes(gaps.map(({ node }) => node));
   const neverArrived = Carriers.of(run).isLiteral &&
@@ -109,7 +109,7 @@ function headlineOf({ run, value, gaps }: Trace): Sentence {
     gaps.every(({ kind }) => kind === "dropped" || kind === "unsent");
   return neverArrived
     ? say`${subject} never reached ${nodes}`
-    : say`${subject} is missing from ${nodes}`;
+    : say`The value ${subject} is missing from ${nodes}`;
 }
 
 /**

@@ -24,7 +24,8 @@ export function fatalProblem(
   if (!(error instanceof NodeExited)) return undefined;
   const lastTime = ({ occurrences }: LoggedProblem): number =>
     occurrences.findLast(({ node }) => node === error.node)?.at ?? -Infinity;
-  return logged.filter((problem) => lastTime(problem) >= error.at - EXIT_DELAY)
+  return logged.filter(({ kind }) => kind !== "incomplete")
+    .filter((problem) => lastTime(problem) >= error.at - EXIT_DELAY)
     .toSorted((a, b) => lastTime(a) - lastTime(b))
     .at(-1);
 }
@@ -56,11 +57,11 @@ export function abortDraft(error: RunError, fatal?: LoggedProblem): Draft {
   const crash: Draft = { ...draft, called: "crash", subject: token(node), at };
   if (fatal === undefined) return crash;
   const { kind, messageType = "", location } = fatal;
-  const reason = {
-    "exception": describeException(fatal),
-    "no-handler": `it has no handler for \`${messageType}\``,
-    "malformed": fatal.text,
-  }[kind];
+  const reason = kind === "exception"
+    ? describeException(fatal)
+    : kind === "no-handler"
+    ? `it has no handler for \`${messageType}\``
+    : fatal.text;
   return {
     ...crash,
     headline: say`${node} crashed: ${reason}`,

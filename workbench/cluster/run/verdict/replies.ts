@@ -103,10 +103,13 @@ export function malformedDrafts(
   if (recorded.length === 0) return completions.slice(0, 1).map(rejectedDraft);
   return recorded.map(({ node, type, mismatch, error }) => {
     const completion = completions.find((op) => op.error === error);
+    const evidence = completion && rejection(completion);
     return {
       type: "malformed-reply",
       headline: say`${node}'s reply to \`${type}\` ${mismatch.text}`,
-      ...completion && rejection(completion),
+      ...evidence,
+      ...mismatch.advice !== undefined &&
+        { remarks: [[mismatch.advice], ...evidence?.remarks ?? []] },
       details: [error],
     };
   });
