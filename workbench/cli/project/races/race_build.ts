@@ -43,10 +43,7 @@ export interface RaceProgram {
   readonly warning?: string;
 }
 
-/**
- * Reads a file of Go or Rust code. A compiler needs a copy, because it cannot
- * read an installation that is a single executable.
- */
+/** Reads one of the files that add the pauses. */
 export const readSource = (name: string): string =>
   readFileSync(join(SOURCES, name), "utf8");
 

@@ -41,7 +41,8 @@ export async function buildRustForRaces(
   const hash = createHash("sha256")
     .update(version + target + WRAPPER + pauses)
     .digest("hex").slice(0, 8);
-  const folder = join(root, "target/races", hash);
+  // Release abb4aac6 deletes generated sources below `target/races`.
+  const folder = join(root, "target/paused", hash);
   const wrapper = join(folder, "wrapper");
   if (!existsSync(wrapper)) {
     mkdirSync(folder, { recursive: true });
