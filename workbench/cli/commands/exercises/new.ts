@@ -27,7 +27,7 @@ import { allStages } from "./select_stage.ts";
 const syntax: Command = {
   name: "new",
   synopsis: "LANGUAGE DIR",
-  examples: ["python my-glomers", "go my-glomers", "other my-glomers"],
+  examples: ["python my-glomers", "other my-glomers"],
   positionalNames: languages.map(({ id }) => id),
   description: "Creates a project in which you solve the challenges " +
     "yourself. It has a node library, an unsolved starter for each challenge " +
