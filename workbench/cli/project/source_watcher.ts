@@ -80,7 +80,7 @@ function stampsOf({ root, language }: Project): Stamps {
 }
 
 /** Lists the files whose names match a pattern, except generated ones. */
-export function listFiles(
+function listFiles(
   folder: string,
   pattern: RegExp,
   isRoot: boolean = true,
