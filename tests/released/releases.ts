@@ -4,7 +4,9 @@
  *
  * @module
  */
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, rmSync } from "node:fs";
+import { resolve } from "node:path";
 
 /** The commit of each release, oldest first. */
 export const RELEASES: readonly string[] = [
@@ -27,6 +29,16 @@ export const listReleased = (commit: string, paths: string[]): string[] =>
   git("ls-tree", "-r", "--full-tree", "--name-only", commit, ...paths)
     .match(/.+/g) ?? [];
 
+/** Writes all files of a release to a new folder. */
+export function extractReleased(commit: string, folder: string): void {
+  const archive = resolve(folder, "release.tar");
+  mkdirSync(folder);
+  // In a subfolder, Git would archive only that subfolder.
+  git("-C", "../..", "archive", "--output", archive, commit);
+  execFileSync("tar", ["-xf", archive, "-C", folder]);
+  rmSync(archive);
+}
+
 function git(...args: string[]): string {
   const { error, status, stdout, stderr } = spawnSync("git", args, {
     cwd: import.meta.dirname,
@@ -35,7 +47,7 @@ function git(...args: string[]): string {
   if (status !== 0) {
     throw new Error(
       `Cannot read a release with \`git ${args.join(" ")}\`. ` +
-        "TRIES=all requires Git and a complete clone. In a shallow clone, " +
+        "This requires Git and a complete clone. In a shallow clone, " +
         `run \`git fetch --unshallow\`.\n${error?.message ?? stderr}`,
     );
   }

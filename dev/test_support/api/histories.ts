@@ -52,6 +52,7 @@ export {
   recordsOf,
   type RecordStyle,
 } from "../histories/recordings/styles.ts";
+export { type MicroOperation } from "../histories/recordings/databases.ts";
 export { generateCalls } from "../histories/recordings/calls.ts";
 export {
   recordsOfCalls,

@@ -76,6 +76,11 @@ export interface Operation {
   /** The tick of the invocation. No two events have the same tick. */
   readonly start: number;
   readonly end: number;
+  /**
+   * The time at which it took effect or was dropped. These times lie between
+   * ticks, at least a quarter of a tick from each other and from any event.
+   */
+  readonly decidedAt?: number;
 }
 
 /** The parameters that determine a history. */
@@ -87,6 +92,8 @@ export interface Plan {
   /** Whether to use several keys, if the model has them. */
   readonly hasKeys: boolean;
   readonly hasViolation: boolean;
+  /** The share of requests that are exempt from faults. @default 0 */
+  readonly reliability?: number;
 }
 
 export interface Generated {
@@ -96,6 +103,8 @@ export interface Generated {
   readonly continuation: readonly Operation[];
   /** The name of the planted violation. */
   readonly violation?: string;
+  /** The members of `operations` that make up the violation. */
+  readonly planted: readonly Operation[];
 }
 
 const CLIENTS = 3;
@@ -128,7 +137,7 @@ interface Target {
 export function generate(plan: Plan): Generated {
   const workload = WORKLOADS[plan.model];
   const random = new Random(`${plan.seed}`);
-  const scheduler = new Scheduler(random);
+  const scheduler = new Scheduler(random, plan.reliability ?? 0);
   let lastValue = 0;
   const sources = {
     random,
@@ -149,28 +158,34 @@ export function generate(plan: Plan): Generated {
   runPhase("opening");
   scheduler.runClients(targets, plan.length);
   let violation: string | undefined;
+  const concurrent = scheduler.takeOperations();
   if (plan.hasViolation) {
     const { key, implementation: { violations } } = random.pick(targets);
     violation = random.pick(Object.keys(violations));
     scheduler.runSteps(key, violations[violation]());
   }
+  const planted = scheduler.takeOperations();
   runPhase("closing");
-  const operations = scheduler.takeOperations();
+  const operations = [...concurrent, ...planted, ...scheduler.takeOperations()];
 
   scheduler.runClients(targets, CONTINUATION_LENGTH);
   runPhase("closing");
-  return { operations, continuation: scheduler.takeOperations(), violation };
+  const continuation = scheduler.takeOperations();
+  return { operations, continuation, violation, planted };
 }
 
 /** Interleaves the invocations, effects and completions of requests. */
 class Scheduler {
   readonly #random: Random;
+  readonly #reliability: number;
   readonly #completed: Operation[] = [];
   #tick = 0;
+  #lastDecision = 0;
   #processCount = 0;
 
-  constructor(random: Random) {
+  constructor(random: Random, reliability: number) {
     this.#random = random;
+    this.#reliability = reliability;
   }
 
   newProcess(): number {
@@ -212,7 +227,9 @@ class Scheduler {
       budget.remaining--;
       const { key, implementation } = this.#random.pick(targets);
       const request = implementation.next(process);
-      let delivery = this.#random.pick(DELIVERIES);
+      const isExempt = this.#reliability > 0 &&
+        this.#random.chance(this.#reliability);
+      let delivery = isExempt ? "ok" : this.#random.pick(DELIVERIES);
       if (request.isDefinite && timesOut(delivery)) delivery = "fail";
       yield* this.#perform(process, key, request, delivery);
       if (timesOut(delivery)) process = this.newProcess();
@@ -230,6 +247,9 @@ class Scheduler {
     yield;
     const arrives = delivery === "ok" || delivery === "unanswered";
     const result = arrives ? request.apply() : undefined;
+    const decidedAt = Math.max(this.#tick, this.#lastDecision) +
+      1 / (CLIENTS + 1);
+    this.#lastDecision = decidedAt;
     yield;
     const isRefused = result === REFUSED;
     this.#completed.push({
@@ -244,6 +264,7 @@ class Scheduler {
       isFinal: request.isFinal,
       start,
       end: ++this.#tick,
+      decidedAt,
     });
     yield;
   }

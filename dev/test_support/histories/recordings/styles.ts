@@ -142,16 +142,23 @@ const CLOCKS: Record<FileStyle["times"], (ms: number) => unknown> = {
   "dates": (ms) => new Date(EPOCH_MS + ms).toISOString(),
 };
 
-/** Writes each operation in the style that `styleOf` gives for its position. */
+/**
+ * Writes each operation in the style that `styleOf` gives for its position.
+ *
+ * @param extrasOf returns further fields for all records of an operation
+ */
 export function recordsOf(
   model: string,
   operations: readonly Operation[],
   file: FileStyle,
   styleOf: (position: number) => RecordStyle,
+  extrasOf: (operation: Operation) => Fields = () => ({}),
 ): Fields[] {
-  const lines = operations.flatMap((operation, position) =>
-    linesOf(model, operation, file, styleOf(position))
-  );
+  const lines = operations.flatMap((operation, position) => {
+    const extras = extrasOf(operation);
+    return linesOf(model, operation, file, styleOf(position))
+      .map((line) => ({ ...line, fields: { ...line.fields, ...extras } }));
+  });
   lines.sort((a, b) => a.tick - b.tick);
   if (file.order === "client") lines.sort((a, b) => a.process - b.process);
   return lines.map(({ fields }) => fields);

@@ -1,0 +1,101 @@
+/**
+ * Generates logs whose right verdict is known. A log's name is its seed.
+ *
+ * @module
+ */
+import { Random } from "@glomers/common/random";
+import fc from "@glomers/test-support/fast-check";
+import {
+  anyFileStyle,
+  generate,
+  ordinaryRecordStyle,
+  RECORD_FORMATS,
+  type RecordFormat,
+  recordsOf,
+  WORKLOADS,
+} from "@glomers/test-support/histories";
+import { COLUMN_NAMES, extraColumns } from "./columns.ts";
+import { statementsOf } from "./statements.ts";
+
+export interface Log {
+  readonly name: string;
+  readonly truth: "valid" | "invalid";
+  /** The log's kind, size, anomaly and extra columns, for the report. */
+  readonly description: string;
+  /** The names of the extra columns. */
+  readonly columns: readonly string[];
+  /** The flags of `check`. */
+  readonly flags: readonly string[];
+  readonly format: RecordFormat;
+  readonly text: string;
+}
+
+/** The usual number of operations or transactions. */
+const USUAL_LENGTH = 100;
+/** The share of logs that are ten times as long. */
+const LONG_SHARE = 0.15;
+/** The share of requests without faults, at which about 3% time out. */
+const RELIABILITY = 0.9;
+const SQL_SHARE = 0.25;
+const MAX_SEED = 1e9;
+
+// These lists repeat each choice in proportion to its frequency.
+const COLUMN_COUNTS = [0, 1, 1, 1, 3, 3, 10];
+const FORMATS: readonly RecordFormat[] = [
+  "csv",
+  "csv",
+  "jsonl",
+  "jsonl",
+  "json",
+  "edn",
+];
+const MODEL_GROUPS = [
+  ["register", "cas-register"],
+  ["register", "rw-register", "list-append"],
+  Object.keys(WORKLOADS),
+];
+
+export function generateLog(name: string): Log {
+  const random = new Random(name);
+  const isSql = random.chance(SQL_SHARE);
+  const model = isSql ? "rw-register" : random.pick(random.pick(MODEL_GROUPS));
+  const seed = random.integer(MAX_SEED);
+  const history = generate({
+    model,
+    seed,
+    length: USUAL_LENGTH * (random.chance(LONG_SHARE) ? 10 : 1),
+    hasKeys: random.chance(0.75),
+    hasViolation: random.chance(0.5),
+    reliability: RELIABILITY,
+  });
+  const { operations, violation } = history;
+  const columns = random.shuffle(COLUMN_NAMES).slice(
+    0,
+    random.pick(COLUMN_COUNTS),
+  );
+  const extrasOf = extraColumns(columns, history, random.fork("columns"));
+  const format = random.pick(FORMATS);
+  const [[fileStyle, recordStyle]] = fc.sample(
+    fc.tuple(anyFileStyle, ordinaryRecordStyle),
+    { seed, numRuns: 1, unbiased: true },
+  );
+  const hasDeletes = isSql && random.chance(0.5);
+  const records = isSql
+    ? statementsOf(history, hasDeletes, extrasOf)
+    : recordsOf(model, operations, fileStyle, () => recordStyle, extrasOf);
+  const kind = isSql ? `SQL ${hasDeletes ? "with" : "without"} DELETE` : model;
+  return {
+    name,
+    truth: violation === undefined ? "valid" : "invalid",
+    description: [
+      kind,
+      `${operations.length} operations`,
+      violation ?? "no anomaly",
+      `extra columns: ${columns.join(" ") || "none"}`,
+    ].join(", "),
+    columns,
+    flags: ["--model", model, ...isSql ? ["--map", "transaction=txn_id"] : []],
+    format,
+    text: RECORD_FORMATS[format](records),
+  };
+}
