@@ -6,6 +6,8 @@ import {
   checkRwRegister,
   searchRwRegister,
 } from "../../txn/register/rw_register.ts";
+import { checkDeletes } from "../../txn/deletes/deletes.ts";
+import { transactions } from "../../txn/transactions.ts";
 import { Random } from "@glomers/common/random";
 import { assertVerified } from "@glomers/test-support/evidence";
 import { runDatabase } from "../oracles/txn_database.ts";
@@ -167,5 +169,21 @@ Deno.test("deletes: a zero value that may mean a missing key is not called stale
     const history = sequential(read, write, remove, read);
     const map = [`r.${zero}=absent`];
     assert.equal(checkHistory(history, "rw-register", { map }).valid, true);
+  }
+});
+
+Deno.test("deletes: the order of commits supplies the sources in one attempt, at any level", () => {
+  const isolation = "strict-serializable";
+  const run = runDatabase({ isolation, seed: "order", write: "w", count: 300 });
+  const txns = transactions(withDeletes(run, "order", 0.5), "w");
+  for (const model of [isolation, "serializable", "snapshot-isolation"]) {
+    const { valid } = checkDeletes(txns, model, true, {
+      unique: ({ history }) => ({
+        result: checkRwRegister(history, { consistencyModels: [model] }),
+      }),
+      unambiguous: () => assert.fail(`the first attempt violated ${model}`),
+      stronger: () => undefined,
+    });
+    assert.equal(valid, true);
   }
 });

@@ -43,6 +43,8 @@ export interface Checks {
   readonly unique: (txns: Transactions) => ModelResult;
   /** Checks the original history, but ignores the ambiguous reads of null. */
   readonly unambiguous: () => CheckResult;
+  /** Returns a valid result if a stronger model is proven to hold. */
+  readonly stronger: () => CheckResult | undefined;
 }
 
 /**
@@ -99,6 +101,8 @@ class Search {
     // A violation that needs no choice of sources has the clearer explanation.
     const unambiguous = this.checks.unambiguous();
     if (unambiguous.valid === false) return unambiguous;
+    const implied = this.checks.stronger();
+    if (implied !== undefined) return implied;
 
     for (; proposal !== undefined; proposal = choices.next()) {
       if ("unexplained" in proposal) return this.#invalid(proposal.unexplained);

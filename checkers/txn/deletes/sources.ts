@@ -8,6 +8,7 @@
 import { Status } from "../../findings/anomalies.ts";
 import { countLeading } from "@glomers/common";
 import { NIL, type Transactions } from "../transactions.ts";
+import { likelySources } from "./likely_sources.ts";
 
 /** The source of a read that returned the initial state. */
 export const INITIAL_STATE = -1;
@@ -69,16 +70,19 @@ export function nullReads(
   const writes = visibleWrites(txns, prohibited);
   const isTimed = prohibited.has("G-single-item-realtime") ||
     prohibited.has("G-single-item-key-realtime");
+  const mayBeEmpty = (k: number): boolean =>
+    !startsWithValue.has(k) &&
+    (typeof mayStartEmpty === "boolean"
+      ? mayStartEmpty
+      : mayStartEmpty(txns.keys[k]));
+  const likely = likelySources(txns, (k) => !deleted.has(k) || mayBeEmpty(k));
   const keys = new Map([...deleted].map((k) => [
     k,
     new KeyWrites(
       writes.get(k) ?? [],
       spans,
       isTimed,
-      !startsWithValue.has(k) &&
-        (typeof mayStartEmpty === "boolean"
-          ? mayStartEmpty
-          : mayStartEmpty(txns.keys[k])),
+      mayBeEmpty(k),
     ),
   ]));
 
@@ -94,12 +98,23 @@ export function nullReads(
         continue;
       }
       const own = ownDeletes.get(key[step]);
-      const sources = () => own === undefined ? ofKey.sourcesFor(txn) : [own];
+      const sources = () =>
+        own === undefined
+          ? startingWith(likely.get(step), ofKey.sourcesFor(txn))
+          : [own];
       const lastWriter = () => ofKey.lastWriterBefore(txn);
       reads.push({ txn, step, sources, lastWriter });
     }
   }
   return reads;
+}
+
+function* startingWith(
+  first: number | undefined,
+  sources: Generator<number>,
+): Generator<number> {
+  if (first !== undefined) yield first;
+  yield* sources.filter((source) => source !== first);
 }
 
 function spansOf({ count, events, status }: Transactions): Spans {

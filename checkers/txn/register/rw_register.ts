@@ -21,7 +21,11 @@
 import { type History } from "../../history.ts";
 import { stringifyJson } from "@glomers/common";
 import { Anomalies, Status } from "../../findings/anomalies.ts";
-import { impliedBy } from "../../dependencies/consistency_models.ts";
+import {
+  canonical,
+  impliedBy,
+  weakerThan,
+} from "../../dependencies/consistency_models.ts";
 import { findCycles, Rel, type RelName } from "../../dependencies/cycles.ts";
 import {
   components,
@@ -142,6 +146,15 @@ export function searchRwRegister(
 }
 
 /**
+ * The models that are tried in place of a weaker one, from weakest to strongest.
+ * Real time leaves a read of null few sources, so their search is much shorter.
+ */
+const TIMED_MODELS: readonly string[] = [
+  "strong-snapshot-isolation",
+  "strict-serializable",
+];
+
+/**
  * Extends a check that ignores ambiguous reads of null to one that decides
  * them.
  */
@@ -149,12 +162,23 @@ function withDeletes(
   mayStartEmpty: MayStartEmpty,
   check: (txns: Transactions, model: string, recheck?: Recheck) => ModelResult,
 ): ModelCheck {
-  return (txns, model, recheck) => {
+  return function checkWithDeletes(txns, model, recheck): Analysis {
     if (!hasDeletes(txns)) return check(txns, model, recheck);
     let latest: ModelResult | undefined;
     const result = checkDeletes(txns, model, mayStartEmpty, {
       unique: (rewritten) => latest = check(rewritten, model),
       unambiguous: () => check(txns, model, recheck).result,
+      stronger() {
+        const stronger = TIMED_MODELS.find((timed) =>
+          canonical(timed) !== canonical(model) &&
+          weakerThan([timed]).has(canonical(model))
+        );
+        if (stronger === undefined) return undefined;
+        const analysis = checkWithDeletes(txns, stronger);
+        if (analysis.proven === undefined) return undefined;
+        latest = analysis;
+        return analysis.result;
+      },
     });
     // The anomalies of a rewritten history depend on the choice of sources, so
     // they prove nothing about other models.
