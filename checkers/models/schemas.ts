@@ -16,6 +16,9 @@ import {
 // ------------------------------------------------------------------- registers
 
 const read: Query = { kind: "query", result: "any", aliases: ["get", "r"] };
+// cspell:ignore setnx getset
+/** The writes of Redis that report the state in which they found their key. */
+const OBSERVING_WRITES = ["setnx", "getset"];
 const write: Update = {
   kind: "update",
   argument: "any",
@@ -33,7 +36,11 @@ const deletion: Deletion = {
 export const register: Schema = {
   operations: {
     read: { ...read, example: "1" },
-    write: { ...write, example: "1" },
+    write: {
+      ...write,
+      aliases: ["set", "put", "w", ...OBSERVING_WRITES],
+      example: "1",
+    },
     delete: deletion,
   },
   keys: "optional",
@@ -58,7 +65,11 @@ export const casRegister: Schema = {
 export const keyValue: Schema = {
   operations: {
     get: { ...read, aliases: ["read", "r"], example: '"ab"' },
-    put: { ...write, aliases: ["write", "set", "w"], example: '"a"' },
+    put: {
+      ...write,
+      aliases: ["write", "set", "w", ...OBSERVING_WRITES],
+      example: '"a"',
+    },
     append: { ...write, aliases: [], example: '"b"' },
     delete: { ...deletion, write: "put", read: "get" },
   },

@@ -40,11 +40,35 @@ export interface Ambiguity {
   readonly isUnchecked?: boolean;
   /** The only anomaly of transactions that depends on it. @default any */
   readonly anomaly?: string;
+  /** Whether the entry's interpretation is merely different, and not more lenient. */
+  readonly isAlternative?: boolean;
 }
+
+/**
+ * The rules that only translate a file's names, words and layout. The others
+ * assume something about its clocks, clients or keys that users must verify.
+ */
+const ROUTINE_RULES: ReadonlySet<string> = new Set([
+  "absent-reads",
+  "blank-fields",
+  "field-names",
+  "function-names",
+  "observations",
+  "operands",
+  "outcomes",
+  "pairing",
+  "replies",
+  "results",
+  "shapes",
+  "steps",
+  "update-results",
+]);
 
 export class Assumptions {
   readonly #applied = new Map<string, Assumption & { lines: number[] }>();
   readonly #observations = new Set<string>();
+  /** The texts of the routine assumptions and observations. */
+  readonly #routine = new Set<string>();
   readonly #ambiguities = new Map<string, Ambiguity>();
 
   /**
@@ -73,9 +97,16 @@ export class Assumptions {
     if (assumption === undefined) {
       assumption = { rule, text, lines: [] };
       this.#applied.set(text, assumption);
+      if (ROUTINE_RULES.has(rule) && !offersEntry) this.#routine.add(text);
     }
     const { lines } = assumption;
     if (line !== undefined && lines.at(-1) !== line) lines.push(line);
+  }
+
+  /** Records an assumption that weakens the check, and so is never routine. */
+  applyWithWarning(rule: string, text: string, line?: number): void {
+    this.apply(rule, text, line);
+    this.#routine.delete(text);
   }
 
   /**
@@ -86,6 +117,16 @@ export class Assumptions {
     this.#observations.add(text);
   }
 
+  /** Records a fact that affects only how the history is displayed. */
+  observeRoutine(text: string): void {
+    this.observe(text);
+    this.#routine.add(text);
+  }
+
+  isRoutine(text: string): boolean {
+    return this.#routine.has(text);
+  }
+
   /** Records an ambiguity that was resolved with the stricter reading. */
   ambiguous(
     text: string,
@@ -94,6 +135,16 @@ export class Assumptions {
     anomaly?: string,
   ): void {
     this.#ambiguities.set(entry, { text, entry, confirmation, anomaly });
+  }
+
+  /** Records a choice between two readings, neither of which is stricter. */
+  alternative(text: string, entry: string, confirmation: string): void {
+    this.#ambiguities.set(entry, {
+      text,
+      entry,
+      confirmation,
+      isAlternative: true,
+    });
   }
 
   /**
@@ -133,6 +184,22 @@ export function describeAssumptions(
 ): string[] {
   const byRule = Map.groupBy(assumptions, ({ rule }) => rule);
   return [...byRule.values()].map((group) => group.map(describe).join(" "));
+}
+
+/** Returns those notes of the logs that report only routine readings. */
+export function routineNotesOf(...logs: readonly Assumptions[]): string[] {
+  const isRoutine = (text: string): boolean =>
+    logs.some((log) => log.isRoutine(text));
+  const applied = logs.flatMap((log) => log.applied);
+  const notableRules = new Set(
+    applied.filter(({ text }) => !isRoutine(text)).map(({ rule }) => rule),
+  );
+  return [
+    ...describeAssumptions(
+      applied.filter(({ rule }) => !notableRules.has(rule)),
+    ),
+    ...logs.flatMap((log) => log.observations).filter(isRoutine),
+  ];
 }
 
 function describe({ text, lines }: Assumption): string {

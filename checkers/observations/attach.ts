@@ -67,6 +67,7 @@ function setEmptyTransaction(operation: Operation): void {
 
 /** Checks whether the result is one of the cells, or a reply that contains one. */
 function holdsResult(cells: Cells, { recorded, result }: Operation): boolean {
+  if (Object.values(cells).some(({ isImplied }) => isImplied)) return true;
   const output = recorded.response?.names?.output;
   return Object.values(cells).some(({ field }) =>
     field === output || isRecord(result) && field.startsWith(`${output}.`)
@@ -80,8 +81,9 @@ function markUsed(
 ): void {
   const used = new Map<string, string>();
   for (const cells of all) {
-    for (const [role, { field }] of Object.entries(cells)) {
-      used.set(field, role);
+    for (const [role, { field, isImplied, matched }] of Object.entries(cells)) {
+      if (!isImplied) used.set(field, role);
+      if (matched) used.set(matched.field, role);
     }
   }
   for (const [field, role] of used) {

@@ -6,6 +6,8 @@
  */
 import { fold } from "../formats/field_names.ts";
 import { show } from "../formats/format.ts";
+import { statedMeaning } from "../normalize/database_meanings.ts";
+import { type Meaning } from "../normalize/mapping.ts";
 import { type Context } from "../normalize/operation.ts";
 import {
   IMPOSSIBLE_WRITE,
@@ -76,22 +78,35 @@ export class Observer {
     const { rows, "if-absent": condition } = cells;
     const name = fold(f);
     const count = countIn(rows);
-    /** Checks that the user has not chosen the lenient meaning of a word. */
+    /**
+     * Checks that the user has not chosen the lenient meaning of a word.
+     *
+     * @param question the doubt about the strict meaning, unless it is certain
+     */
     const isStrict = (
       word: string,
-      [strict, lenient]: readonly [string, string],
-      text: string,
+      [strict, lenient]: readonly [Meaning, Meaning],
+      question?: string,
     ): boolean => {
-      const stated = this.context.mapping.meaningOf(word, name);
+      const stated = statedMeaning(this.context.mapping, name, word, [
+        strict,
+        lenient,
+      ]);
       const left = `${name}.${word}`;
       if (stated !== undefined) return stated === strict;
-      this.#ask(text, `${left}=${lenient}`, `${left}=${strict}`);
+      if (question) {
+        this.#ask(question, `${left}=${lenient}`, `${left}=${strict}`);
+      }
       return true;
     };
 
     const isConditional = requiresAbsence(condition);
     if (isConditional && isRefused) return "present";
-    if (isConditional && condition?.isMapped) return "absent";
+    if (isConditional && condition?.isMapped) {
+      const overwrites =
+        this.context.mapping.meaningOf("exists", name) === "ok";
+      return overwrites ? undefined : "absent";
+    }
     if (name === "insert" && isRefused) {
       const text = `Each ${f} that changed no rows is read as finding its ` +
         "key. It may instead have had another condition.";
@@ -105,7 +120,7 @@ export class Observer {
       return isStrict("exists", ["fail", "ok"], text) ? "absent" : undefined;
     }
     if (count === undefined || !NEEDS_KEY.test(name)) return undefined;
-    if (count === 0) {
+    if (count === 0 && !countIn(rows?.matched)) {
       const text = `Each ${f} that changed no rows is read as finding its ` +
         "key absent. It may instead have had a further condition" +
         (name === "update"
@@ -113,10 +128,7 @@ export class Observer {
           : ".");
       return isStrict("0", ["absent", "fail"], text) ? "absent" : undefined;
     }
-    if (rows?.isMapped) return "present";
-    const text = `Each ${f} that changed a row is read as finding its key. ` +
-      "It may instead report a row even if the key is missing.";
-    return isStrict("missing", ["fail", "ok"], text) ? "present" : undefined;
+    return isStrict("missing", ["fail", "ok"]) ? "present" : undefined;
   }
 
   #ask(text: string, lenient: string, strict: string): void {

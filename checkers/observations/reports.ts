@@ -4,7 +4,7 @@
  *
  * @module
  */
-// cspell:ignore notexists
+// cspell:ignore notexists setnx getset
 import {
   fold,
   isReportRole,
@@ -18,8 +18,12 @@ import { type Mapping } from "../normalize/mapping.ts";
 export interface Cell {
   readonly field: string;
   readonly value: unknown;
-  /** Whether the user gave the field its role. */
+  /** Whether the user or the write's function gave the field its role. */
   readonly isMapped: boolean;
+  /** Whether the function implies the cell, as SETNX implies its condition. */
+  readonly isImplied?: boolean;
+  /** The count of rows matched that accompanies a count of rows changed. */
+  readonly matched?: Cell;
 }
 
 export type Cells = { [Role in ReportRole]?: Cell };
@@ -40,15 +44,18 @@ export interface Report {
 
 export function cellsIn(fields: Fields | undefined, mapping: Mapping): Cells {
   const cells: Cells = {};
+  let matched: Cell | undefined;
   for (const field in fields) {
     const mapped = mapping.hasFields ? mapping.roleOf(field) : undefined;
     const role = mapped ?? reportRoleOfName(field);
     const value = fields[field];
     if (!isReportRole(role) || value === undefined) continue;
     const cell = { field, value, isMapped: mapped !== undefined };
+    if (role === "rows" && /matched/i.test(field)) matched = cell;
     const rival = cells[role];
     if (rival === undefined || rankOf(cell) > rankOf(rival)) cells[role] = cell;
   }
+  if (cells.rows && matched) cells.rows = { ...cells.rows, matched };
   return cells;
 }
 
@@ -57,6 +64,11 @@ function rankOf(cell: Cell): number {
   if (cell.isMapped) return 3;
   if (countIn(cell) === 0) return 2;
   return isEmpty(cell) ? 0 : 1;
+}
+
+/** Checks for Redis's GETSET, whose result is the value that it replaced. */
+export function returnsPrevious(f: string): boolean {
+  return /^get[_ -]?set$/i.test(f);
 }
 
 export function isEmpty({ value }: Cell): boolean {

@@ -4,14 +4,16 @@
  *
  * @module
  */
-// cspell:ignore notstored
+// cspell:ignore notstored setnx getset
+import { sameJson } from "@glomers/common";
 import { fold } from "../formats/field_names.ts";
 import { type Mapping } from "../normalize/mapping.ts";
-import { lineOf, type Operation } from "../normalize/operation.ts";
+import { lineOf, type Operation, refusal } from "../normalize/operation.ts";
 import { codeOf, meaningOfWord } from "../normalize/outcome_words.ts";
 import { isCompareAndSet } from "../normalize/schema.ts";
 import { isNothing } from "../normalize/values.ts";
 import {
+  type Cell,
   type Cells,
   cellsIn,
   countIn,
@@ -19,6 +21,7 @@ import {
   mayBeUnset,
   type Report,
   requiresAbsence,
+  returnsPrevious,
 } from "./reports.ts";
 
 /** Returns the reports of the writes that may reveal the state of their keys. */
@@ -37,6 +40,9 @@ export function singleReports(
   const acknowledged = new Set(
     writes.filter(isAcknowledged).map(({ recorded }) => recorded.f),
   );
+  const hasResults =
+    writes.some((write) => cellsOf(write, mapping).previous?.value) ||
+    operations.some(({ resultFrom }) => resultFrom !== "value");
   const counted = new Set(
     writes.filter((write) => countIn(cellsOf(write, mapping).rows)).map((
       { recorded },
@@ -45,13 +51,23 @@ export function singleReports(
   for (const operation of writes) {
     const { outcome, recorded: { f, response } } = operation;
     const cells = cellsOf(operation, mapping);
+    if (
+      cells.previous?.isImplied && operation.recorded.request === response &&
+      !hasResults
+    ) {
+      throw refusal(
+        operation,
+        `the ${f} has no result. Record the value that it replaced`,
+      );
+    }
     if (!counted.has(f) && mayBeUnset(f, cells)) delete cells.rows;
     const isRefused = countIn(cells.rows) === 0 ||
       requiresAbsence(cells["if-absent"]) === true &&
         foundKey(operation, cells, acknowledged.has(f), mapping);
     if (outcome === "fail" && !isRefused) continue;
+    if (cells["if-absent"]?.isImplied && !isRefused) requireDecision(operation);
     // If the result field holds the previous values, `OK` reveals none.
-    const hasReply = outcome === "ok" &&
+    const hasReply = outcome === "ok" && !returnsPrevious(f) &&
       mapping.roleOf(response?.names?.output ?? "") !== "previous";
     reports.set(operation, {
       f,
@@ -69,6 +85,44 @@ function isAcknowledged({ outcome, result, signals }: Operation): boolean {
     (result === true || signals.some(({ role }) => role === "result"));
 }
 
+/** Returns the result of a write, unless it merely repeats the argument. */
+function replyOf({ argument, result, resultFrom }: Operation): unknown {
+  return resultFrom === "value" && sameJson(result, argument)
+    ? undefined
+    : result;
+}
+
+/** Adds the condition of Redis's SETNX, or the previous value of its GETSET. */
+function addImpliedCells(cells: Cells, operation: Operation): void {
+  const { f, request, response } = operation.recorded;
+  const implied = (value: unknown): Cell => ({
+    field: f,
+    value,
+    isMapped: true,
+    isImplied: true,
+  });
+  if (/^set[_ -]?nx$/i.test(f)) cells["if-absent"] = implied(true);
+  if (!returnsPrevious(f)) return;
+  // A whole record leaves its result empty if the key was missing.
+  const isBlank = request === response && operation.resultFrom === "value";
+  const reply = isBlank ? null : replyOf(operation);
+  if (reply !== undefined) cells.previous ??= implied(reply);
+}
+
+/** Rejects a completed SETNX that does not say whether it set its key. */
+function requireDecision(operation: Operation): void {
+  const { outcome, signals, recorded: { f, response } } = operation;
+  const reply = replyOf(operation);
+  const isDecided = isNothing(reply)
+    ? signals.length > 0 || response?.type === "ok"
+    : reply === 1 || reply === true;
+  if (outcome !== "ok" || isDecided) return;
+  throw refusal(
+    operation,
+    `the ${f} does not say whether it set its key. Record 1 or 0 as its result`,
+  );
+}
+
 function cellsOf(operation: Operation, mapping: Mapping): Cells {
   const { unused, result, outcome, schema, recorded: { response } } = operation;
   const output = mapping.hasFields ? response?.names?.output : undefined;
@@ -76,6 +130,7 @@ function cellsOf(operation: Operation, mapping: Mapping): Cells {
     output === undefined ? unused : { ...unused, [output]: result },
     mapping,
   );
+  addImpliedCells(cells, operation);
   // A compare-and-set may call its expected value the previous one.
   if (isCompareAndSet(schema) && !cells.previous?.isMapped) {
     delete cells.previous;
@@ -93,14 +148,17 @@ function cellsOf(operation: Operation, mapping: Mapping): Cells {
  * @param expectsResult whether other writes return a result such as `OK`
  */
 function foundKey(
-  { outcome, result, resultFrom, signals, recorded }: Operation,
-  { previous }: Cells,
+  operation: Operation,
+  { previous, "if-absent": condition }: Cells,
   expectsResult: boolean,
   mapping: Mapping,
 ): boolean {
+  const { outcome, resultFrom, signals, recorded } = operation;
   if (outcome === "ok") {
     if (previous !== undefined && !isEmpty(previous)) return true;
-    if (resultFrom === "output" && (result === false || result === 0)) {
+    const reply = replyOf(operation);
+    const isDecision = resultFrom === "output" || condition?.isImplied;
+    if (isDecision && (reply === false || reply === 0)) {
       return true;
     }
     return expectsResult && isNothing(recorded.response?.output) &&

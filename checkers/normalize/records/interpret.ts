@@ -25,7 +25,7 @@ import {
 import { sqlTextError } from "./sql_text.ts";
 import { withReply, writesObjects } from "./sql_replies.ts";
 import { type Statement, withSqlOutcome } from "./sql_words.ts";
-import { asStatement, groupStatements } from "./statements.ts";
+import { asStatement, groupStatements, requireGrouping } from "./statements.ts";
 
 /** The user's instructions for reading a history. */
 export interface Interpretation {
@@ -127,6 +127,7 @@ function interpretRecords(
     records.length,
   );
   const { transactionField } = mapping;
+  requireGrouping(mapping);
   let hasInvocations = false;
   let hasObjects: boolean | undefined;
   for (let position = 0; position < records.length; position++) {

@@ -6,6 +6,7 @@
  */
 import { type Role } from "../../formats/field_names.ts";
 import { type Fields } from "../../formats/format.ts";
+import { type ErrorMeaning } from "../database_meanings.ts";
 import { type OpType } from "../../history.ts";
 
 /** A field that provides evidence about an operation's outcome. */
@@ -45,8 +46,8 @@ export interface Parts {
   readonly duration?: unknown;
   readonly index?: unknown;
   readonly error?: unknown;
-  /** The extent of the rollback that an SQL error causes, if it is known. */
-  readonly undoes?: "statement" | "transaction";
+  /** A recognized SQL error, with the code or phrase that identifies it. */
+  readonly sqlError?: ErrorMeaning & { readonly code: string };
   readonly signals?: readonly Signal[];
   /** The field with the request, if its content was split into other roles. */
   readonly wholeRequest?: { readonly field: string; readonly value: unknown };

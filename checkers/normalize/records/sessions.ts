@@ -20,6 +20,8 @@ export interface Group {
   readonly rows: Statement[];
   /** Whether BEGIN or a setting shows that the rows are not in autocommit mode. */
   readonly isBegun: boolean;
+  /** Whether the rows continue after an error that ended an explicit transaction. */
+  readonly isRemainder: boolean;
   id: string;
 }
 
@@ -45,16 +47,35 @@ export function isEnding({ kind }: Statement): boolean {
 }
 
 /** Checks whether a reply reports that the whole transaction was rolled back. */
-export function isAbort({ response = {}, outcome }: Statement): boolean {
-  return response.undoes === "transaction" || outcome === "fail" &&
-      signalsOf(response).some(({ value }) => ABORTED.test(`${value}`));
+export function isAbort(
+  { response = {}, outcome, stated }: Statement,
+): boolean {
+  if (outcome !== "fail") return false;
+  return stated === "fail" || response.sqlError?.undoes === "transaction" ||
+    signalsOf(response).some(({ value }) => ABORTED.test(`${value}`));
 }
 
-/** @param trustsCommits whether a COMMIT covers what precedes an abort */
+/** Checks for an error that undoes its transaction under any settings. */
+export function isCertainAbort({ response }: Statement): boolean {
+  return response?.sqlError?.undoes === "transaction" &&
+    !response.sqlError.varies;
+}
+
+/** Returns the error, if any, that may have ended a transaction since its last success. */
+export function pendingAbort(
+  rows: readonly Statement[],
+): Statement | undefined {
+  const lastSuccess = rows.findLastIndex((row) =>
+    isSuccessfulAccess(row) || row.kind === "undo" && row.outcome === "ok"
+  );
+  return rows.slice(lastSuccess + 1).findLast((row) =>
+    isAbort(row) || row.stated === "info" && row.response?.sqlError?.varies
+  );
+}
+
 export function groupSession(
   session: readonly Statement[],
   field: string,
-  trustsCommits: boolean,
 ): Group[] {
   const groups: Group[] = [];
   const unfinished = new Set<string>();
@@ -69,7 +90,7 @@ export function groupSession(
     }
     const id = idOf(row, field);
     const open = groups.at(-1);
-    if (open !== undefined && continues(open, row, id, trustsCommits)) {
+    if (open !== undefined && continues(open, row, id)) {
       open.rows.push(row);
       if (!isPlaceholder(id)) open.id = id;
       continue;
@@ -82,11 +103,17 @@ export function groupSession(
         row.line,
       );
     }
-    if (open?.rows.every((row) => !isEnding(row) && !isAbort(row))) {
+    const isAborted = open !== undefined && !open.rows.some(isEnding) &&
+      pendingAbort(open.rows) !== undefined;
+    if (
+      !isAborted && open?.rows.every((row) => !isEnding(row) && !isAbort(row))
+    ) {
       unfinished.add(open.id);
     }
     const isBegun = row.kind === "begin" || beginsImplicitly;
-    groups.push({ rows: [row], id, isBegun });
+    const isRemainder = isAborted && !isBegun && id === open.id &&
+      !isPlaceholder(id) && (open.isBegun || open.isRemainder);
+    groups.push({ rows: [row], id, isBegun, isRemainder });
   }
   return groups;
 }
@@ -96,7 +123,6 @@ function continues(
   group: Group,
   row: Statement,
   id: string,
-  trustsCommits: boolean,
 ): boolean {
   const { rows, isBegun } = group;
   const last = rows[rows.length - 1];
@@ -121,9 +147,13 @@ function continues(
     const isStray = isEnding(row) && last.outcome === "ok";
     return isStray && refuse("follows a statement without a transaction ID");
   }
-  if (isAbort(last) && isSuccessfulAccess(row)) {
+  const abort = pendingAbort(rows);
+  if (abort !== undefined && isSuccessfulAccess(row)) {
+    const maySurvive = abort.stated
+      ? abort.stated === "ok"
+      : !isCertainAbort(abort);
     // Without a BEGIN, the statement starts the next attempt.
-    return trustsCommits && rows[0].kind === "begin" && isSame &&
+    return maySurvive && rows[0].kind === "begin" && isSame &&
       !isPlaceholder(id);
   }
   if (isSame || isPlaceholder(id) && !accessesData(row)) return true;

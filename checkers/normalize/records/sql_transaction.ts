@@ -11,7 +11,7 @@ import { placeReports } from "../../observations/statement_writes.ts";
 import { type TimedAccess } from "../../txn/statement_times.ts";
 import { isPair } from "../../util/keyed.ts";
 import { type Assumptions } from "../assumptions.ts";
-import { asFlags, type Meaning } from "../mapping.ts";
+import { asFlags } from "../mapping.ts";
 import { isNothing } from "../values.ts";
 import { isListOfSteps } from "./pairing.ts";
 import { type Parts } from "./parts.ts";
@@ -21,6 +21,11 @@ import {
   type RecordedOperation,
 } from "./recording.ts";
 import { isAbort, isEnding } from "./sessions.ts";
+import {
+  type Commits,
+  isSurvived,
+  requirePossibleCommit,
+} from "./sql_errors.ts";
 import {
   accessesData,
   isSuccessfulAccess,
@@ -39,9 +44,9 @@ export interface Transaction extends RecordedOperation {
 export function transactionOf(
   rows: readonly Statement[],
   implied: "fail" | "info" | undefined,
-  { log, afterError, times, reports }: {
+  { log, commits, times, reports }: {
     log: Assumptions;
-    afterError: Meaning | undefined;
+    commits: Commits;
     times: Float64Array | undefined;
     reports: ReadonlyMap<Statement, Report>;
   },
@@ -54,7 +59,7 @@ export function transactionOf(
     ? effective
     : applySavepoints(effective);
   const type = last.kind === "commit" && last.outcome === "ok"
-    ? afterCommit(kept, afterError, log) ?? last.response?.type
+    ? afterCommit(kept, commits) ?? last.response?.type
     : withoutCommit(kept, last, implied);
 
   const hasFailed = type === "fail" ||
@@ -169,38 +174,25 @@ function applySavepoints(rows: readonly Statement[]): Statement[] {
 
 /** Returns the first error that may have affected more than a failed statement. */
 function findDoubt(rows: readonly Statement[]): Statement | undefined {
-  const lastSuccess = rows.findLastIndex(isSuccessfulAccess);
   return rows.find((row, i) => {
-    const { outcome, response, kind } = row;
+    const { outcome, kind } = row;
     if (outcome === "ok" || kind === "begin") return false;
     if (i === rows.length - 1) return kind !== "commit";
-    const isSurvived = response?.undoes === "statement" ||
-      outcome === "fail" && rows[0].kind === "begin" && i < lastSuccess;
-    return isAbort(row) || !isSurvived;
+    return !isSurvived(row, rows);
   });
 }
 
-/** Returns the outcome with which the user overrides a successful COMMIT. */
+/** Returns the outcome with which an error overrides a successful COMMIT. */
 function afterCommit(
   rows: readonly Statement[],
-  stated: Meaning | undefined,
-  log: Assumptions,
+  commits: Commits,
 ): Parts["type"] {
   const unclear = rows.find(({ outcome, kind }) =>
     outcome === "unclear" && kind !== "begin"
   );
   if (unclear !== undefined) throw unknownOutcome(unclear);
-  const doubt = findDoubt(rows);
-  if (doubt === undefined || stated === "ok") return undefined;
-  if (stated === "fail" || stated === "info") return stated;
-  log.ambiguous(
-    `The COMMIT after the error on line ${doubt.responseLine} is read as ` +
-      "committing only the successful statements. However, the error may have " +
-      "rolled back the transaction, or its statement may have taken effect.",
-    "transaction.error=info",
-    "transaction.error=ok",
-  );
-  return undefined;
+  requirePossibleCommit(rows);
+  return commits.outcomeOf(rows);
 }
 
 /** Returns the outcome of a transaction that has no successful COMMIT. */

@@ -7,7 +7,8 @@
 import { canonicalJson } from "@glomers/common";
 import { fold } from "../../formats/field_names.ts";
 import { type Assumptions } from "../assumptions.ts";
-import { type Mapping } from "../mapping.ts";
+import { SQL_ERRORS, statedMeaning } from "../database_meanings.ts";
+import { ANY_WORD, type Mapping } from "../mapping.ts";
 import { meaningOfWord } from "../outcome_words.ts";
 import { evidenceOf, type Reading } from "../signals.ts";
 import { isNothing } from "../values.ts";
@@ -43,6 +44,8 @@ export interface Statement extends RecordedOperation {
   readonly savepoint: string;
   /** `unclear` is a reply that may be a success or a result, or an error. */
   readonly outcome: "ok" | "fail" | "info" | "unclear";
+  /** The outcome that `--map` gives to a transaction with this statement's error. */
+  readonly stated: "ok" | "fail" | "info" | undefined;
 }
 
 export function parseStatement(
@@ -58,13 +61,15 @@ export function parseStatement(
     Array.isArray(value ?? input);
   const isSetting = SETTING.test(f) && !(/^set(_|$)/i.test(f) && hasKey);
   const access = READ.test(word) ? "read" : "write";
+  const outcome = outcomeOf(row, access, mapping);
   return {
     ...row,
     f,
     position,
     kind: isSetting ? "setting" : control ?? access,
     savepoint: pattern ? savepointOf(f, pattern, key ?? value) : "",
-    outcome: outcomeOf(row, access, mapping),
+    outcome,
+    stated: outcome === "ok" ? undefined : statedOutcome(row, mapping),
   };
 }
 
@@ -110,36 +115,23 @@ function outcomeOf(
   return isError && !has("ok") ? "info" : "unclear";
 }
 
-/** Errors in order of precedence, with what they undo by default. */
-const ERRORS: readonly [RegExp, "fail" | "info", Parts["undoes"]?][] = [
-  // Lost connections and unknown completions: PostgreSQL's errcodes.txt, and
-  // MySQL's CR_SERVER_GONE_ERROR and CR_SERVER_LOST.
-  [/^(08\w{3}|40003|57P0[12]|2006|2013)\b|result is ambiguous/, "info"],
-  [/^rollback$/i, "fail", "transaction"],
-  // Oracle, "Statement-Level Rollback".
-  [/\bORA-(00001|00060|08177)/, "fail", "statement"],
-  // MySQL, "InnoDB Error Handling".
-  [/^1062\b|lock.wait.timeout/i, "fail", "statement"],
-  [/^1213\b|Deadlock found|ER_LOCK_DEADLOCK/i, "fail", "transaction"],
-  // SQL Server, "Customizing the Lock Time-Out" and "MSSQLSERVER_1205".
-  [/^1222\b/, "fail", "statement"],
-  [/^3960\b|deadlock victim|was deadlocked/i, "fail", "transaction"],
-  // MySQL's lock timeout or SQL Server's deadlock. Both may come with 40001.
-  [/^1205\b/, "fail"],
-  // PostgreSQL's errcodes.txt: class 40, "Transaction Rollback", and 25P02.
-  [/^(4000[012]|40P01|25P02)\b|transaction is aborted/i, "fail", "transaction"],
-  [/could not serialize|serialization.?failure/i, "fail", "transaction"],
-  [/^deadlock|deadlock(.?detected|$)/i, "fail", "transaction"],
-  // CockroachDB, "Transaction Retry Error Reference".
-  [/restart transaction/i, "fail", "transaction"],
-  [/\bRETRY_(WRITE_TOO_OLD|SERIALIZABLE)\b/i, "fail", "transaction"],
-  // SQLite, "Transaction".
-  [/SQLITE_(BUSY|LOCKED|CONSTRAINT)|database is locked/i, "fail", "statement"],
-  // SQL Server's duplicate keys.
-  [/^(2601|2627)\b/, "fail", "statement"],
-  // PostgreSQL's errcodes.txt: violated constraints and unavailable locks.
-  [/^(23\d{3}|55P03)\b/, "fail"],
-];
+/** Returns the meaning of the most specific entry about an error's transaction. */
+function statedOutcome(
+  { response }: RecordedOperation,
+  mapping: Mapping,
+): Statement["stated"] {
+  const words = response
+    ? signalsOf(response).map(({ value }) => `${value}`)
+    : [];
+  // The word `error` stands for every error, so it has the lowest precedence.
+  return [
+    ...words.filter((word) => fold(word) !== "error"),
+    response?.sqlError?.code ?? ANY_WORD,
+    "error",
+  ].map((word) =>
+    statedMeaning(mapping, "transaction", word, ["ok", "fail", "info"])
+  ).find(Boolean);
+}
 
 const CODE_FIELD = /^(sqlstate|sqlcode|pgcode|errno|errornumber)$/;
 const FAILURE_REPLY =
@@ -180,13 +172,16 @@ export function withSqlOutcome(
     const text = `An SQL code in "${signal.field}" is read as ${meaning}.`;
     log.apply("outcomes", text, line);
   };
-  for (const [pattern, type, undoes] of ERRORS) {
+  for (const [pattern, meaning] of SQL_ERRORS) {
+    const { type } = meaning;
     const signal = signals.find(({ value }) => pattern.test(`${value}`));
     if (signal === undefined) continue;
     if ((mapped(signal) ?? type) !== type) break;
     if (parts.type === "fail" && type === "info") break;
     note(signal, type);
-    return { ...parts, unused, signals, type, undoes, error: signal.value };
+    const code = pattern.exec(`${signal.value}`)?.[0] ?? ANY_WORD;
+    const sqlError = { ...meaning, code };
+    return { ...parts, unused, signals, type, sqlError, error: signal.value };
   }
   const translated = signals.map((signal): Signal => {
     const isSuccess = SUCCESS.test(`${signal.value}`) ||

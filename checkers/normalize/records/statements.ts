@@ -6,8 +6,10 @@
  */
 import { HistoryError } from "../../formats/format.ts";
 import { NEMESIS } from "../../history.ts";
+import { settleRowCounts } from "../../observations/row_counts.ts";
 import { statementReports } from "../../observations/statement_writes.ts";
-import { type Mapping } from "../mapping.ts";
+import { statedMeaning } from "../database_meanings.ts";
+import { type Mapping, UnmappedError } from "../mapping.ts";
 import { type Assumptions } from "../assumptions.ts";
 import { isWholeOperation } from "./pairing.ts";
 import { type Parts, signalsOf } from "./parts.ts";
@@ -28,8 +30,10 @@ import {
   isEnding,
   isOneTransaction,
   isPlaceholder,
+  pendingAbort,
 } from "./sessions.ts";
 import { requireColumns, requireValues } from "./sql_columns.ts";
+import { Commits, reportRemainder } from "./sql_errors.ts";
 import { type Transaction, transactionOf } from "./sql_transaction.ts";
 import { accessesData, parseStatement, type Statement } from "./sql_words.ts";
 import { missingInterval } from "./suggestions.ts";
@@ -52,8 +56,28 @@ const NO_ENDING = "A transaction with neither a commit nor a rollback is " +
   "indeterminate, so its reads are not checked. For autocommit, leave the " +
   "transaction ID empty.";
 
+/** The scopes and words of the entries that need `transaction=FIELD`. */
+const STATEMENT_ENTRIES = [
+  ["transaction", "error"],
+  ["transaction", "unfinished"],
+  ["transaction", "autocommit"],
+  ["update", "uncounted"],
+] as const;
+
 /** The maximum number of lines that a message names. */
 const MAX_LISTED = 10;
+
+/** Rejects the entries about statements unless statements are grouped. */
+export function requireGrouping(mapping: Mapping): void {
+  if (mapping.transactionField !== undefined) return;
+  for (const [scope, word] of STATEMENT_ENTRIES) {
+    if (mapping.meaningOf(word, scope) === undefined) continue;
+    throw new UnmappedError(
+      `the entry ${scope}.${word} applies only to a log of statements. ` +
+        "Remove it, or add --map transaction=FIELD",
+    );
+  }
+}
 
 /**
  * Treats a record with neither an interval nor an outcome as a completion. A
@@ -154,22 +178,28 @@ function readTransactions(
       );
     }
   }
-  const afterError = mapping.meaningOf("error", "transaction");
-  const trustsCommits = afterError !== "info" && afterError !== "fail";
   const sessions = Map.groupBy(
     all,
     (row) => hasProcesses ? row.process : idOf(row, field),
   )
-    .values().map((rows) => groupSession(rows, field, trustsCommits)).toArray();
+    .values().map((rows) => groupSession(rows, field)).toArray();
   const alwaysBegins = hasBegins &&
-    sessions.flat().every(({ rows, isBegun }) =>
-      isBegun || !rows.some(isEnding) || !rows.some(accessesData)
+    sessions.flat().every(({ rows, isBegun, isRemainder }) =>
+      isBegun || isRemainder || !rows.some(isEnding) || !rows.some(accessesData)
     );
-  const isAutocommit = ({ rows, id, isBegun }: Group): boolean =>
-    !isBegun && !rows.some(isEnding) &&
-    (id === "" || alwaysBegins && (rows.length === 1 || isPlaceholder(id)));
+  const resumesAutocommit = statedMeaning(
+    mapping,
+    "transaction",
+    "autocommit",
+    ["ok", "fail"],
+  );
+  const isAutocommit = ({ rows, id, isBegun, isRemainder }: Group): boolean =>
+    isRemainder
+      ? resumesAutocommit === "ok"
+      : !isBegun && !rows.some(isEnding) &&
+        (id === "" || alwaysBegins && (rows.length === 1 || isPlaceholder(id)));
   const acceptsUnfinished =
-    mapping.meaningOf("unfinished", "transaction") === "info";
+    statedMeaning(mapping, "transaction", "unfinished", ["info"]) === "info";
 
   const times = new Float64Array(invocationOf(operations.length)).fill(
     Infinity,
@@ -179,21 +209,33 @@ function readTransactions(
   }
   const reading = {
     log,
-    afterError,
+    commits: new Commits(),
     times: hasRealTime ? times : undefined,
     reports: statementReports(all, mapping),
   };
+  settleRowCounts({
+    transactions: sessions.flat().flatMap((group) =>
+      isAutocommit(group) ? group.rows.map((row) => [row]) : [group.rows]
+    ),
+    reports: reading.reports,
+    times,
+    mapping,
+    log,
+  });
   const transactions = new Map<Statement, Transaction>();
   const unplaced: Statement[] = [];
   for (const groups of sessions) {
-    for (const group of groups) {
+    for (const [i, group] of groups.entries()) {
       const { rows, isBegun } = group;
       if (isAutocommit(group)) {
-        for (const row of rows) {
+        for (const row of rows.filter((row) => !isEnding(row))) {
           log.apply("pairing", AUTOCOMMIT, row.line);
           transactions.set(row, transactionOf([row], undefined, reading));
         }
         continue;
+      }
+      if (group.isRemainder && resumesAutocommit === undefined) {
+        reportRemainder(log);
       }
       const last = rows[rows.length - 1];
       const lacksEnding = logsCommits && !isEnding(last);
@@ -201,21 +243,28 @@ function readTransactions(
         (isBegun || hasProcesses && !hasBegins && groups.length > 1);
       const isExplained = lacksEnding && isOneTransaction(group, field) &&
         (isCutOff || last.outcome !== "ok");
+      const abort = pendingAbort(rows);
+      const mayHaveSurvived = abort?.stated === "info" &&
+        (!isAbort(abort) || groups.at(i + 1)?.isRemainder);
       const hasFailed = last.outcome === "fail" &&
-        (rows.length === 1 || isExplained && isAbort(last));
+        (rows.length === 1 || isExplained && abort && !mayHaveSurvived);
       const implied = hasFailed ? "fail" : "info";
       transactions.set(
         rows[0],
         transactionOf(rows, lacksEnding ? implied : undefined, reading),
       );
       if (lacksEnding && !hasFailed) {
-        log.apply("pairing", NO_ENDING, rows[0].line);
+        log.applyWithWarning("pairing", NO_ENDING, rows[0].line);
       }
       if (!lacksEnding || isExplained) continue;
       for (const row of rows) {
         if (row.outcome === "ok" && accessesData(row)) unplaced.push(row);
       }
     }
+  }
+  reading.commits.reportDoubts(log);
+  if (reading.commits.mayHaveRemainder && resumesAutocommit === undefined) {
+    reportRemainder(log);
   }
   if (unplaced.length > 0 && !acceptsUnfinished) {
     const lines = unplaced.slice(0, MAX_LISTED).map(({ line }) =>

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { returnsPrevious } from "../../observations/reports.ts";
 import { type Fields, type HistoryError, show } from "../../formats/format.ts";
 import { capital, isInteger, sameJson, withArticle } from "@glomers/common";
 import { ReadingsError } from "../advice.ts";
@@ -242,7 +243,7 @@ class Unwrapper {
     const meaning = typeof result === "string"
       ? meaningOfWord(word)
       : undefined;
-    switch (schema.kind) {
+    switch (returnsPrevious(operation.recorded.f) ? "query" : schema.kind) {
       case "query":
         return resultFrom === "output" && meaning !== undefined &&
           !this.written.words.has(result);

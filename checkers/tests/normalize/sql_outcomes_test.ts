@@ -49,13 +49,13 @@ const lockTimeout = {
 
 for (
   const [name, rows, expected] of [
-    ["a lock timeout and COMMIT", [lockTimeout, commit], [true, false]],
-    ["a repeated statement", [lockTimeout, write, commit], [true, false]],
+    ["a lock timeout and COMMIT", [lockTimeout, commit], [true, "unknown"]],
+    ["a repeated statement", [lockTimeout, write, commit], [true, "unknown"]],
     ["Oracle's deadlock", [
       failed("SQLException: ORA-00060: deadlock detected"),
       commit,
     ], [true, false]],
-    ["an abort and COMMIT", [failed("40001"), commit], [true, "unknown"]],
+    ["an abort and COMMIT", [failed("40001"), commit], ["unknown", true]],
     ["a write after an abort", [failed("40001"), write, commit], [
       true,
       "unknown",
