@@ -6,6 +6,7 @@
 import { type History, type Op } from "../history.ts";
 import { type Validity } from "../result.ts";
 import { codeOf, isRefused, mentionsTimeout } from "../run/failures.ts";
+import { tableOf } from "../util/operation_table.ts";
 import { eventFact } from "./facts.ts";
 import { type Cause } from "./finding.ts";
 import { operationAt } from "./operation_words.ts";
@@ -14,6 +15,18 @@ import { timeoutCause } from "./timeouts.ts";
 
 /** Returns the verdict on a modified history. */
 export type Recheck = (history: History) => Validity;
+
+/**
+ * Checks whether a write is known to have begun after a read had ended, so that
+ * it cannot be the source of the value. Both are given by their completions.
+ */
+export function beganAfter(history: History, writer: Op, reader: Op): boolean {
+  const isOrdered = tableOf(history)?.hasRealTime !== false ||
+    writer.process === reader.process;
+  const invocation = operationAt(history, writer.index)?.invoke;
+  return isOrdered && invocation !== undefined &&
+    reader.index < invocation.index;
+}
 
 /**
  * Explains why a read returned the value of a failed write. Returns undefined

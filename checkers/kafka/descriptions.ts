@@ -6,7 +6,11 @@
  *
  * @module
  */
-import { failedWriteCause, type Recheck } from "../findings/failed_writes.ts";
+import {
+  beganAfter,
+  failedWriteCause,
+  type Recheck,
+} from "../findings/failed_writes.ts";
 import {
   type Cause,
   type Description,
@@ -101,11 +105,12 @@ export class Describer {
     const { history, logs, recheck } = this;
     const writer = logs.calls[logs.writer[message]];
     const cause = failedWriteCause(history, writer.op, reader.op, recheck);
+    const polled = this.#polled(reader, message);
     return {
       subject: token(logs.values[message]),
-      headline: say`${
-        this.#polled(reader, message)
-      }, although its send had failed`,
+      headline: beganAfter(history, writer.op, reader.op)
+        ? say`${polled} before its send began`
+        : say`${polled}, although its send had failed`,
       steps: inHistoryOrder([
         ...sendSteps(logs, message),
         this.#poll(reader, message, entry),

@@ -7,7 +7,11 @@ import { operationsIn } from "../findings/build.ts";
 import { eventStep } from "../findings/steps.ts";
 import { describeCycle } from "../findings/describe_cycle.ts";
 import { eventFact } from "../findings/facts.ts";
-import { failedWriteCause, type Recheck } from "../findings/failed_writes.ts";
+import {
+  beganAfter,
+  failedWriteCause,
+  type Recheck,
+} from "../findings/failed_writes.ts";
 import { type Description, type Step } from "../findings/finding.ts";
 import { type Instance, operationsOf } from "../findings/instance.ts";
 import {
@@ -179,6 +183,13 @@ function describeRead(
       return { ...observed, ...describeDuplicate(read) };
     case "G1a": {
       const writer = endOf(history, instance.writer);
+      if (writer && beganAfter(history, writer, reader)) {
+        return {
+          ...observed,
+          headline:
+            say`${client} read ${subject} from ${key} before its write began`,
+        };
+      }
       const cause = writer &&
         failedWriteCause(history, writer, reader, recheck);
       return {

@@ -158,7 +158,8 @@ function describeViolation<State, Operation>(
     failures,
     new Budget(),
   );
-  if (writers !== undefined) return describeFailedWriters(key, writers, last);
+  const byFailures = writers && describeFailedWriters(key, writers, last);
+  if (byFailures !== undefined) return byFailures;
   const repeated = last && describeRepeatedRemoval(subject, last, failures);
   if (repeated !== undefined) return repeated;
   if (shortcut?.linearizable === false) {

@@ -120,20 +120,25 @@ function writtenBy(invoke: Op, key: unknown): string {
 }
 
 /**
- * Describes failed operations that explain a violation.
+ * Describes failed operations that explain a violation. Those that began after
+ * the observer had completed explain only later violations, and are omitted.
  *
  * @param observer the first operation that is impossible unless the failed
  * operations took effect, or undefined if that operation is not known
  */
 export function describeFailedWriters(
   key: unknown,
-  writers: readonly Placeable<unknown>[],
+  allWriters: readonly Placeable<unknown>[],
   observer: Placeable<unknown> | undefined,
-): Explanation {
+): Explanation | undefined {
   const observers = observer === undefined ? [] : [observer];
   const observedAt = observer?.complete?.index ?? Infinity;
-  const shown = writers.filter(({ invoke }) => invoke.index < observedAt)
-    .slice(-MAX_STEPS);
+  const writers = allWriters.filter(({ invoke }) => invoke.index < observedAt);
+  if (writers.length === 0) return undefined;
+  const claim = writers.length === allWriters.length
+    ? "A valid order exists"
+    : "Up to this point, a valid order exists";
+  const shown = writers.slice(-MAX_STEPS);
   const culprits = shown.length === 1
     ? `a failed ${functionOf(shown[0].invoke)}`
     : "failed operations";
@@ -143,14 +148,14 @@ export function describeFailedWriters(
         atKey(key)
       } are impossible, but ${culprits} would explain them`
       : say`${clauseOf(observer, key)}, which ${culprits} would explain`,
-    cause: causeOf(writers),
+    cause: causeOf(writers, claim),
     steps: timelineOf([...shown, ...observers], key),
     operations: indicesOf([...writers, ...observers]),
-    details: [listFailures(writers)],
+    details: [listFailures(writers, claim)],
   };
 }
 
-function causeOf(writers: readonly Placeable<unknown>[]): Cause {
+function causeOf(writers: readonly Placeable<unknown>[], claim: string): Cause {
   const facts = writers.flatMap(({ complete }) =>
     complete === undefined ? [] : [eventFact(complete)]
   );
@@ -158,7 +163,7 @@ function causeOf(writers: readonly Placeable<unknown>[]): Cause {
   const culprits = isSingle
     ? `the failed ${functionOf(writers[0].invoke)}`
     : counted(writers.length, "failed operation");
-  const test = `A valid order exists if ${culprits} took effect.`;
+  const test = `${claim} if ${culprits} took effect.`;
   if (!writers.every(hasIndefiniteError)) {
     return { type: "failed-operation-took-effect", text: say`${test}`, facts };
   }
@@ -173,7 +178,10 @@ function causeOf(writers: readonly Placeable<unknown>[]): Cause {
   };
 }
 
-function listFailures(writers: readonly Placeable<unknown>[]): string {
+function listFailures(
+  writers: readonly Placeable<unknown>[],
+  claim: string,
+): string {
   const lines = writers.slice(0, MAX_LISTED).map(({ invoke, complete }) => {
     const request = `${functionOf(invoke)} ${
       shorten(stringifyJson(invoke.value ?? null))
@@ -185,7 +193,7 @@ function listFailures(writers: readonly Placeable<unknown>[]): string {
   });
   const omitted = writers.length - lines.length;
   return [
-    "A valid order exists if these failed operations are counted as indeterminate:",
+    `${claim} if these failed operations are counted as indeterminate:`,
     ...lines,
     ...omitted > 0 ? [`  and ${omitted} more`] : [],
   ].join("\n");
