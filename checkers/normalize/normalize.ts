@@ -13,6 +13,7 @@ import {
   type Assumption,
   Assumptions,
   describeAssumptions,
+  routineNotesOf,
 } from "./assumptions.ts";
 import { buildHistory } from "./events.ts";
 import { type Account, accountFor } from "./account.ts";
@@ -106,6 +107,8 @@ export interface Normalized extends Account {
   readonly assumptions: readonly Assumption[];
   /** The assumptions and other facts about the file, as sentences. */
   readonly notes: readonly string[];
+  /** The members of `notes` that report only routine readings. */
+  readonly routineNotes: readonly string[];
   readonly ambiguities: readonly Ambiguity[];
 }
 
@@ -184,6 +187,7 @@ function applyRules(
       ...recording.log.observations,
       ...log.observations,
     ],
+    routineNotes: routineNotesOf(recording.log, log),
     ambiguities: [...recording.log.ambiguities, ...log.ambiguities],
     ...account,
   };
@@ -238,7 +242,7 @@ export function originOf(
   const duration = times[times.length - 1] - first;
   if (first < 0) return first;
   if (first < LATE_START || first < duration) return 0;
-  log.observe(
+  log.observeRoutine(
     `The clock started ${(first / 1e9).toFixed(3)} s before the first event. ` +
       "Times are shown relative to that event.",
   );

@@ -148,6 +148,7 @@ export function prepareContents(
     options: requested.options,
     checkerOptions: requested.options,
     notes: abridge(standard.notes),
+    routineNotes: abridge(standard.routineNotes),
     hasRealTime: true,
     hasTimestamps: standard.hasTimes,
     recordedCount: standard.history.annotations.operationCount,

@@ -115,7 +115,7 @@ export function orderEvents(
 
   const hasTimes = timedCount > 0;
   if (!hasTimes) {
-    log.observe(
+    log.observeRoutine(
       "No event has a time. Events are shown 1 ms apart, in the order of the " +
         "file.",
     );
@@ -127,7 +127,7 @@ export function orderEvents(
   if (
     indices.count > 0 && (order !== undefined || indices.count < events.length)
   ) {
-    log.observe("Events are renumbered from 0.");
+    log.observeRoutine("Events are renumbered from 0.");
   }
   const inOrder = <T>(items: readonly T[]) =>
     order?.map((position) => items[position]) ?? items;

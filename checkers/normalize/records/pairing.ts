@@ -136,7 +136,7 @@ export class Pairing {
     const { size } = this.#open;
     if (size > 0) this.#log.observe(describeOpen(size));
     if (this.#style === "completions") {
-      this.#log.apply(
+      this.#log.applyWithWarning(
         "pairing",
         "The history has no invocations, so only the order within each process " +
           "is known and real time cannot be checked. Operations are " +

@@ -110,7 +110,7 @@ export class Processes {
     const names = [...this.#byName].slice(0, NAMES_SHOWN)
       .map(([name, number]) => `${name} is ${this.#highest - number}`);
     if (this.#byName.size > NAMES_SHOWN) names.push("...");
-    log.observe(`Named processes are numbered: ${names.join(", ")}.`);
+    log.observeRoutine(`Named processes are numbered: ${names.join(", ")}.`);
   }
 }
 

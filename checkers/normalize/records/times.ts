@@ -157,7 +157,7 @@ export class Times {
     this.#chosenUnit = unit;
     this.#isUnitKnown ||= this.#kind === "date";
     if (unit === NANOSECONDS) return all;
-    this.#log.observe(`The times are read as ${unit.name}.`);
+    this.#log.observeRoutine(`The times are read as ${unit.name}.`);
     const first = all.find((time) => !isNaN(time)) ?? 0;
     return all.map((time) => Math.round((time - first) * unit.ns));
   }

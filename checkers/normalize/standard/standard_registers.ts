@@ -23,7 +23,11 @@ import {
 } from "../../formats/format.ts";
 import { isOpType, NEMESIS } from "../../history.ts";
 import { NONE } from "../../util/operation_table.ts";
-import { Assumptions, describeAssumptions } from "../assumptions.ts";
+import {
+  Assumptions,
+  describeAssumptions,
+  routineNotesOf,
+} from "../assumptions.ts";
 import { originOf } from "../normalize.ts";
 import { isMaelstromError, observationIn } from "../outcome_words.ts";
 import { orderEvents } from "../records/event_order.ts";
@@ -49,6 +53,8 @@ export interface StandardHistory {
   readonly history: CompactHistory;
   readonly format: FormatInfo;
   readonly notes: readonly string[];
+  /** The members of `notes` that report only routine readings. */
+  readonly routineNotes: readonly string[];
   readonly hasTimes: boolean;
   /** The fields that have no role. */
   readonly unused: readonly string[];
@@ -205,6 +211,7 @@ export class StandardRegisters {
         ...describeAssumptions(log.applied),
         ...log.observations,
       ],
+      routineNotes: routineNotesOf(log),
       hasTimes: timeline.hasTimes,
       unused,
       functions,

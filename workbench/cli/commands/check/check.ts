@@ -286,7 +286,7 @@ interface StoredPaths extends ReportOffer {
  * test run.
  */
 function formatChecked(
-  { source, checker, own, verdict, again }: Checked,
+  { source, checker, own, verdict, again, routineNotes = [] }: Checked,
   { asMaelstrom, verbose }: CheckOptions,
   { folder = "not stored", ...offer }: StoredPaths,
 ): string {
@@ -311,10 +311,22 @@ function formatChecked(
   ];
   return [
     ...formatFindings(findings, { verbose }),
-    ...formatNotes(notes),
+    ...formatNotes(verbose ? notes : condense(notes, routineNotes)),
     ...formatIsolation(verdict.checked.isolation),
     rows.join("\n"),
   ].join("\n\n");
+}
+
+/** Replaces the notes about routine readings with one line. */
+function condense(
+  notes: readonly string[],
+  routine: readonly string[],
+): readonly string[] {
+  if (routine.length === 0) return notes;
+  return [
+    "The file was read with routine assumptions, which --dry-run lists.",
+    ...notes.filter((note) => !routine.includes(note)),
+  ];
 }
 
 /**

@@ -1,0 +1,30 @@
+/** Tests which notes about the reading of a file `check` prints. */
+import assert from "node:assert/strict";
+import { CheckFolder } from "@glomers/test-support/system";
+import { loadWording } from "@glomers/test-support";
+
+const wording = loadWording(import.meta.url);
+
+const notesIn = ({ out }: { out: string }): string[] =>
+  out.match(/^Note: .*/gm) ?? [];
+
+Deno.test("check: routine readings share one line, and warnings keep theirs", async (t) => {
+  using folder = new CheckFolder().write(
+    "log.csv",
+    "client,txn,op,key,value,start_ms,end_ms,status,zone",
+    "ann,1,INSERT,x,1,0,1,success,east",
+    "ann,1,SELECT,x,1,2,3,success,east",
+    "ann,1,COMMIT,,,4,5,success,east",
+    "bob,2,BEGIN,,,6,7,success,east",
+    "bob,2,SELECT,x,1,8,9,success,east",
+  );
+  const args = ["log.csv", "--model=rw-register", "--map=transaction=txn"];
+  const printed = notesIn(await folder.check(...args, "--no-report"));
+  const details = notesIn(await folder.check(...args, "--dry-run"));
+  // The warnings concern the unfinished transaction and the unused column.
+  const [, ...warnings] = printed;
+  assert.equal(warnings.length, 2, printed.join("\n"));
+  assert.ok(warnings.every((note) => details.includes(note)));
+  assert.ok(details.length > printed.length);
+  await wording.assert(t, printed.join("\n"));
+});
