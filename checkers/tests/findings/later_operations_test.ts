@@ -22,7 +22,7 @@ Deno.test("a read is explained only by the failed writes that began before it en
     op(1, "read", null, 2),
   );
   assert.deepEqual(finding.operations, [0, 2]);
-  assert.equal(finding.cause?.facts.length, 1);
+  assert.equal(finding.cause?.facts?.length, 1);
   await wording.assert(t, formatFindings([finding]).join("\n"));
 });
 
