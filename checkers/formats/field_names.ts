@@ -238,6 +238,20 @@ export function isTimeName(name: string): boolean {
     role === "end-or-output";
 }
 
+/** Checks whether a name could be that of a time, unlike that of an ID or a count. */
+export function mayNameTime(name: string): boolean {
+  return isDuration(name) || hintOf(name) === undefined &&
+      reportRoleOfName(name) === undefined &&
+      !/^(.?id|uuid|no|num|count|size|version|shard|attempts?|retries|bytes)$/
+        .test(wordsOf(name).at(-1) ?? "");
+}
+
+/** Checks whether a name suggests the type of an event. */
+export function suggestsEventType(name: string): boolean {
+  return /^(type|kind|ev|evt|event|stage|phase|state|step|dir|direction)$/
+    .test(wordsOf(name).at(-1) ?? "");
+}
+
 /** Checks whether a name suggests a length of time. */
 export function isDuration(name: string): boolean {
   return /latency|dur|elapsed|took|timeout|ttl|rtt/i.test(name);

@@ -1,11 +1,17 @@
 /**
  * Builds the errors for records that lack a required field. Each error carries
- * every reading that could supply the field.
+ * the readings that fit the names and values of the other fields.
  *
  * @module
  */
 import { stringifyJson } from "@glomers/common";
-import { isDuration, isTimeLike } from "../../formats/field_names.ts";
+import {
+  hintOf,
+  isDuration,
+  isTimeLike,
+  mayNameTime,
+  suggestsEventType,
+} from "../../formats/field_names.ts";
 import { type HistoryError, show } from "../../formats/format.ts";
 import {
   type Reading,
@@ -14,7 +20,7 @@ import {
   unknownMeaning,
 } from "../advice.ts";
 import { MappingError } from "../mapping.ts";
-import { asWord } from "../outcome_words.ts";
+import { asWord, meaningOfWord } from "../outcome_words.ts";
 import { fieldOf, type Parts } from "./parts.ts";
 
 const UNCLASSIFIABLE =
@@ -52,9 +58,8 @@ export function missingField(
   const roles = role === "input" || role === "output"
     ? [role, "value"]
     : [role];
-  const readings = fields.flatMap((name) =>
-    roles.map((role) => [`${role}=${name}`])
-  );
+  const readings = fields.filter((name) => hintOf(name) !== "descriptive")
+    .flatMap((name) => roles.map((role) => [`${role}=${name}`]));
   return new ReadingsError(problem, line, readings);
 }
 
@@ -63,6 +68,8 @@ export function unclassifiable(parts: Parts, line: number): HistoryError {
   const types = unusedFields(
     parts,
     (value) => typeof value === "string" || typeof value === "boolean",
+  ).filter((name) =>
+    suggestsEventType(name) || meaningOfWord(parts.unused?.[name]) === "invoke"
   );
   // In Porcupine's event format, the boolean field `Kind` is the event type,
   // although its name suggests a function.
@@ -95,9 +102,13 @@ export function missingInterval(
 
 /** Returns the readings that give a record a start and an end. */
 function intervalsOf(parts: Parts): Reading[] {
-  const times = unusedFields(parts, isTimeLike);
-  if (parts.end !== undefined) return times.map((name) => [`start=${name}`]);
+  const times = unusedFields(parts, isTimeLike).filter(mayNameTime);
   const starts = times.filter((name) => !isDuration(name));
+  if (parts.end !== undefined) {
+    return times.map((
+      name,
+    ) => [`${isDuration(name) ? "duration" : "start"}=${name}`]);
+  }
   if (parts.time !== undefined) starts.unshift(fieldOf(parts, "time"));
   // A log line with a duration may be written at either end of its operation.
   return starts.flatMap((time) => [
@@ -114,7 +125,9 @@ function intervalsOf(parts: Parts): Reading[] {
  * Returns the readings in which one of the fields is the end or the duration.
  */
 export const endsOf = (fields: readonly string[]): Reading[] =>
-  fields.map((name) => [`${isDuration(name) ? "duration" : "end"}=${name}`]);
+  fields.filter(mayNameTime).map((
+    name,
+  ) => [`${isDuration(name) ? "duration" : "end"}=${name}`]);
 
 /** Returns the error for an unrecognized type or outcome word. */
 export function unknownWord(
