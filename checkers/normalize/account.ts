@@ -72,6 +72,7 @@ export function accountFor(context: Context): Account {
   const readings = readingsOf([...unknown], {
     accesses,
     schema: context.schema,
+    roles: new Set(fields.values().flatMap((roles) => roles)),
     lacksTimes: context.style === "events" && !recording.timeline.hasTimes,
     lacksProcesses: !recording.hasProcesses,
     mayBeStatements: areSingle && !isGrouped,

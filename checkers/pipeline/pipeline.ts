@@ -28,7 +28,11 @@ import { isPair } from "../util/keyed.ts";
 import { counted } from "@glomers/common";
 import { type Checker, type ModelOptions } from "../models/definition.ts";
 import { modelsWithFunctions } from "./functions.ts";
-import { type Recheck, withQuestions } from "../questions/questions.ts";
+import {
+  hintFor,
+  type OpenReadings,
+  withQuestions,
+} from "../questions/questions.ts";
 import { explainRealTime } from "./real_time_notes.ts";
 import { checkStandard } from "./standard_pipeline.ts";
 import { uncheckedResult } from "../models/unchecked.ts";
@@ -64,6 +68,8 @@ export interface Prepared<Events = History | CompactHistory> {
   readonly checkerOptions: ModelOptions;
   /** The notes about how the file was read. */
   readonly notes: readonly string[];
+  /** The members of `notes` that report only routine readings. */
+  readonly routineNotes: readonly string[];
   readonly hasRealTime: boolean;
   /** Whether the history has timestamps rather than only an order of events. */
   readonly hasTimestamps: boolean;
@@ -79,10 +85,7 @@ export interface Prepared<Events = History | CompactHistory> {
     readonly ambiguities: readonly Ambiguity[];
   };
   /** The readings that fit unknown fields, if there are any. */
-  readonly open?: {
-    readonly readings: readonly FieldReading[];
-    readonly recheck: Recheck;
-  };
+  readonly open?: OpenReadings;
 }
 
 /**
@@ -97,8 +100,8 @@ export function openReadings(
   requested: Requested,
 ): Prepared["open"] {
   if (readings.length === 0) return undefined;
-  const recheck: Recheck = (entries) => {
-    const { file, interpretation, hasRealTime } = source.recording;
+  const recheck: OpenReadings["recheck"] = (file, entries) => {
+    const { interpretation, hasRealTime } = source.recording;
     // A reading may need rules. It only ever leads to a question, so it may use
     // them even in strict mode.
     const lenient = { ...withEntries(interpretation, entries), strict: false };
@@ -106,7 +109,7 @@ export function openReadings(
     const options = withInitial(requested.options, interpretation.strict);
     return checkEvents(prepare(recording, checker, { ...requested, options }));
   };
-  return { readings, recheck };
+  return { readings, source, recheck };
 }
 
 /**
@@ -132,9 +135,9 @@ export function prepare(
   const normalized = normalizeFor(recording, checker);
   const { history } = normalized;
   const { file, hasRealTime, timeline } = recording;
-  const notes = abridge(normalized.notes).map((note) =>
-    withFileLines(note, file.parts)
-  );
+  const present = (note: string): string =>
+    withFileLines(abridge(note), file.parts);
+  const notes = normalized.notes.map(present);
   const weaker = withoutRealTime(recording, checker, requested);
   const options = { ...requested.options, ...weaker };
   const { strict, isVerbatim = false } = recording.interpretation;
@@ -161,6 +164,7 @@ export function prepare(
     truncated: recording.mapping.ignoresTruncation ? [] : file.truncated,
     ambiguous: ambiguities.length > 0 ? { recording, ambiguities } : undefined,
     open: openReadings(normalized.readings, { recording }, checker, requested),
+    routineNotes: normalized.routineNotes.map(present),
     notes: weaker === undefined ? notes : [
       ...notes,
       `The history has no real-time order, so it is checked against ${weakened}. ` +
@@ -179,10 +183,12 @@ export function checkPrepared(prepared: Prepared): CheckResult {
   let result = isCompact
     ? checkStandard(history, checker, checkerOptions)
     : checkEvents({ ...prepared, history });
-  if (open) result = withQuestions(result, open.readings, open.recheck);
+  if (open) result = withQuestions(result, open);
   if (notes.length > 0) {
     result = { ...result, notes: [...notes, ...result.notes ?? []] };
   }
+  const hint = open && hintFor(result, open);
+  if (hint) result = { ...result, notes: [hint, ...result.notes ?? []] };
   return result.valid === true && prepared.hasRealTime && !isCompact
     ? explainRealTime(history, checker, options, result)
     : result;
@@ -203,11 +209,11 @@ function checkEvents(
     );
     const isInvalid = (lenient: readonly Ambiguity[]): boolean =>
       isInvalidEitherWay(recording, lenient, checker, checkerOptions);
-    if (
-      result.valid === false && ambiguities.length > 0 &&
-      !isInvalid(ambiguities)
-    ) {
-      result = ambiguousResult(result, decisive(ambiguities, isInvalid));
+    const excuse = result.valid === false
+      ? choicesAmong(ambiguities).find((choice) => !isInvalid(choice))
+      : undefined;
+    if (excuse !== undefined) {
+      result = ambiguousResult(result, decisive(excuse, isInvalid));
     } else if (result.valid === true && unchecked.length > 0) {
       result = combine(result, uncheckedResult(unchecked));
     }
@@ -265,6 +271,19 @@ function requireFunctions(recording: Recording, checker: Checker): void {
   throw unknownFunction(`${name} has no function ${unknown.f}`, unknown.line, [
     unknown.f,
   ], functions);
+}
+
+/**
+ * Returns the sets of entries that may remove a violation. An alternative can
+ * also cause one, so the lenient entries are tried with and without it.
+ */
+function choicesAmong(ambiguities: readonly Ambiguity[]): Ambiguity[][] {
+  const choices = [ambiguities.filter(({ isAlternative }) => !isAlternative)];
+  for (const ambiguity of ambiguities) {
+    if (!ambiguity.isAlternative) continue;
+    choices.push(...choices.map((choice) => [...choice, ambiguity]));
+  }
+  return choices.filter(({ length }) => length > 0);
 }
 
 /** The largest number of ambiguities that are worth one more check each. */

@@ -1,8 +1,13 @@
 /**
- * Asks about an unknown field if a reading of it would change the verdict.
+ * Decides what the readings of unknown fields do to a verdict. A question guards
+ * a valid verdict. A violation remains one, and gets at most a hint.
  *
  * @module
  */
+import { findingsOf } from "../findings/from_prose.ts";
+import { type Records } from "../formats/read.ts";
+import { type Recording } from "../normalize/records/interpret.ts";
+import { excerptFor } from "./excerpt.ts";
 import { HistoryError } from "../formats/format.ts";
 import { unknownResult } from "../models/unknown_result.ts";
 import { type FieldReading } from "./readings.ts";
@@ -10,18 +15,20 @@ import { asFlags } from "../normalize/mapping.ts";
 import { type CheckResult, combine } from "../result.ts";
 import { doubtLevels } from "../txn/levels/table.ts";
 
-/** The number of readings above which the user is asked without trying them. */
-const MAX_READINGS = 32;
+/** The number of records after which the search for a hint ends. */
+const MAX_HINT_RECORDS = 2000;
 
-/** The number of sets of several readings that are tried. */
-const MAX_COMBINATIONS = 32;
-
-/** Checks the history again with additional `--map` entries. */
-export type Recheck = (entries: readonly string[]) => CheckResult;
-
-/** Readings of different fields, and the verdict if all of them are right. */
-interface Alternative {
+/** The readings that fit unknown fields, and the means to try them. */
+export interface OpenReadings {
   readonly readings: readonly FieldReading[];
+  /** The holder of the recording, which may be computed on first use. */
+  readonly source: { readonly recording: Recording };
+  /** Checks records with additional `--map` entries. */
+  readonly recheck: (file: Records, entries: readonly string[]) => CheckResult;
+}
+
+/** A reading, and the verdict if it is right. */
+interface Alternative extends FieldReading {
   readonly result: CheckResult;
 }
 
@@ -30,110 +37,91 @@ const UNDECIDED: CheckResult = { valid: "unknown" };
 /** Returns the result, or a question if the result depends on an unknown field. */
 export function withQuestions(
   result: CheckResult,
-  fitting: readonly FieldReading[],
-  recheck: Recheck,
+  open: OpenReadings,
 ): CheckResult {
-  const candidates = fitting.filter(({ isLikely }) =>
-    isLikely || result.valid !== true
+  const mayAsk = ({ isLikely, isNamedKey }: FieldReading): boolean =>
+    result.valid === true
+      ? isLikely
+      : isNamedKey || open.source.recording.interpretation.strict;
+  const passesLevel = result.isolation?.levels
+    .some(({ status }) => status === "not violated");
+  const candidates = open.readings.filter((reading) =>
+    mayAsk(reading) || passesLevel && reading.isLikely
   );
-  const attempt = (readings: readonly FieldReading[]): Alternative[] => {
-    const other = candidates.length > MAX_READINGS
+  const alternatives = candidates.flatMap((reading) => {
+    const other = reading.entries.length === 0
       ? UNDECIDED
-      : resultWith(readings, recheck);
-    return other === undefined ? [] : [{ readings, result: other }];
-  };
-  const differs = (other: Alternative): boolean =>
-    other.result.valid !== result.valid;
-
-  const singles = candidates.flatMap((reading) => attempt([reading]));
-  if (singles.some(differs)) return question(result, singles.filter(differs));
-  if (result.valid === false) {
-    // Each of several fields may explain only a part of the violations.
-    const possible = singles.flatMap(({ readings }) => readings);
-    for (const sets of combinations(possible)) {
-      const joint = sets.flatMap(attempt).filter(differs);
-      if (joint.length > 0) return question(result, joint);
-    }
-  }
-  return withDoubts(result, singles);
+      : resultWith(open, open.source.recording.file, reading);
+    return other ? [{ ...reading, result: other }] : [];
+  });
+  const decisive = alternatives.filter((other) =>
+    mayAsk(other) && other.result.valid !== result.valid
+  );
+  if (decisive.length > 0) return question(result, decisive);
+  return alternatives.reduce(withDoubt, result);
 }
 
-/** Returns undefined if the file contradicts the readings. */
+/** Returns a note about one reading that would explain the first violation. */
+export function hintFor(
+  result: CheckResult,
+  open: OpenReadings,
+): string | undefined {
+  const [finding] = findingsOf(result);
+  if (result.valid !== false || finding === undefined) return;
+  const excerpt = excerptFor(finding, open.source.recording);
+  const reading = open.readings
+    .filter(({ entries }) => entries.length > 0)
+    .sort((a, b) => Number(b.isLikely) - Number(a.isLikely))
+    .slice(0, Math.ceil(MAX_HINT_RECORDS / excerpt.records.length))
+    .find((reading) => resultWith(open, excerpt, reading)?.valid === true);
+  if (reading === undefined) return;
+  // The reading proves nothing unless the excerpt has the violation without it.
+  const plain = resultWith(open, excerpt, { ...reading, entries: [] });
+  if (plain?.valid !== false) return;
+  return `${advice(reading)}, which explains the first finding. If it only ` +
+    "describes where or how an operation ran, that flag would hide a real " +
+    "violation, such as replicas that disagree.";
+}
+
+/** Returns undefined if the file contradicts the reading. */
 function resultWith(
-  readings: readonly FieldReading[],
-  recheck: Recheck,
+  { recheck }: OpenReadings,
+  file: Records,
+  { entries, isLikely }: FieldReading,
 ): CheckResult | undefined {
-  if (readings.some(({ entries }) => entries.length === 0)) return UNDECIDED;
   try {
-    return recheck(entriesOf(readings));
+    return recheck(file, entries);
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    const leadsToQuestion = error.needsMapping &&
-      readings.every(({ isLikely }) => isLikely);
-    return leadsToQuestion ? UNDECIDED : undefined;
+    return error.needsMapping && isLikely ? UNDECIDED : undefined;
   }
 }
 
-const entriesOf = (readings: readonly FieldReading[]): string[] =>
-  readings.flatMap(({ entries }) => entries);
-
-/** Returns the sets of readings of several fields, grouped by ascending size. */
-function combinations(readings: readonly FieldReading[]): FieldReading[][][] {
-  let sets: FieldReading[][] = [[]];
-  for (const choices of Map.groupBy(readings, ({ field }) => field).values()) {
-    const extended = sets.flatMap((set) => choices.map((one) => [...set, one]));
-    sets = [...sets, ...extended].sort((a, b) => a.length - b.length)
-      .slice(0, readings.length + MAX_COMBINATIONS + 1);
-  }
-  return [...Map.groupBy(sets, ({ length }) => length).values()].slice(2);
-}
-
-/** Qualifies the details that depend on a field although the verdict does not. */
-function withDoubts(
-  result: CheckResult,
-  alternatives: readonly Alternative[],
-): CheckResult {
-  const notes = alternatives
-    .filter(({ readings: [{ entries }] }) =>
-      result.valid === false && entries[0].startsWith("key-part=")
-    )
-    .map(({ readings: [{ field, meaning, entries }] }) =>
-      `If "${field}" is ${meaning}, the history is still invalid, but the ` +
-      `explanation needs ${asFlags(...entries)}.`
-    );
-  const certain = doubtLevels(
+/** Withdraws the isolation levels that a likely reading does not pass. */
+function withDoubt(result: CheckResult, other: Alternative): CheckResult {
+  const levels = other.result.isolation?.levels ?? [];
+  return doubtLevels(
     result,
     ({ level, status }) =>
-      alternatives.some((other) =>
-        other.result.isolation?.levels.find((row) => row.level === level)
-          ?.status !== status
-      ),
-    "Some levels depend on the meaning of a field that was not used. Request " +
-      "such a level with --consistency-models to see the question.",
+      other.isLikely && status === "not violated" &&
+      levels.find((row) => row.level === level)?.status !== status,
+    `Some levels depend on an unused field. ${advice(other)}. ` +
+      `Otherwise, add ${asFlags(`ignore=${other.field}`)}.`,
   );
-  return notes.length === 0
-    ? certain
-    : { ...certain, notes: [...certain.notes ?? [], ...notes] };
 }
 
 function question(
   result: CheckResult,
   alternatives: readonly Alternative[],
 ): CheckResult {
-  const fields = [
-    ...new Set(
-      alternatives.flatMap(({ readings }) =>
-        readings.map(({ field }) => field)
-      ),
-    ),
-  ];
+  const fields = [...new Set(alternatives.map(({ field }) => field))];
   const names = fields.map((field) => `"${field}"`).join(" and ");
   const ignore = asFlags(...fields.map((field) => `ignore=${field}`));
   const asked = unknownResult(
     "ambiguous-input",
     `The verdict depends on the meaning of ${names}`,
     [
-      ...alternatives.map(describe),
+      ...alternatives.map((other) => advice(other) + consequence(other.result)),
       `To check the history without ${names}, add ${ignore}${
         consequence(result)
       }`,
@@ -142,13 +130,11 @@ function question(
   return result.valid === "unknown" ? combine(asked, result) : asked;
 }
 
-function describe({ readings, result }: Alternative): string {
-  const condition = readings
-    .map(({ field, meaning }) => `"${field}" is ${meaning}`).join(" and ");
-  const entries = entriesOf(readings);
-  return entries.length === 0
-    ? `If ${condition}, checking it needs --convert or another model.`
-    : `If ${condition}, add ${asFlags(...entries)}${consequence(result)}`;
+function advice({ field, meaning, entries }: FieldReading): string {
+  const remedy = entries.length === 0
+    ? "checking it needs --convert or another model"
+    : `add ${asFlags(...entries)}`;
+  return `If "${field}" is ${meaning}, ${remedy}`;
 }
 
 function consequence(result: CheckResult): string {

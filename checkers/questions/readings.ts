@@ -32,15 +32,19 @@ export interface FieldReading {
   readonly entries: readonly string[];
   /**
    * Whether the data supports the reading well enough to cast doubt on a valid
-   * history. Any other reading counts only if it makes a violation disappear.
+   * history. Any other reading can only be a hint about a violation.
    */
   readonly isLikely: boolean;
+  /** Whether the field has a known name of a key, such as `lock_name`. */
+  readonly isNamedKey?: boolean;
 }
 
 /** What is known about the history without its unknown fields. */
 export interface Facts {
   readonly accesses: readonly Access[];
   readonly schema: Schema;
+  /** The roles that named fields fill. */
+  readonly roles: ReadonlySet<string>;
   readonly lacksTimes: boolean;
   readonly lacksProcesses: boolean;
   /** Whether each transaction has one step, although none were grouped. */
@@ -62,27 +66,22 @@ interface Column extends Facts {
 
 type Proposal = Omit<FieldReading, "field"> | undefined;
 
-/** The largest number of distinct cells in a field of outcomes. */
-const MAX_OUTCOMES = 8;
 /** The depth to which the fields of an unknown object are judged. */
 const MAX_DEPTH = 3;
 /** The number of fields of an unknown object above which it is a map of data. */
 const MAX_NESTED = 32;
 
-/** Cells such as `n1`, `db-2`, `10.0.0.1` and `a.example:5432`. */
-const HOST =
-  /^((n|node|db|host|server|replica)[-_]?\d+|(\d+\.){3}\d+(:\d+)?|[\w-]+\.[\w.-]+:\d+)$/i;
+/** The words of a cache, whose miss is not a missing key. */
+const CACHE_RESULT = /^(hit|miss)$/i;
 const YES = /^(1|true|t|yes|y)$/i;
 const NO = /^(0|false|f|no|n)$/i;
 
 const PROPOSERS = [
   asKeyPart,
   asPrevious,
-  asExpected,
   asIfAbsent,
   asCondition,
   asRows,
-  asResult,
   asOutcome,
   asTime,
   asProcess,
@@ -98,15 +97,18 @@ export function readingsOf(
   const succeeded = accesses.filter(({ outcome }) => outcome === "ok");
   const reads = succeeded.filter(({ kind }) => kind === "read");
   const writes = succeeded.filter(({ kind }) => kind === "write");
-  let writers: Map<unknown, Map<unknown, Access[]>> | undefined;
+  const attempts = accesses.filter(({ kind }) => kind === "write");
+  let writers: Map<string, Access[]> | undefined;
   const writersOf = (key: unknown, value: unknown): Access[] =>
-    (writers ??= indexWrites(accesses)).get(idOf(key))?.get(idOf(value)) ?? [];
+    (writers ??= Map.groupBy(attempts, idOfWrite))
+      .get(idOfWrite({ key, value })) ?? [];
   const known = { ...facts, reads, writes, writersOf };
 
   function judge(name: string, cell: Column["cell"], depth = 1): Proposal[] {
     const hint = hintOf(name);
     if (hint === "descriptive") return [];
-    const cells = accesses.map(cell).filter((value) => !isBlank(value));
+    const cells = [...new Set(accesses.map(cell))]
+      .filter((value) => !isBlank(value));
     if (cells.length === 0) return [];
     const distinct = new Set(cells.map((value) => idOf(value)));
     const column = { ...known, name, hint, cell, distinct };
@@ -133,26 +135,11 @@ export function readingsOf(
 const idOf = (value: unknown = null): unknown =>
   typeof value === "object" ? canonicalJson(value) : value;
 
-/** Groups the writes by their keys, and then by their values. */
-function indexWrites(
-  accesses: readonly Access[],
-): Map<unknown, Map<unknown, Access[]>> {
-  const writes = accesses.filter(({ kind }) => kind === "write");
-  return new Map(
-    Map.groupBy(writes, ({ key }) => idOf(key)).entries()
-      .map((
-        [key, group],
-      ) => [key, Map.groupBy(group, ({ value }) => idOf(value))]),
-  );
-}
+const idOfWrite = ({ key, value }: Pick<Access, "key" | "value">): string =>
+  `${idOf(key)} ${idOf(value)}`;
 
 const matches = (pattern: RegExp, cell: unknown): boolean =>
   pattern.test(asWord(Array.isArray(cell) ? cell[0] : cell) ?? "");
-
-const holdsHosts = ({ accesses, cell }: Column): boolean =>
-  accesses.every((access) =>
-    isBlank(cell(access)) || matches(HOST, cell(access))
-  );
 
 /** A part of the key separates accesses, but no read from its write. */
 function asKeyPart(column: Column): Proposal {
@@ -163,9 +150,13 @@ function asKeyPart(column: Column): Proposal {
       !isBlank(cell(access)) && !sameJson(cell(access), access.key)
     );
   if (distinct.size < 2 || all.some((access) => isRecord(cell(access)))) return;
-  const meaning = "part of the key";
+  const reading = {
+    meaning: "part of the key",
+    isLikely,
+    isNamedKey: isLikely,
+  };
   if (schema.keys === "none") {
-    return isLikely ? { meaning, entries: [], isLikely } : undefined;
+    return isLikely ? { ...reading, entries: [] } : undefined;
   }
   const readsOwnWrite = (read: Access): boolean => {
     const writers = column.writersOf(read.key, read.value);
@@ -173,16 +164,14 @@ function asKeyPart(column: Column): Proposal {
       writers.some((write) => sameJson(cell(write), cell(read)));
   };
   const fits = isLikely ||
-    distinct.size < all.length &&
-      all.every((access) => !isBlank(cell(access))) &&
-      !holdsHosts(column) &&
-      ("add" in schema.operations || reads.every(readsOwnWrite));
+    ("add" in schema.operations || reads.every(readsOwnWrite)) &&
+      distinct.size < all.length && !all.map(cell).some(isBlank);
   const splitsKey = (): boolean =>
     Map.groupBy(all, ({ key }) => idOf(key)).values().some((group) =>
       group.some((access) => !sameJson(cell(access), cell(group[0])))
     );
   if (!fits || !splitsKey()) return;
-  return { meaning, entries: [`key-part=${name}`], isLikely };
+  return { ...reading, entries: [`key-part=${name}`] };
 }
 
 /** The cells of writes are often values that other writes stored in the key. */
@@ -200,46 +189,44 @@ function holdsEarlierValues(column: Column): boolean {
   return stored.length < writes.length && earlier.length > filled.length / 3;
 }
 
+/** A successful write that expected a value also replaced that value. */
 function asPrevious(column: Column): Proposal {
-  if (!column.schema.observes || !holdsEarlierValues(column)) return;
-  const meaning = "the value that a write replaced";
-  return { meaning, entries: [`previous=${column.name}`], isLikely: true };
-}
-
-function asExpected(column: Column): Proposal {
-  if (!("cas" in column.schema.operations && holdsEarlierValues(column))) {
-    return;
-  }
-  const meaning = "the value that a write expected";
-  return { meaning, entries: [`from=${column.name}`], isLikely: true };
+  const { name, schema, roles } = column;
+  if (
+    !schema.observes || roles.has("previous") || !holdsEarlierValues(column)
+  ) return;
+  const meaning = "the value that a write expected or replaced";
+  return { meaning, entries: [`previous=${name}`], isLikely: true };
 }
 
 /** A set-if-absent marks some writes, which mostly succeed on empty keys. */
-function asIfAbsent({ name, cell, reads, writes, schema }: Column): Proposal {
+function asIfAbsent(column: Column): Proposal {
+  const { name, cell, reads, writes, schema, roles } = column;
+  if (!schema.observes || roles.has("if-absent")) return;
   const isSet = (access: Access): boolean =>
     !isZeroValue(cell(access)) && !matches(NO, cell(access));
+  const reading = {
+    meaning: "the condition that the key is absent",
+    entries: [`if-absent=${name}`],
+    isLikely: true,
+  };
   const marked = writes.filter(isSet);
-  if (!schema.observes || marked.length === 0) return;
-  const meaning = "the condition that the key is absent";
-  const entries = [`if-absent=${name}`];
-  if (marked.some((write) => statesAbsence(cell(write)))) {
-    return { meaning, entries, isLikely: true };
-  }
+  if (new Set(marked.map(cell)).values().some(statesAbsence)) return reading;
   const isMark = (write: Access): boolean =>
     !isBlank(write.value) && sameJson(cell(write), cell(marked[0]));
-  if (reads.some(isSet) || !marked.every(isMark)) return;
+  if (marked.length === 0 || reads.some(isSet) || !marked.every(isMark)) return;
   const values = new Map<unknown, unknown>();
   let overwrites = 0;
   for (const write of writes) {
     if (isSet(write) && !isBlank(values.get(idOf(write.key)))) overwrites++;
     values.set(idOf(write.key), write.value);
   }
-  const isLikely = overwrites <= marked.length / 2;
-  if (matches(YES, cell(marked[0]))) return { meaning, entries, isLikely };
+  if (overwrites > marked.length / 2) return;
+  if (matches(YES, cell(marked[0]))) return reading;
   // The role does not accept an unknown expression, so it cannot be tried.
-  const mayRefute = typeof cell(marked[0]) === "string" && isLikely &&
+  const mayRefute = typeof cell(marked[0]) === "string" &&
     overwrites > 0 && marked.length < writes.length;
-  return mayRefute ? { meaning, entries: [], isLikely } : undefined;
+  return mayRefute ? { ...reading, entries: [] } : undefined;
 }
 
 function asCondition(column: Column): Proposal {
@@ -248,13 +235,14 @@ function asCondition(column: Column): Proposal {
     !isZeroValue(cell(write)) &&
     !(schema.observes && statesAbsence(cell(write)));
   if (hint !== "condition" || !writes.some(isUnchecked)) return;
-  if (holdsEarlierValues(column)) return;
+  if (asPrevious(column)) return;
   return { meaning: "a condition of a write", entries: [], isLikely: true };
 }
 
 /** A count is 0 or 1, and a write that changed no row is seldom read. */
 function asRows(column: Column): Proposal {
   const { name, cell, distinct, reads, writes, writersOf } = column;
+  if (!column.schema.observes || column.roles.has("rows")) return;
   const isYes = (access: Access): boolean => matches(YES, cell(access));
   const isNo = (access: Access): boolean => matches(NO, cell(access));
   const counted = writes.filter((write) => !isBlank(cell(write)));
@@ -264,73 +252,38 @@ function asRows(column: Column): Proposal {
       reads.every((read) => isBlank(read.value) ? isNo(read) : isYes(read)));
   const isConstant = distinct.size === 1 && counted.length === writes.length;
   // A COMMIT may repeat the last count, but has no flag that it changed a row.
-  const isUnrelated = column.schema.observes &&
-    column.accesses.some((access) =>
-      access.kind === "other" && cell(access) === true
-    );
+  const isUnrelated = column.accesses.some((access) =>
+    access.kind === "other" && cell(access) === true
+  );
   if (!fits || isConstant || isUnrelated) return;
   const empty = counted.filter(isNo);
-  if (!column.schema.observes) {
-    const meaning = "whether an update took effect";
-    const entries = [`success=${name}`];
-    return empty.length > 0 ? { meaning, entries, isLikely: false } : undefined;
-  }
   const seen = new Set(
     reads.filter(({ value }) => !isBlank(value))
       .map(({ key, value }) => writersOf(key, value))
       .filter((writers) => writers.length > 0 && writers.every(isNo)),
   );
-  return {
-    meaning: "the number of rows that a write changed",
-    entries: [`rows=${name}`],
-    isLikely: seen.size <= empty.length / 10,
-  };
+  if (seen.size > empty.length / 10) return;
+  const meaning = "the number of rows that a write changed";
+  return { meaning, entries: [`rows=${name}`], isLikely: true };
 }
 
-/** A result is a field of reads alone that holds values which were written. */
-function asResult({ name, cell, reads, writes, writersOf }: Column): Proposal {
-  if (writes.some((write) => !isZeroValue(cell(write)))) return;
-  const filled = reads.filter((read) => !isZeroValue(cell(read)));
-  const other = filled.filter((read) => !sameJson(cell(read), read.value));
-  const isLikely = other.every((read) => isBlank(read.value)) &&
-      other.every((read) => writersOf(read.key, cell(read)).length > 0) ||
-    other.length <= filled.length / 4;
-  if (other.length === 0 || !isLikely) return;
-  const meaning = "the value that a read returned";
-  return { meaning, entries: [`value=${name}`], isLikely };
-}
-
-/** An outcome sets some operations apart from all reads that returned a value. */
+/** An outcome has a known name, or words of failure that no success has. */
 function asOutcome(column: Column): Proposal {
-  const { name, hint, cell, distinct, accesses, reads, writes } = column;
-  if (holdsHosts(column)) return;
+  const { name, hint, cell, distinct, accesses, roles } = column;
   const meaning = "an outcome or an error";
-  const saysFailure = (access: Access): boolean =>
-    typeof cell(access) === "string" &&
-    (access.outcome !== "ok" || !access.isStated) &&
-    reportsFailure(cell(access));
-  if (hint === "error" || accesses.some(saysFailure)) {
-    return { meaning, entries: [`error=${name}`], isLikely: true };
+  const failures = new Set(distinct.values().filter(reportsFailure));
+  const says = (access: Access): boolean => failures.has(cell(access));
+  const contradicts = (access: Access): boolean =>
+    access.outcome === "ok" && access.isStated && says(access) ||
+    access.kind === "read" && !isZeroValue(access.value) &&
+      matches(CACHE_RESULT, cell(access));
+  const assumed = accesses.filter(({ isStated }) => !isStated);
+  if (hint === "error" || failures.size > 0 && !accesses.some(contradicts)) {
+    const isLikely = !roles.has("error") || assumed.some(says);
+    return { meaning, entries: [`error=${name}`], isLikely };
   }
-  const isAssumed = accesses.some(({ isStated }) => !isStated);
-  if (hint === "status" && (isAssumed || distinct.has(false))) {
-    return { meaning, entries: [`status=${name}`], isLikely: true };
-  }
-  if (!isAssumed) return;
-  const answered = reads.filter(({ value }) => !isBlank(value));
-  const usual = new Set(answered.map((read) => asWord(cell(read) ?? null)));
-  const [word = "null"] = usual;
-  const isUsual = (access: Access) => asWord(cell(access) ?? null) === word;
-  const fits = usual.size <= 1 && writes.some(isUsual) &&
-    ![...reads, ...writes].every(isUsual) &&
-    (word === "null" || word === ""
-      ? accesses.some((access) => typeof cell(access) === "string")
-      : distinct.size <= MAX_OUTCOMES);
-  if (!fits) return;
-  const entries = typeof cell(answered[0] ?? writes[0]) === "boolean"
-    ? [word === "true" ? `success=${name}` : `error=${name}`]
-    : [`error=${name}`, `${name}.${word}=ok`, `${name}.*=info`];
-  return { meaning, entries, isLikely: false };
+  if (hint !== "status") return;
+  return { meaning, entries: [`status=${name}`], isLikely: assumed.length > 0 };
 }
 
 /** A time grows within each process, and does not merely count its records. */
@@ -385,8 +338,9 @@ function asTransaction(column: Column): Proposal {
 }
 
 function reportsFailure(cell: unknown): boolean {
+  if (typeof cell !== "string") return false;
   const meaning = meaningOfWord(cell);
   return meaning === undefined
-    ? topicOf(`${cell}`) === "timeout" || observationIn(cell) !== undefined
+    ? topicOf(cell) === "timeout" || observationIn(cell) !== undefined
     : isFailure(meaning);
 }

@@ -19,9 +19,12 @@ export function standardReadings(
   const names = unused.filter((name) => hintOf(name) !== "descriptive");
   if (names.length === 0 || typeof schema === "string") return [];
   const length = history.annotations.operationCount;
+  const hasErrors = Array.from({ length: history.records.length })
+    .some((_, i) => history.records.fieldAt(i, "error") !== undefined);
   return readingsOf(names, {
     accesses: Array.from({ length }, (_, row) => accessAt(history, row, names)),
     schema,
+    roles: new Set(hasErrors ? ["error"] : []),
     lacksTimes: !hasTimes,
     lacksProcesses: false,
     mayBeStatements: false,

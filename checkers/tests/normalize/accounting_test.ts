@@ -356,7 +356,7 @@ Deno.test("advice names only the ambiguities that decide the verdict", async () 
   assert.equal((await verdictOn(text, "kv", { map })).valid, false);
 });
 
-Deno.test("the decision of a compare-and-set is found under any name", async () => {
+Deno.test("the decision of a compare-and-set can have any name", async () => {
   const check = async (decisions: boolean[], map: string[] = []) => {
     const swaps = decisions.map((lwt, i) => ({
       op: "cas",
@@ -368,6 +368,6 @@ Deno.test("the decision of a compare-and-set is found under any name", async () 
     return (await verdictOn(text, "cas-register", { map })).valid;
   };
   assert.equal(await check([true]), true);
-  assert.equal(await check([true, false]), "unknown");
+  assert.equal(await check([true, false]), false);
   assert.equal(await check([true, false], ["output=lwt"]), true);
 });

@@ -30,6 +30,7 @@ interface Log {
   readonly map: string[];
   readonly evidence: string;
   readonly isValid: boolean;
+  readonly isRenamed: boolean;
   /** Whether the verdict may depend on a meaning that the file does not give. */
   readonly isAmbiguous: boolean;
   readonly seed: string;
@@ -60,11 +61,12 @@ const verdictOf = (log: Log): Promise<Verdict> =>
 
 const isDecided = ({ valid }: Verdict): boolean => typeof valid === "boolean";
 
-Deno.test("no shape gets the opposite verdict", () =>
+Deno.test("no shape hides a violation, and only unknown names cause one", () =>
   fc.assert(
     fc.asyncProperty(logs, async (log) => {
       const verdict = await verdictOf(log);
       if (log.isAmbiguous && verdict.valid === "unknown") return;
+      if (log.isRenamed && verdict.valid === false) return;
       assert.equal(verdict.valid, log.isValid, verdict.report);
     }),
     trials(400),
@@ -75,10 +77,11 @@ Deno.test("irrelevant columns cause no question unless they fit by chance", asyn
   let questions = 0;
   await fc.assert(
     fc.asyncProperty(logs, async (log) => {
-      fc.pre(isDecided(await verdictOf(log)));
+      fc.pre((await verdictOf(log)).valid === log.isValid);
       const records = withIrrelevantColumns(log.records, new Random(log.seed));
       const { valid, report } = await verdictOf({ ...log, records });
       if (valid === log.isValid) return;
+      assert(log.isValid, report);
       // In a short log, a column with two or three values may fit a reading.
       assert.match(report, /^unknown.*without ("(warm|lane|shelf)"( and )?)+,/);
       questions++;

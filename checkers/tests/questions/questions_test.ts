@@ -1,8 +1,8 @@
 /**
- * Tests that an unknown field leads to a question exactly if it matters.
+ * Tests that an unknown field can question a pass, but not a violation.
  */
 import assert from "node:assert/strict";
-import { inspect } from "../../pipeline/check_history.ts";
+import { check, inspect } from "../../pipeline/check_history.ts";
 import {
   jsonLines,
   readText,
@@ -47,10 +47,7 @@ type Question = [
 ];
 
 const questions: readonly Question[] = [
-  [split({ shelf: "a" }, { shelf: "b" }), ["key-part=shelf"], true],
-  [split({ place: { bin: "a" } }, { place: { bin: "b" } }), [
-    "key-part=place.bin",
-  ], true],
+  [split({ topic: "a" }, { topic: "b" }), ["key-part=topic"], true],
   [
     operations(
       put(1, { key: undefined, row_key: "a" }),
@@ -59,62 +56,29 @@ const questions: readonly Question[] = [
     ["ignore=row_key"],
     true,
   ],
-  [
-    operations(
-      put(1, { aisle: "a", shelf: "a" }),
-      put(2, { aisle: "a", shelf: "b" }),
-      put(3, { aisle: "b", shelf: "a" }),
-      get(1, { aisle: "a", shelf: "a" }),
-    ),
-    ["key-part=aisle", "key-part=shelf"],
-    true,
-  ],
-  [
-    operations(
-      txn(step("w", "a", 1)),
-      txn(step("w", "b", 2)),
-      txn(step("r", "a", 1), step("r", "b", 2)),
-    ),
-    ["key-part=step.shelf"],
-    true,
-    "rw-register",
-  ],
   [operations(put(10), put(20, { was: 10 }), put(30, { was: 10 })), [
     "previous=was",
   ], false],
   [operations(put("a", { fresh: true }), put("b", { fresh: true })), [
     "if-absent=fresh",
   ], false],
-  [
-    operations(put("a", { n: 1 }), put("b", { n: 0 }), get("a")),
-    ["ignore=n"],
-    false,
-  ],
-  [operations(put(5), get(5), get(null, { saw: 5 })), ["value=saw"], true],
   [operations(put("a"), put("b", { guard: "attribute_not_exists(id)" })), [
     "if-absent=guard",
   ], false],
   [operations(put("a", { mode: "new" }), put("b", { mode: "new" }), put("c")), [
     "ignore=mode",
   ], true],
-  [unseen({ db_error: "socket closed" }), ["error=db_error"], true],
-  [unseen({ ending: "timeout" }), ["error=ending"], true],
-  [unseen({ remark: "disk full" }), [
-    "error=remark",
-    "remark.null=ok",
-    "remark.*=info",
-  ], true],
+  [operations(put(1, { ending: "aborted" }), get(1)), ["error=ending"], false],
   [
     operations(
-      put(1),
-      put(2, { status: "rejected", reason: "It timed out" }),
-      get(2),
+      put(1, { state: "aborted" }),
+      get(1),
+      get(null, { error: "timeout" }),
     ),
-    ["error=reason"],
+    ["ignore=state"],
     true,
   ],
-  [unseen({ rows_affected: 0 }), ["rows=rows_affected"], true],
-  [unseen({ if_match: "tag" }), ["ignore=if_match"], false],
+  [operations(put(1, { if_match: "tag" })), ["ignore=if_match"], true],
   [
     operations({ input: put(1, { version: 3 }) }),
     ["ignore=input.version"],
@@ -143,6 +107,130 @@ for (const [text, map, expected, model = "register"] of questions) {
     assert.equal(answered.valid, expected, answered.report);
   });
 }
+
+/** An invalid file, and the entry that makes it valid. */
+const hints: readonly [text: string, entry: string, model?: string][] = [
+  [split({ shelf: "a" }, { shelf: "b" }), "key-part=shelf"],
+  [
+    split({ place: { bin: "a" } }, { place: { bin: "b" } }),
+    "key-part=place.bin",
+  ],
+  [
+    operations(
+      txn(step("w", "a", 1)),
+      txn(step("w", "b", 2)),
+      txn(step("r", "a", 1), step("r", "b", 2)),
+    ),
+    "key-part=step.shelf",
+    "rw-register",
+  ],
+  [unseen({ db_error: "socket closed" }), "error=db_error"],
+  [unseen({ ending: "timeout" }), "error=ending"],
+  [unseen({ rows_affected: 0 }), "rows=rows_affected"],
+  [
+    operations(
+      put(1),
+      put(2, { status: "rejected", reason: "It timed out" }),
+      get(2),
+    ),
+    "error=reason",
+  ],
+  [
+    operations(put(1), { op: "cas", from: 2, to: 3, lwt: false }, get(1)),
+    "rows=lwt",
+    "cas-register",
+  ],
+];
+
+for (const [text, entry, model = "register"] of hints) {
+  Deno.test(`a violation is reported with the hint ${entry}`, async () => {
+    const { valid, hint, report } = await verdictOn(text, model);
+    assert.equal(valid, false, report);
+    assert(hint?.includes(entry), hint);
+    assert.equal((await verdictOn(text, model, { map: [entry] })).valid, true);
+  });
+}
+
+Deno.test("a reading that leaves the finding gets no hint", async () => {
+  const text = operations(
+    put(1),
+    put(2),
+    put(3, { ending: "timeout" }),
+    get(1),
+  );
+  const { valid, hint } = await verdictOn(text, "register");
+  assert.deepEqual([valid, hint], [false, undefined]);
+});
+
+for (const model of ["register", "rw-register"]) {
+  Deno.test(`${model}: a hint depends only on the keys of its finding`, async () => {
+    const stale = (key: string, shelf: string) => [
+      put(1, { key, shelf: "a" }),
+      put(2, { key, shelf }),
+      get(1, { key, shelf: "a" }),
+    ];
+    const map = model === "register" ? [] : ["transaction=txn"];
+    const hasHint = async (x: string, y: string): Promise<boolean> => {
+      const rows = [...stale("x", x), ...stale("y", y)];
+      const text = operations(
+        ...rows.map((row, i) => ({ ...row, txn: i + 1 })),
+      );
+      return (await verdictOn(text, model, { map })).hint !== undefined;
+    };
+    // Both keys have a stale read, and the shelf explains one of them.
+    assert.notEqual(await hasHint("a", "b"), await hasHint("b", "a"));
+  });
+}
+
+Deno.test("a role that a named field fills causes no question", async () => {
+  for (
+    const text of [
+      operations(
+        put(10),
+        put(20, { prev: 10, was: 10 }),
+        put(30, { prev: 20, was: 10 }),
+      ),
+      operations(
+        put("a", { nx: true, fresh: true }),
+        put("b", { nx: false, fresh: true }),
+      ),
+      operations(put(1), get(null, { error: "timeout", why: "not_found" })),
+      ...["hit", "miss"].map((cache) =>
+        operations(
+          put(1, { status: "ok" }),
+          get(1, { status: "ok", cache }),
+          get(null, { status: "timeout", cache: "miss" }),
+        )
+      ),
+    ]
+  ) {
+    const { valid, report } = await verdictOn(text, "register");
+    assert.equal(valid, true, report);
+  }
+});
+
+Deno.test("a table of levels names the flags that decide a doubtful level", async () => {
+  const history = await readText(operations(
+    get(null, { unit: 7 }),
+    get(null, { unit: 8 }),
+    put(1, { unit: 7 }),
+    put(2, { unit: 8 }),
+    get(2, { unit: 9 }),
+  ));
+  const { valid, isolation } = check(history, "rw-register", {
+    consistencyModels: ["read-committed"],
+    allLevels: true,
+  });
+  assert.equal(valid, true);
+  assert.equal(isolation?.levels.at(-1)?.status, "unknown");
+  assert.match(isolation.notes.join(), /transaction=unit.*ignore=unit/);
+});
+
+Deno.test("a refusal suggests only mappings that fit a field", async () => {
+  const text = jsonLines([put(1, { sid: "s1", attempt: 1, t0: 10, t1: 15 })]);
+  const { suggestions, report } = await verdictOn(text, "register");
+  assert.deepEqual(suggestions, ["start=t0", "end=t1"], report);
+});
 
 Deno.test("a field that describes how an operation ran causes no question", async () => {
   for (

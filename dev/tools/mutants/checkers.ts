@@ -273,7 +273,7 @@ const normalizeBugs: readonly CheckerBug[] = [
     name: "check-needed-field-ignored",
     bug: "an unused field that looks like a key or an outcome is ignored",
     file: "checkers/questions/questions.ts",
-    from: "if (singles.some(differs))",
+    from: "if (decisive.length > 0)",
     to: "if (false)",
     test: `${TESTS}/questions/questions_test.ts`,
   },

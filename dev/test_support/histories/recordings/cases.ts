@@ -109,6 +109,8 @@ export type Content = string | Uint8Array<ArrayBuffer>;
 
 export interface Verdict {
   readonly valid: Validity | "refused";
+  /** The note about a reading that would explain a violation. */
+  readonly hint?: string;
   /** The entries for `map` that a refusal suggests. */
   readonly suggestions: readonly string[];
   /**
@@ -125,9 +127,10 @@ export async function verdictOn(
 ): Promise<Verdict> {
   try {
     const history = await readHistory(chunksOf(content), options);
-    const { valid, explanation } = check(history, model);
+    const { valid, explanation, notes } = check(history, model);
+    const hint = notes?.find((note) => note.includes("the first finding"));
     const report = `${valid}: ${explanation?.[0] ?? ""}\n${content}`;
-    return { valid, suggestions: [], report };
+    return { valid, hint, suggestions: [], report };
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     return {
