@@ -60,7 +60,8 @@ async function run(
   const { Tracer } = await import("../../../hosts/tracer/tracer.ts");
   const scheduler = new VirtualScheduler();
   const problems: string[] = [];
-  const length = options.fileSystem ? MORE_NODES : NODES;
+  const isWeaker = options.fileSystem !== "ordered";
+  const length = isWeaker ? MORE_NODES : NODES;
   const ids = Array.from({ length }, (_, i) => `n${i}`);
   const losses = ids.map((): DataLoss[] => []);
   {
@@ -77,7 +78,7 @@ async function run(
       });
       // A deletion makes the new folder durable without waiting for the disk.
       let setup = `mkdir data/${id} open data/${id}/x unlink data/${id}/x`;
-      if (options.fileSystem) setup += " sync";
+      if (isWeaker) setup += " sync";
       for (const [operations, kill] of incarnations) {
         node.start();
         const text = `" ${setup} cd data/${id} ${
