@@ -24,6 +24,9 @@ export const operands: Rule = {
   name: "operands",
   apply(context, assume) {
     const keysAreInValues = haveKeyFieldsInValues(context);
+    let words: ReadonlySet<unknown> | undefined;
+    const isData = (word: unknown): boolean =>
+      (words ??= wordsStoredAsData(context)).has(word);
     for (const operation of context.operations) {
       let { request } = operation.recorded;
       if (keysAreInValues && isRecord(request.value)) {
@@ -33,7 +36,7 @@ export const operands: Rule = {
         request = { ...nested, value: nested.value ?? null };
       }
       if (context.style === "events") readEvents(operation, request);
-      else readWholeRecord(operation, request);
+      else readWholeRecord(operation, request, isData);
       readKey(operation, request);
       readConditionalWrite(operation, request, context, assume);
       readNamedArguments(operation, request, context, assume);
@@ -79,7 +82,28 @@ function readEvents(operation: Operation, request: Parts): void {
   }
 }
 
-function readWholeRecord(operation: Operation, record: Parts): void {
+/**
+ * Returns the written values that look like outcomes, such as "pending", if
+ * queries return their data in the output field and never in the value field.
+ */
+function wordsStoredAsData({ operations }: Context): ReadonlySet<unknown> {
+  const words = new Set<unknown>();
+  let returnsData = false;
+  for (const { schema, recorded: { request } } of operations) {
+    const { value, output } = request;
+    if (schema.kind !== "query") {
+      if (isOutcome(value)) words.add(value);
+    } else if (!isNothing(value)) return new Set();
+    else returnsData ||= !isNothing(output) && !isOutcome(output);
+  }
+  return returnsData ? words : new Set();
+}
+
+function readWholeRecord(
+  operation: Operation,
+  record: Parts,
+  isData: (word: unknown) => boolean,
+): void {
   const { input, value } = record;
   const { output } = operation.recorded.request;
   const isQuery = operation.schema.kind === "query";
@@ -92,7 +116,7 @@ function readWholeRecord(operation: Operation, record: Parts): void {
   operation.argument = input;
   if (output === undefined || output === null && !isZeroValue(value)) {
     operation.result = value;
-  } else if (value !== undefined && isOutcome(output)) {
+  } else if (value !== undefined && isOutcome(output) && !isData(output)) {
     readValueAndOutput(operation, record);
   } else {
     operation.argument ??= sameJson(value, output) ? undefined : value;
