@@ -22,4 +22,5 @@ export {
   type OutcomeCounts,
 } from "../pipeline/outcome_counts.ts";
 export { checkPrepared, type Prepared } from "../pipeline/pipeline.ts";
+export { withTimeLimit } from "../pipeline/time_limit.ts";
 export { schemaOfWorkload } from "../models/schemas.ts";

@@ -122,6 +122,7 @@ export const anomalyNames = {
     "A key was reported as missing after it was known to have a value",
   ),
   "undecided": undecided,
+  "time-limit": undecided,
   "unconfirmed-initial-value": entry(
     "unconfirmed initial value",
     "The history is valid only with an initial value that you did not specify.",

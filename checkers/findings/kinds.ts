@@ -10,6 +10,7 @@ import { type Finding } from "./finding.ts";
 const INCONCLUSIVE: ReadonlySet<string> = new Set([
   "cycle-search-timeout",
   "empty-transaction-graph",
+  "time-limit",
   "too-few-final-reads",
   "undecided",
 ]);

@@ -22,6 +22,7 @@ import {
 } from "./part.ts";
 import { quickSearch } from "./search/quick_search.ts";
 import { type Limits, type Linearization } from "./search/search.ts";
+import { isOutOfTime } from "../util/deadline.ts";
 
 export { type Part, type Placeable } from "./part.ts";
 
@@ -99,6 +100,12 @@ const INDETERMINATE_COST = 20;
 const ILLUSTRATION_BYTES = 200_000_000;
 
 /**
+ * The number of parts that get a brief search even after the deadline. A known
+ * violation is reported only after it is confirmed for other initial values.
+ */
+const GRACE_PARTS = 10;
+
+/**
  * Checks the linearizability of each part, which consists of the operations on
  * one object. Every part gets a short search, unless a shortcut, a monitor or
  * the quick search shows that it is valid. The parts that are still undecided
@@ -118,6 +125,7 @@ export function decide<State, Operation>(
   const shortcuts: (Shortcut | undefined)[] = [];
   const known: (Shortcut | undefined)[] = [];
   const linearized = parts.map((part, i) => {
+    if (!needsOrder && i >= GRACE_PARTS && isOutOfTime()) return NOT_SEARCHED;
     const intervals = intervalsIn(part);
     shortcuts[i] = model.shortcut?.(intervals, models[i].init);
     known[i] = shortcuts[i] ?? monitor(models[i], intervals) ??
@@ -143,7 +151,7 @@ export function decide<State, Operation>(
   );
   for (const [place, i] of hasViolation ? [] : hard.entries()) {
     const configurations = Math.floor(left / (hard.length - place));
-    if (configurations <= FIRST_ROUND_CONFIGURATIONS) break;
+    if (configurations <= FIRST_ROUND_CONFIGURATIONS || isOutOfTime()) break;
     const share = { ...limits, configurations };
     linearized[i] = linearize(models[i], intervalsIn(parts[i]), share);
     left = Math.max(0, left - linearized[i].configurations);
@@ -190,6 +198,12 @@ const LINEARIZABLE: Linearization = {
   order: [],
   stuck: [],
   configurations: 0,
+};
+
+/** The result for a part whose turn came after the deadline. */
+const NOT_SEARCHED: Linearization = {
+  ...LINEARIZABLE,
+  linearizable: "unknown",
 };
 
 /** Estimates the cost of a search. */

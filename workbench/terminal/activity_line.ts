@@ -4,10 +4,12 @@
  *
  * A check blocks the main thread, so no timer can fire there. A second thread
  * draws the line instead. The checkers therefore need no progress callbacks,
- * and the line also advances while a user's own model is running.
+ * and the line also advances while a user's own model is running. A pipe or a
+ * file gets the lines of `activity_log.ts` instead.
  *
  * @module
  */
+import { ActivityLog } from "./activity_log.ts";
 import { escapeControls } from "./print.ts";
 import {
   setOutputGuard,
@@ -44,23 +46,33 @@ interface Shared extends Timing {
   readonly erase: string;
 }
 
-/** The line that is running, if any. */
-let current: ActivityLine | undefined;
+/** The line or log that is running, if any. */
+let current: ActivityLine | ActivityLog | undefined;
 
 /** Describes the current step. Does nothing unless a line is running. */
 export function showActivity(description: string): void {
   current?.show(description);
 }
 
-/**
- * Starts a line, if stderr is a terminal and the output is meant for people.
- */
+/** Lets a log report progress. Call it often during long work. */
+export function pollActivity(): void {
+  if (current instanceof ActivityLog) current.poll();
+}
+
+/** Starts a line on a terminal or a log elsewhere, if people read the output. */
 export function startActivityLine(
   { json, quiet }: { readonly json: boolean; readonly quiet: boolean },
-): ActivityLine | undefined {
-  const isWanted = !json && !quiet && Deno.stderr.isTerminal();
-  return isWanted ? new ActivityLine() : undefined;
+): Disposable | undefined {
+  if (json || quiet) return undefined;
+  if (Deno.stderr.isTerminal()) return new ActivityLine();
+  current = new ActivityLog((line) =>
+    writeTrusted("stderr", `${oneLine(line)}\n`)
+  );
+  return { [Symbol.dispose]: () => current = undefined };
 }
+
+const oneLine = (text: string): string =>
+  escapeControls(text).replaceAll(/\s/g, " ");
 
 /** A line on stderr that is erased before any other output, and at the end. */
 export class ActivityLine implements Disposable {
@@ -92,8 +104,10 @@ export class ActivityLine implements Disposable {
 
   /** Sets the description that the line shows from its next redraw on. */
   show(description: string): void {
-    const oneLine = escapeControls(description).replaceAll(/\s/g, " ");
-    const bytes = new TextEncoder().encode(oneLine).subarray(0, MAX_TEXT);
+    const bytes = new TextEncoder().encode(oneLine(description)).subarray(
+      0,
+      MAX_TEXT,
+    );
     this.#whileLocked(() => {
       this.#text.set(bytes);
       Atomics.store(this.#cells, CELLS.textLength, bytes.length);

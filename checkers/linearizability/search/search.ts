@@ -40,6 +40,7 @@ import { type Interval } from "../model.ts";
 import { Lookahead } from "./lookahead.ts";
 import { Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, INITIAL, type Transitions } from "./transitions.ts";
+import { isOutOfTime } from "../../util/deadline.ts";
 
 /** The result of a search. */
 export interface Linearization {
@@ -99,6 +100,9 @@ export function search(
   return new Search(transitions, intervals, looksAhead).run(limits);
 }
 
+/** The number of expansions between two checks of the deadline. */
+const DEADLINE_INTERVAL = 512;
+
 class Search {
   readonly #transitions: Transitions;
   readonly #timeline: Timeline;
@@ -152,13 +156,16 @@ class Search {
     if (!this.#isFound && this.#outlook?.isHopelessFrom(child)) {
       return this.#result(false);
     }
-    while (!this.#isFound) {
+    for (let step = 1; !this.#isFound; step++) {
       const next = this.#agenda.take();
       if (next === NONE) return this.#result(false);
       const cost = this.#seen.size +
         this.#attempts / ATTEMPTS_PER_CONFIGURATION;
       const bytes = this.#seen.bytes + this.#transitions.bytes;
       if (cost > limits.configurations || bytes > limits.bytes) {
+        return this.#result("unknown");
+      }
+      if (step % DEADLINE_INTERVAL === 0 && isOutOfTime()) {
         return this.#result("unknown");
       }
       this.#expand(next);

@@ -18,6 +18,7 @@ import { Excerpts } from "./excerpts.ts";
 import { limitResult, unexplainedResult } from "./results.ts";
 import { type MayStartEmpty, type NullRead, nullReads } from "./sources.ts";
 import { type Analysis } from "../levels/analysis.ts";
+import { isOutOfTime } from "../../util/deadline.ts";
 
 /** The work limit, in micro-operations checked, apart from `FULL_CHECKS`. */
 const WORK_LIMIT = 3_000_000;
@@ -119,7 +120,7 @@ class Search {
   }
 
   #spend(work: number): boolean {
-    this.#work -= work;
+    this.#work = isOutOfTime() ? 0 : this.#work - work;
     return this.#work > 0;
   }
 

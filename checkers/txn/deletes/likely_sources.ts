@@ -15,6 +15,7 @@ import {
   type Move,
   SerialExecution,
 } from "./serial_execution.ts";
+import { isOutOfTime } from "../../util/deadline.ts";
 
 /** The number of steps that the search may take without getting further. */
 const MAX_STALLED_STEPS = 10_000;
@@ -77,6 +78,7 @@ class OrderSearch {
     for (let misplaced = 1; position.open.length > 0; misplaced++) {
       if (misplaced > MAX_MISPLACED_SHARE * length) return false;
       if (this.#steps > STEPS_PER_TRANSACTION * length) return false;
+      if (isOutOfTime()) return false;
       const [txn, ...others] = position.open;
       this.execution.force({ txn, commits: true });
       position = this.#advance(this.#positionWith(others, position.begun));

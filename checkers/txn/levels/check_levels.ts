@@ -15,6 +15,7 @@ import { type Analysis } from "./analysis.ts";
 import { LevelKnowledge } from "./knowledge.ts";
 import { rowNotes, unreadWritesNotes } from "./notes.ts";
 import { ALL_LEVELS_HINT, type IsolationLevel } from "./table.ts";
+import { isOutOfTime } from "../../util/deadline.ts";
 
 const STRICT = "strict-serializable";
 
@@ -73,7 +74,7 @@ export function checkLevels<Options extends LevelOptions>(
   if (allLevels) {
     // A level that is satisfied settles the weaker ones, so start at the top.
     for (const level of names.filter(isCheckable).toReversed()) {
-      if (!knowledge.isSettled(level)) checkModels([level]);
+      if (!knowledge.isSettled(level) && !isOutOfTime()) checkModels([level]);
     }
   }
   const levels = names.map((level): IsolationLevel => {

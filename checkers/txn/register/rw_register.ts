@@ -162,7 +162,7 @@ function withDeletes(
   mayStartEmpty: MayStartEmpty,
   check: (txns: Transactions, model: string, recheck?: Recheck) => ModelResult,
 ): ModelCheck {
-  return function checkWithDeletes(txns, model, recheck): Analysis {
+  return function checkWithDeletes(txns, model, recheck?): Analysis {
     if (!hasDeletes(txns)) return check(txns, model, recheck);
     let latest: ModelResult | undefined;
     const result = checkDeletes(txns, model, mayStartEmpty, {

@@ -28,6 +28,7 @@ import {
   type Pair,
   type Problem,
 } from "./problem.ts";
+import { isExhausted } from "./limits.ts";
 import { Sat } from "./sat.ts";
 import { saturate, type Saturation } from "./saturate.ts";
 import { schedule } from "./schedule.ts";
@@ -59,7 +60,7 @@ const BUDGET = 100_000_000;
  */
 const STEPS_PER_STORED_EDGE = 30;
 
-/** Decides a problem within a budget. The result is deterministic. */
+/** Decides a problem within a budget. Only a deadline can vary the result. */
 export function decide(
   problem: Problem,
   level: Level,
@@ -104,7 +105,9 @@ export function decide(
     }
     const isPossible = choices.choose(budget - steps);
     if (isPossible === false) return { valid: false, cycles: choices.core() };
-    if (isPossible === undefined || steps + choices.steps > budget) {
+    if (
+      isPossible === undefined || isExhausted(steps + choices.steps, budget)
+    ) {
       return {
         valid: "unknown",
         why: `${tries} order${tries > 1 ? "s" : ""} of the ` +

@@ -10,6 +10,7 @@
  *
  * @module
  */
+import { isExhausted } from "./limits.ts";
 const NONE = -1;
 
 interface Clause {
@@ -77,14 +78,14 @@ export class Sat {
 
   /**
    * Returns whether the clauses are satisfiable, or undefined if `steps`
-   * exceeds the limit first.
+   * exceeds the limit or the deadline passes first.
    */
   solve(limit: number): boolean | undefined {
     while (this.#emptyClause === NONE) {
       const conflict = this.#propagate();
       if (conflict !== NONE) this.#learn(conflict);
       else {
-        if (this.steps > limit) return undefined;
+        if (isExhausted(this.steps, limit)) return undefined;
         const variable = this.#order.next(this.#value);
         if (variable === NONE) {
           this.#value.forEach((value, v) => this.#phase[v] = value);

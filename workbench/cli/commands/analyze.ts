@@ -16,7 +16,7 @@ import { allWorkloadFlags, jepsenFlags } from "../run_command_flags.ts";
 import { printMaelstromEnding } from "../terminal/maelstrom_ending.ts";
 import { outputFlags, prepareOutput } from "../terminal/output.ts";
 import { printChecked } from "./check/check.ts";
-import { modelFlags, parseCheckOptions } from "./check/options.ts";
+import { checkFlags, modelFlags, parseCheckOptions } from "./check/options.ts";
 import { check } from "./check/pipeline.ts";
 import { maelstromFlags } from "./test.ts";
 
@@ -47,7 +47,9 @@ async function run(args: readonly string[]): Promise<number> {
     ["workload"],
     testFlags,
   );
-  const checked = await check([folder], options);
+  // Here, `--time-limit` is the length of the run, repeated from `test`.
+  const timeLimit = checkFlags["time-limit"].default;
+  const checked = await check([folder], { ...options, timeLimit });
   printChecked(checked, options, { folder });
   // These results are not written to the run's folder.
   const result = checked.again && { ...checked.again, storePath: "" };

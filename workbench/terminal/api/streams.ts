@@ -3,7 +3,11 @@
  *
  * @module
  */
-export { showActivity, startActivityLine } from "../activity_line.ts";
+export {
+  pollActivity,
+  showActivity,
+  startActivityLine,
+} from "../activity_line.ts";
 export { formatBar, Progress, ProgressLine } from "../progress.ts";
 export {
   guardOutput,

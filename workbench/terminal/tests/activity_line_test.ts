@@ -55,7 +55,7 @@ Deno.test("the line starts only on a terminal, without --json and --quiet", asyn
       Deno.consoleSize = () => ({ columns: 80, rows: 24 });
       const line = startActivityLine(options);
       line?.[Symbol.dispose]();
-      return line !== undefined;
+      return line instanceof ActivityLine;
     };
     console.error(JSON.stringify([
       starts(true, {}),

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { pollActivity } from "@glomers/terminal/streams";
 
 const CHUNK_SIZE = 1 << 16;
 
@@ -21,6 +22,7 @@ export async function* fileChunks(path: string): AsyncGenerator<Uint8Array> {
     const chunk = new Uint8Array(CHUNK_SIZE);
     const length = file.readSync(chunk);
     if (length === null) return;
+    pollActivity();
     yield chunk.subarray(0, length);
   }
 }

@@ -7,6 +7,7 @@ import {
   didYouMean,
   type Flag,
   type Flags,
+  number,
   oneOf,
   optional,
   text,
@@ -76,6 +77,12 @@ export const checkFlags = {
     }),
     names: modelNames(),
   },
+  "time-limit": number("notNegative", {
+    value: "S",
+    help: "stop searching after S seconds per history; 0 means no limit",
+    see: "[time limit](histories.md#the-time-limit)",
+    default: 600,
+  }, "a number of seconds"),
   "format": optional(oneOf(formatNames, {
     value: "NAME",
     help: `the file format: ${formatNames.join(", ")}; detected if omitted`,
@@ -122,7 +129,7 @@ export const checkSyntax: Command = {
     "json": "print the result as JSON",
   },
   flagGroups: {
-    "Checks": ["workload", "model"],
+    "Checks": ["workload", "model", "time-limit"],
     "Input": [
       "format",
       "map",
@@ -147,6 +154,8 @@ export interface CheckOptions extends ReportOptions {
   readonly names: readonly string[];
   /** The model to check against, or undefined to infer it from the history. */
   readonly checker: Checker | undefined;
+  /** The time limit for each history in seconds, or 0 for none. */
+  readonly timeLimit: number;
   readonly format: string | undefined;
   /** The entries of `--map`. */
   readonly map: readonly string[];

@@ -19,11 +19,12 @@ import {
   type ModelOptions,
   prepareContents,
   type Prepared,
+  withTimeLimit,
 } from "@glomers/checkers/pipeline";
 import { type TestResult } from "@glomers/cluster";
 import { type RunOptions } from "@glomers/cluster/options";
 import { camel, list } from "@glomers/flags";
-import { showActivity } from "@glomers/terminal/streams";
+import { pollActivity, showActivity } from "@glomers/terminal/streams";
 import { chooseModel } from "./choose_model.ts";
 import { collectGarbageIfLong } from "./collect_garbage.ts";
 import { type CheckOptions } from "./options.ts";
@@ -41,6 +42,8 @@ export interface Checked {
   /** The normalized history. */
   readonly history: History | CompactHistory;
   readonly verdict: Verdict;
+  /** The verdict's notes that report only routine readings of the file. */
+  readonly routineNotes?: readonly string[];
   /**
    * The updated result, if the history belongs to a stored run. The result
    * retains the run's original findings that cannot be derived from the history
@@ -60,17 +63,29 @@ export async function check(
   options: CheckOptions,
 ): Promise<Checked> {
   const [source, prepared, required] = await readAndPrepare(paths, options);
-  const { checker, history, options: own } = prepared;
+  const { checker, history, options: own, routineNotes } = prepared;
   await collectGarbageIfLong(history);
-  const result = source.explaining(() => checkPrepared(prepared));
+  const result = withTimeLimit(
+    { seconds: options.timeLimit, elapsed: startClock() },
+    () => source.explaining(() => checkPrepared(prepared)),
+  );
   const verdict = verdictOn(
     prepared,
     required ? combine(result, required) : result,
   );
   return await withStoredRun(
-    { source, checker, own, history, verdict },
+    { source, checker, own, history, verdict, routineNotes },
     options,
   );
+}
+
+/** Returns a clock in seconds, which also reports progress when it is read. */
+function startClock(): () => number {
+  const start = performance.now();
+  return () => {
+    pollActivity();
+    return (performance.now() - start) / 1000;
+  };
 }
 
 /**
