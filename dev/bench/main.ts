@@ -81,6 +81,7 @@ const areas: Record<
   porcupine_verdicts: () => import("./peers/areas/porcupine_verdicts.ts"),
   check: () => import("./peers/areas/check.ts"),
   csv: () => import("./peers/areas/csv.ts"),
+  sql: () => import("./peers/areas/sql.ts"),
   list_append_growth: async () => {
     const { transactionRows } = await import("./peers/areas/growth.ts");
     return { rows: () => transactionRows("list_append_growth", "list-append") };
