@@ -20,9 +20,14 @@ import { isOutOfTime } from "../../util/deadline.ts";
 /** The number of steps that the search may take without getting further. */
 const MAX_STALLED_STEPS = 10_000;
 /** The work limit, in steps per transaction, which keeps the time linear. */
-const STEPS_PER_TRANSACTION = 1000;
+const STEPS_PER_TRANSACTION = 200;
 /** The share of misplaced transactions above which the order is no guide. */
 const MAX_MISPLACED_SHARE = 0.05;
+/**
+ * Both limits grow with the progress of the search, so that a hopeless search
+ * ends early. This many transactions count as progress from the start.
+ */
+const HEAD_START = 200;
 /** The number of concurrent transactions that the search considers at once. */
 const MAX_CONCURRENT = 128;
 
@@ -76,8 +81,9 @@ class OrderSearch {
     const { length } = this.candidates;
     let position = this.#advance(this.#positionWith([], 0));
     for (let misplaced = 1; position.open.length > 0; misplaced++) {
-      if (misplaced > MAX_MISPLACED_SHARE * length) return false;
-      if (this.#steps > STEPS_PER_TRANSACTION * length) return false;
+      const credited = Math.min(length, position.depth + HEAD_START);
+      if (misplaced > MAX_MISPLACED_SHARE * credited) return false;
+      if (this.#steps > STEPS_PER_TRANSACTION * credited) return false;
       if (isOutOfTime()) return false;
       const [txn, ...others] = position.open;
       this.execution.force({ txn, commits: true });
