@@ -70,6 +70,8 @@ type Proposal = Omit<FieldReading, "field"> | undefined;
 const MAX_DEPTH = 3;
 /** The number of fields of an unknown object above which it is a map of data. */
 const MAX_NESTED = 32;
+/** The number of distinct values read above which 0 and 1 do not look like data. */
+const FEW_VALUES = 4;
 
 /** The words of a cache, whose miss is not a missing key. */
 const CACHE_RESULT = /^(hit|miss)$/i;
@@ -189,11 +191,20 @@ function holdsEarlierValues(column: Column): boolean {
   return stored.length < writes.length && earlier.length > filled.length / 3;
 }
 
+/** A flag is only ever yes or no, although the keys held many other values. */
+function isFlag({ distinct, reads }: Column): boolean {
+  return distinct.values().every((cell) =>
+    matches(YES, cell) || matches(NO, cell)
+  ) &&
+    new Set(reads.map(({ value }) => idOf(value))).size > FEW_VALUES;
+}
+
 /** A successful write that expected a value also replaced that value. */
 function asPrevious(column: Column): Proposal {
   const { name, schema, roles } = column;
   if (
-    !schema.observes || roles.has("previous") || !holdsEarlierValues(column)
+    !schema.observes || roles.has("previous") || isFlag(column) ||
+    !holdsEarlierValues(column)
   ) return;
   const meaning = "the value that a write expected or replaced";
   return { meaning, entries: [`previous=${name}`], isLikely: true };
