@@ -22,8 +22,6 @@ export interface Log {
   readonly truth: "valid" | "invalid";
   /** The log's kind, size, anomaly and extra columns, for the report. */
   readonly description: string;
-  /** The names of the extra columns. */
-  readonly columns: readonly string[];
   /** The flags of `check`. */
   readonly flags: readonly string[];
   readonly format: RecordFormat;
@@ -93,7 +91,6 @@ export function generateLog(name: string): Log {
       violation ?? "no anomaly",
       `extra columns: ${columns.join(" ") || "none"}`,
     ].join(", "),
-    columns,
     flags: ["--model", model, ...isSql ? ["--map", "transaction=txn_id"] : []],
     format,
     text: RECORD_FORMATS[format](records),
