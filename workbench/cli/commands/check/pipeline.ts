@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { isDeepStrictEqual } from "node:util";
 import { CompactHistory } from "@glomers/checkers/encoding";
 import { historyOf } from "@glomers/checkers/files";
 import { reported } from "@glomers/checkers/findings";
@@ -23,6 +22,7 @@ import {
 } from "@glomers/checkers/pipeline";
 import { type TestResult } from "@glomers/cluster";
 import { type RunOptions } from "@glomers/cluster/options";
+import { sameJson } from "@glomers/common";
 import { camel, list } from "@glomers/flags";
 import { pollActivity, showActivity } from "@glomers/terminal/streams";
 import { chooseModel } from "./choose_model.ts";
@@ -170,7 +170,7 @@ function asksForOtherChecks(
   if (checker.name !== checkerOfWorkload(run.workload)?.name) return true;
   const requested = options.valuesFor(checker, run.own);
   return Object.keys(checker.flags ?? {}).filter(options.has).map(camel)
-    .some((name) => !isDeepStrictEqual(requested[name], run.own[name]));
+    .some((name) => !sameJson(requested[name], run.own[name]));
 }
 
 /**
