@@ -18,7 +18,7 @@ import {
 } from "./standard_streams.ts";
 
 /** When the line is drawn, in ms. */
-export interface Timing {
+interface Timing {
   /** The delay before the line first appears. */
   readonly delay: number;
   readonly interval: number;
@@ -74,7 +74,11 @@ export function startActivityLine(
 const oneLine = (text: string): string =>
   escapeControls(text).replaceAll(/\s/g, " ");
 
-/** A line on stderr that is erased before any other output, and at the end. */
+/**
+ * A line on stderr that is erased before any other output, and at the end.
+ *
+ * @public for the tests, which import it in a child process
+ */
 export class ActivityLine implements Disposable {
   readonly #cells = new Int32Array(
     new SharedArrayBuffer(
