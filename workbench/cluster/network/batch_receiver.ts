@@ -27,6 +27,11 @@ export class BatchReceiver {
   readonly #pending = new TimeQueue<PendingDelivery>();
   /** The times of the batches that have been scheduled. */
   readonly #batches = new Set<number>();
+  /**
+   * The arrival of the first message, `init`. It does not wait for a batch,
+   * because the node's first timers would then fire before it has an ID.
+   */
+  #firstArrival: number | undefined;
 
   /**
    * @param interval the time between batches, in ms
@@ -44,6 +49,7 @@ export class BatchReceiver {
 
   /** Schedules a delivery for the first batch at which it is due. */
   at(time: number, deliver: () => void): Timer {
+    if (time === this.#firstArrival) return this.scheduler.at(time, deliver);
     const delivery = { time, deliver, position: -1 };
     this.#pending.add(delivery);
     const batch = this.#batchFor(time);
@@ -60,6 +66,7 @@ export class BatchReceiver {
    * this instant, which may be the one that led to it.
    */
   dueTimeOf(arrival: number): number {
+    if (this.#firstArrival === undefined) return this.#firstArrival = arrival;
     return Math.max(arrival, this.now() + INSTANT);
   }
 

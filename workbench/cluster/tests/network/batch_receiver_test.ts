@@ -31,8 +31,10 @@ function batchingNetwork(options: Partial<NetworkOptions>) {
   }
   async function run(): Promise<string[]> {
     await scheduler.run(new Promise<void>((done) => scheduler.at(100, done)));
+    assert.equal(batches.shift(), "0: init", "init waits for no batch.");
     return batches;
   }
+  send(0, "c0", "init");
   return { scheduler, network, send, run };
 }
 
