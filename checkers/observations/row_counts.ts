@@ -67,7 +67,8 @@ function seenWrites(
 /** Handles a column such as `rows` that is 0 in every write. */
 function settleZeroCounts(statements: StatementLog): void {
   const { reports, log } = statements;
-  const count = reports.values().next().value?.cells.rows;
+  const [first] = reports.values();
+  const count = first?.cells.rows;
   if (!count || count.isMapped || COUNTS_WRITES.test(count.field)) return;
   if (reports.values().some(({ cells }) => `${cells.rows?.value}` !== "0")) {
     return;

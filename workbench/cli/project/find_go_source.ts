@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { globSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** Returns the file of an exercise's Go package that defines `main`. */
@@ -11,7 +11,9 @@ export function findGoSource(
   root: string,
   exercise: string,
 ): string | undefined {
-  return globSync(`cmd/${exercise}/*.go`, { cwd: root })
-    .map((path) => join(root, path))
+  const folder = join(root, "cmd", exercise);
+  if (!existsSync(folder)) return undefined;
+  return readdirSync(folder).filter((name) => /^[^.].*\.go$/.test(name))
+    .map((name) => join(folder, name))
     .find((path) => /^func main\(/m.test(readFileSync(path, "utf8")));
 }
