@@ -79,7 +79,7 @@ function formatPath(
   );
   const lines = [
     ...verbose || faults.length === 0
-      ? [faultsHeading(explanation), ...list]
+      ? [...wrap("", faultsHeading(explanation), width), ...list]
       : [faultsSummary(explanation, timeline)],
     ...note ? [note] : [],
     ...overlap ? wrap("", overlap.text, width) : [],
