@@ -45,6 +45,7 @@ import { challenges } from "@glomers/cluster/workloads";
 import { replay, runTest } from "@glomers/store/run";
 import { simulate } from "@glomers/cluster/run";
 import { mutants } from "../tools/mutants/list.ts";
+import { syntax as compare } from "../tools/compare/syntax.ts";
 import { parseBenchOptions, selectAreas } from "../bench/main.ts";
 import { TRIES_ALL } from "@glomers/test-support";
 
@@ -480,6 +481,7 @@ function checkCommand(page: string, line: readonly string[]): void {
     );
   }
   if (command === "mutation") return void new Arguments(args, mutation);
+  if (command === "compare") return void new Arguments(args, compare);
   if (command === "soak") return void parseSoakOptions(args);
   if (command === "limits") return void parseLimitsOptions(args);
   if (command === "scenarios") return void parseScenariosOptions(args);
@@ -603,6 +605,7 @@ Deno.test("docs: every flag that a page mentions exists", () => {
     ...workloadFlags.flatMap(({ name, flag }) => [name, flag.alias]),
     ...Object.keys(modelFlags), // models
     ...Object.keys(mutation.flags),
+    ...Object.keys(compare.flags),
     "client-timeout",
     "data-dir",
     "allow-read",

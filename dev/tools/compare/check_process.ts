@@ -7,7 +7,6 @@
  * @module
  */
 import process from "node:process";
-import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import type { Answer } from "./differences.ts";
 
@@ -15,7 +14,7 @@ const load = (path: string) =>
   import(pathToFileURL(`${Deno.args[0]}/workbench/${path}`).href);
 
 const { command } = await load("cli/commands/check/check.ts");
-const { RunError } = await load("common/api/mod.ts");
+const { linesOf, RunError } = await load("common/api/mod.ts");
 const respond = console.log;
 
 /** The verdict that each exit code means. */
@@ -40,7 +39,7 @@ function cpuMs(): number {
 }
 
 respond("ready");
-for await (const line of createInterface({ input: process.stdin })) {
+for await (const line of linesOf(process.stdin)) {
   const start = cpuMs();
   const result = await check(JSON.parse(line));
   respond(JSON.stringify({ ...result, cpuMs: cpuMs() - start }));

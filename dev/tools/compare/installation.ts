@@ -6,8 +6,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
-import { RunError } from "@glomers/common";
+import { linesOf, RunError } from "@glomers/common";
 import { type Answer } from "./differences.ts";
 
 interface CheckProcess {
@@ -59,8 +58,7 @@ export class Installation implements AsyncDisposable {
       this.folder,
     ], { cwd: this.scratch, stdio: ["pipe", "pipe", "inherit"] });
     const closed = once(child, "close");
-    const lines = createInterface({ input: child.stdout })
-      [Symbol.asyncIterator]();
+    const lines = linesOf(child.stdout);
     if ((await lines.next()).done) {
       throw new RunError(
         `Cannot load the check command of ${this.name}. See the error above.`,
