@@ -303,7 +303,8 @@ export function install(): void {
     guardedObject(Deno, "Deno", denoApis, { refTimer() {}, unrefTimer() {} }),
   );
   replace(globalThis, "process", guardedModule("node:process"));
-  connectExit(Deno);
+  // In the npm package, the bare name refers to the original object.
+  connectExit(globalThis.Deno);
   connectExit(globalThis.process);
   connectStdout();
   // Node's default listener reads `process.pid`, which is guarded.
