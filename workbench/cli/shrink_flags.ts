@@ -4,7 +4,7 @@
  * @module
  */
 import { number, optional } from "@glomers/flags";
-import { SHRINK_RUNS, TRACED_SHRINK_RUNS } from "@glomers/search/explain";
+import { SHRINK_RUNS, TRACED_SHRINK_RUNS } from "@glomers/search/shrink-budget";
 
 /** The limits of shrinking that the user has set. */
 export interface ShrinkLimits {

@@ -22,14 +22,10 @@ import {
   stepsOf,
   withScript,
 } from "./shrink/failing_run.ts";
+import { SHRINK_RUNS, TRACED_SHRINK_RUNS } from "./shrink/default_budget.ts";
 import { needsEveryPart, shrink } from "./shrink/shrink.ts";
 import { Shrinker } from "./shrink/shrinker.ts";
 import { type StopReason } from "./shrink/stop_reason.ts";
-
-/** The default budget, in runs. */
-export const SHRINK_RUNS = 4000;
-/** The same budget for executables, which run much more slowly. */
-export const TRACED_SHRINK_RUNS = 200;
 
 /** The share of the budget that is not kept for verifying and explaining the result. */
 const SHRINKING_SHARE = 0.9;

@@ -11,9 +11,7 @@ export {
   reduceFailure,
   type ReduceOptions,
   replayable,
-  SHRINK_RUNS,
   sizeOfFailure,
-  TRACED_SHRINK_RUNS,
 } from "../reduce_failure.ts";
 export { describeStop } from "../shrink/stop_reason.ts";
 export { explainAsItIs } from "../explain_as_it_is.ts";

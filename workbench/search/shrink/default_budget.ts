@@ -1,0 +1,10 @@
+/**
+ * The shrinker's defaults, which a command's help needs without the shrinker.
+ *
+ * @module
+ */
+
+/** The default budget, in runs. */
+export const SHRINK_RUNS = 4000;
+/** The same budget for executables, which run much more slowly. */
+export const TRACED_SHRINK_RUNS = 200;
