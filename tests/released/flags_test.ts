@@ -4,28 +4,19 @@
  */
 import assert from "node:assert/strict";
 import { flagsIn, outputOf } from "./flags.ts";
+import { RELEASES } from "./releases.ts";
 import { TRIES_ALL } from "@glomers/test-support";
 
 /** The commands that are tested by default. Each test starts a process. */
 const MAIN_COMMANDS = ["test", "simulate", "check"];
 
-const released = [
-  "79bc596",
-  "9ad586c",
-  "d4a792c",
-  "10443e1e",
-  "ba08fa6a",
-  "44478b2c",
-  "f77e98e1",
-  "abb4aac6",
-]
-  .flatMap((commit) =>
-    Deno.readTextFileSync(new URL(`${commit}/flags.txt`, import.meta.url))
-      .trim().split("\n").map((line) => {
-        const [command, ...flags] = line.split(" ");
-        return { commit, command, flags };
-      })
-  );
+const released = RELEASES.flatMap((commit) =>
+  Deno.readTextFileSync(new URL(`${commit}/flags.txt`, import.meta.url))
+    .trim().split("\n").map((line) => {
+      const [command, ...flags] = line.split(" ");
+      return { commit, command, flags };
+    })
+);
 
 for (
   const [command, releases] of Map.groupBy(released, ({ command }) => command)
