@@ -354,8 +354,8 @@ export async function work(): Promise<void> {
   for await (const line of linesOf(process.stdin)) {
     try {
       const job: WorkerJob = JSON.parse(line);
-      // With --log-stderr, the node's log is printed already.
       hostFeatures.format = format;
+      // With --log-stderr, the node's log is printed already.
       hostFeatures.createConsole = (log) =>
         createLogConsole(log, !job.run.logStderr);
       answer(await worker.perform(job, report, watcher));

@@ -158,10 +158,11 @@ export function summaryOf(
   stored: StoredPaths | undefined,
 ): Summary {
   const { valid, explanation, notes, operations } = verdict;
+  const kinds = kindsIn({ verdict, again });
   return {
     valid,
-    kinds: kindsIn({ verdict, again }),
-    anomalyCounts: countAnomalies(kindsIn({ verdict, again }), verdict.checked),
+    kinds,
+    anomalyCounts: countAnomalies(kinds, verdict.checked),
     isolation: verdict.checked.isolation,
     findings: explanation,
     notes,
