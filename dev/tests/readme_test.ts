@@ -54,13 +54,12 @@ Deno.test("README: the message counts are the measured ones", async () => {
   );
 });
 
-Deno.test("README: the text has the size, latency and limits of stage 3d", () => {
+Deno.test("README: the text has the size, latency and limit of stage 3d", () => {
   const { flags, targets } = challenges.find(({ id }) => id === "3d")!;
   const text = read("README.md").replaceAll("\n", " ");
   assert.deepEqual(text.match(/\d[\d.,]* (nodes|ms|messages)\b/g), [
     `${/--node-count (\d+)/.exec(flags)?.[1]} nodes`,
     `${measured("3d, simulated: median stable latency")} ms`,
-    `${targets?.["3d"].msgsPerOp} messages`,
     `${targets?.["3d"].median} ms`,
   ]);
 });
