@@ -139,15 +139,11 @@ export function describeFailedWriters(
     ? "A valid order exists"
     : "Up to this point, a valid order exists";
   const shown = writers.slice(-MAX_STEPS);
-  const culprits = shown.length === 1
-    ? `a failed ${functionOf(shown[0].invoke)}`
-    : "failed operations";
   return {
+    // The history does not prove that the writers are to blame.
     headline: observer === undefined
-      ? say`The results${
-        atKey(key)
-      } are impossible, but ${culprits} would explain them`
-      : say`${clauseOf(observer, key)}, which ${culprits} would explain`,
+      ? say`The recorded outcomes${atKey(key)} contradict each other`
+      : say`${clauseOf(observer, key)}, which the recorded outcomes rule out`,
     cause: causeOf(writers, claim),
     steps: timelineOf([...shown, ...observers], key),
     operations: indicesOf([...writers, ...observers]),
