@@ -24,13 +24,19 @@ const NEIGHBORS = 2;
 
 const targetOf = (step: FaultStep): string => `${nodesOf(step).toSorted()}`;
 
+/** Returns the step that ends a lasting fault, if the script has one. */
+export function endOf(fault: FaultStep, steps: Steps): FaultStep | undefined {
+  const ending = ENDINGS[fault.do];
+  return ending &&
+    steps.slice(steps.indexOf(fault)).find((step) =>
+      step.do === ending && targetOf(step) === targetOf(fault)
+    );
+}
+
 /** Returns how long a fault lasts in ms, or 0 if the script does not say. */
 function durationOf(fault: FaultStep, steps: Steps): number {
   if (fault.do === "delay") return fault.by;
-  const end = steps.find((step) =>
-    step.do === ENDINGS[fault.do] && step.at >= fault.at &&
-    targetOf(step) === targetOf(fault)
-  );
+  const end = endOf(fault, steps);
   return end === undefined ? 0 : end.at - fault.at;
 }
 

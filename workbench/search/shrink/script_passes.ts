@@ -21,12 +21,15 @@ import {
 import { isEnding, retimed } from "./retiming.ts";
 import { type Candidate, type Pass, type Shrinker } from "./shrinker.ts";
 import {
+  BY_MESSAGE_TYPE,
+  type Grouping,
   GROUPINGS,
   groupNames,
+  kindsOf,
   withoutShortDelays,
   withPartitions,
 } from "./step_groups.ts";
-import { FEW, matched, STEPS, sweep } from "./sweep.ts";
+import { faultsOfKind, FEW, matched, STEPS, sweep } from "./sweep.ts";
 
 /**
  * The number of operations above which some are removed before the faults. Other
@@ -63,6 +66,41 @@ function adoptScript(
   );
 }
 
+/**
+ * Returns a pass that divides each kind of fault in a long script into chunks,
+ * and removes those. The kinds are separate, because a stretch of time with
+ * hundreds of needless delays usually also has a necessary kill or partition.
+ */
+export const removeByKind = (chunks: number): Pass => async (shrinker) => {
+  for (const kind of kindsOf(stepsOf(shrinker.run))) {
+    if (stepsOf(shrinker.run).length <= FEW) return;
+    await sweep(faultsOfKind(kind), chunks)(shrinker);
+  }
+};
+
+/** Removes the shortest delays from a long script for as long as it still fails. */
+export const removeShortDelays: Pass = async (shrinker) => {
+  while (stepsOf(shrinker.run).length > FEW) {
+    const scripts = withoutShortDelays(stepsOf(shrinker.run));
+    if (!await adoptScript(shrinker, scripts, ["ordinal"])) return;
+  }
+};
+
+/** Returns a pass that tries a long script without each of its groups. */
+const removeEachGroup = (grouping: Grouping): Pass => async (shrinker) => {
+  const steps = () => stepsOf(shrinker.run);
+  if (steps().length <= FEW) return;
+  for (const name of groupNames(steps(), grouping)) {
+    const others = steps().filter((step) => grouping(step) !== name);
+    if (others.length < steps().length) {
+      await adoptScript(shrinker, [others], ["ordinal", "time"]);
+    }
+  }
+};
+
+/** Removes all delays, drops or copies of one type of message at a time. */
+export const removeByMessageType: Pass = removeEachGroup(BY_MESSAGE_TYPE);
+
 /** Removes groups of related steps from a long script, and then large chunks. */
 export const removeGroups: Pass = async (shrinker) => {
   const steps = () => stepsOf(shrinker.run);
@@ -72,12 +110,8 @@ export const removeGroups: Pass = async (shrinker) => {
     return;
   }
   for (const grouping of GROUPINGS) {
-    if (steps().length <= FEW) break;
-    for (const name of groupNames(steps(), grouping)) {
-      const others = steps().filter((step) => grouping(step) !== name);
-      if (others.length < steps().length) await adoptScript(shrinker, [others]);
-    }
-    await adoptScript(shrinker, withoutShortDelays(steps()));
+    await removeEachGroup(grouping)(shrinker);
+    await removeShortDelays(shrinker);
   }
   await sweep(STEPS, FEW)(shrinker);
 };

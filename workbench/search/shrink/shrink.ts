@@ -32,6 +32,9 @@ const when =
   (applies: (shrinker: Shrinker) => boolean, pass: Pass): Pass =>
   async (shrinker) => applies(shrinker) && await pass(shrinker);
 
+const hasManyOperations = ({ smallest }: Shrinker): boolean =>
+  operationsOf(smallest).length > script.MANY_OPERATIONS;
+
 const PARTS = [OPERATIONS, STEPS, FAULTS];
 
 /** Returns a pass that applies others until they remove nothing. */
@@ -66,13 +69,22 @@ const reduceSettings = sequence(
   sweep(FAULTS),
 );
 
+/** Removes whole kinds of fault, then halves of each kind, and then quarters. */
+const removeKindsAndHalves = sequence(
+  script.removeByKind(1),
+  script.removeByMessageType,
+  script.removeByKind(2),
+  script.removeShortDelays,
+  script.removeByKind(4),
+);
+
 const removeLargeParts = sequence(
-  when(
-    ({ smallest }) => operationsOf(smallest).length > script.MANY_OPERATIONS,
-    script.keepCitedOperations,
-  ),
+  when(hasManyOperations, script.keepCitedOperations),
   settings.truncate,
   when(({ run }) => stepsOf(run).length > FEW, script.removeRandomness),
+  removeKindsAndHalves,
+  // The remaining passes need many runs, which fewer operations make cheaper.
+  when(hasManyOperations, sweep(OPERATIONS, 4)),
   script.removeGroups,
   script.keepCitedOperations,
   sweep(OPERATIONS, FEW),
@@ -82,6 +94,7 @@ const removeLargeParts = sequence(
 const removeSmallParts = repeat(
   repeat(
     settings.truncate,
+    removeKindsAndHalves,
     when(({ run }) => stepsOf(run).length > FEW, script.removeGroups),
     script.mergeBursts,
     sweep(STEPS),

@@ -6,11 +6,12 @@
  */
 import { type FaultStep } from "@glomers/cluster/faults";
 import { type SimulatedRun } from "@glomers/cluster/options";
+import { isEnding } from "./retiming.ts";
 
 type Steps = readonly FaultStep[];
 
 /** A function that names the group of a step, if the step belongs to one. */
-type Grouping = (step: FaultStep) => string | undefined;
+export type Grouping = (step: FaultStep) => string | undefined;
 
 const byMessage =
   (...fields: readonly ("src" | "dest" | "type")[]): Grouping => (step) =>
@@ -18,11 +19,11 @@ const byMessage =
       ? [step.do, ...fields.map((field) => step.anchor?.[field])].join(" ")
       : undefined;
 
-/** The ways of grouping steps, from the coarsest. */
+export const BY_MESSAGE_TYPE: Grouping = byMessage("type");
+
+/** The other ways of grouping steps, from the coarsest. */
 export const GROUPINGS: readonly Grouping[] = [
-  byMessage(),
-  (step) => "node" in step ? step.node : "link" in step ? "links" : undefined,
-  byMessage("type"),
+  (step) => "node" in step ? step.node : undefined,
   byMessage("src", "dest"),
   byMessage("src", "dest", "type"),
 ];
@@ -32,6 +33,14 @@ export function groupNames(steps: Steps, grouping: Grouping): string[] {
   return [...Map.groupBy(steps, grouping)]
     .toSorted(([, a], [, b]) => b.length - a.length)
     .flatMap(([name, { length }]) => name && length > 1 ? [name] : []);
+}
+
+/** Returns the kinds of fault in a script, the most frequent first. */
+export function kindsOf(steps: Steps): FaultStep["do"][] {
+  const faults = steps.filter((step) => !isEnding(step));
+  return [...Map.groupBy(faults, (step) => step.do)]
+    .toSorted(([, a], [, b]) => b.length - a.length)
+    .map(([kind]) => kind);
 }
 
 /** The shares of the delays that are removed together. */

@@ -13,6 +13,7 @@ import {
   stepsOf,
   withSteps,
 } from "./failing_run.ts";
+import { endOf } from "./retiming.ts";
 import { type Candidate, type Pass } from "./shrinker.ts";
 
 /** The length of a short list, and the number of chunks in a rough sweep. */
@@ -44,6 +45,28 @@ export const STEPS: Parts = ({ run }) => {
   return {
     length: steps.length,
     without: (...chunk) => matched(run, steps.toSpliced(...chunk), matchings),
+  };
+};
+
+/** Returns the faults of one kind. Each is removed with the step that ends it. */
+export const faultsOfKind = (kind: FaultStep["do"]): Parts => ({ run }) => {
+  const steps = stepsOf(run);
+  const faults = steps.filter((step) => step.do === kind);
+  return {
+    length: faults.length,
+    without(start, count) {
+      const removed = new Set(
+        faults.slice(start, start + count)
+          .flatMap((fault) => [fault, endOf(fault, steps)]),
+      );
+      const others = steps.filter((step) => !removed.has(step));
+      // An outage changes the number of later messages more than their times.
+      return matched(
+        run,
+        others,
+        "message" in faults[0] ? ["ordinal", "time"] : ["time", "ordinal"],
+      );
+    },
   };
 };
 
