@@ -26,8 +26,10 @@ export interface Deviation {
   readonly evidence: Evidence;
   /** The steps that begin it. */
   readonly steps: readonly FaultStep[];
-  /** The moments in which it took effect. */
+  /** The few moments that show its effect. */
   readonly effects: readonly Moment[];
+  /** The arrivals and losses of all messages that it dropped, held back or altered. */
+  readonly touched: readonly Moment[];
   /** The nodes that it affected, and the time at which it or the run ended. */
   readonly recovery?: {
     readonly nodes: readonly string[];
@@ -156,6 +158,21 @@ function outageOf(
   return { until, recovery: { nodes, at: until ?? last } };
 }
 
+function nodeOutageOf(
+  fault: Fault,
+  node: string,
+  index: MessageIndex,
+): Pick<Deviation, "recovery" | "until" | "touched"> {
+  const outage = outageOf(fault, [node], index);
+  const { until = Infinity } = outage;
+  const touched = index.moments.filter((moment) =>
+    moment.node === node && moment.message !== undefined &&
+    (moment.loss === undefined || moment.loss === "undelivered") &&
+    fault.at <= moment.time && arrivalOf(moment) < until
+  );
+  return { ...outage, touched };
+}
+
 function describePartition(
   cuts: readonly Fault[],
   nodeIds: readonly string[],
@@ -191,6 +208,7 @@ function describePartition(
     evidence: evidenceOf(cuts, lost),
     steps: cuts.map(({ step }) => step),
     effects: lost.length > 2 ? [] : effects,
+    touched: effects,
     ...outageOf(cuts[0], links.flat(), index),
   };
 }
@@ -207,6 +225,7 @@ function describeOther(
     evidence: evidenceOf([fault]),
     steps: [step],
     effects: [],
+    touched: [],
   };
   switch (step.do) {
     case "cut":
@@ -226,11 +245,11 @@ function describeOther(
         ? "restarted at once"
         : `restarted at ${formatEnd(fault)}`;
       const text = `${step.node} ${verb}, and ${sequel}.`;
-      return { ...common, text, ...outageOf(fault, [step.node], index) };
+      return { ...common, text, ...nodeOutageOf(fault, step.node, index) };
     }
     case "pause": {
       const text = `${step.node} was paused until ${formatEnd(fault)}.`;
-      return { ...common, text, ...outageOf(fault, [step.node], index) };
+      return { ...common, text, ...nodeOutageOf(fault, step.node, index) };
     }
     case "skew":
       return {
@@ -252,6 +271,9 @@ function describeOther(
       return {
         ...common,
         ...described,
+        touched: step.do === "stale-read"
+          ? described.effects
+          : index.endsOf(message.id),
         evidence: evidenceOf([fault], [message, ...others]),
       };
     }

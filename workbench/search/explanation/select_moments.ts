@@ -7,6 +7,7 @@
  * @module
  */
 import { deliveriesOf, type DoubleStore, doubleStoreOf } from "./deliveries.ts";
+import { type Deviation } from "./deviations.ts";
 import { type MessageIndex } from "./message_index.ts";
 import { type Moment } from "./moments.ts";
 import { type FailureFacts, kindOf, scoresOf } from "./scores.ts";
@@ -67,9 +68,7 @@ export function selectMoments(
     ...callsBehindAnswer(facts),
     ...decisive,
   ];
-  const effects = deviations.length <= FEW_FAULTS
-    ? deviations.flatMap(({ effects }) => effects)
-    : [];
+  const effects = essentialFaults(deviations).flatMap(({ effects }) => effects);
   const scores = scoresOf(facts, essential);
   const kinds = new Map(
     scores.keys().map((moment) => [moment, kindOf(moment, index)]),
@@ -118,6 +117,12 @@ export function selectMoments(
     LINES_PER_FAULT * Math.min(deviations.length, FEW_FAULTS);
   const major = fill(lines, MIN_SCORE);
   return { major, all: fill(VERBOSE_LINES, 0), stall, doubleStore };
+}
+
+/** Returns all faults if they are few, or else the faults of messages if those are. */
+function essentialFaults(all: readonly Deviation[]): readonly Deviation[] {
+  const ofMessages = all.filter(({ steps }) => "message" in steps[0]);
+  return [all, ofMessages].find(({ length }) => length <= FEW_FAULTS) ?? [];
 }
 
 /** Returns the factor for a moment of the same kind as one that is shown. */

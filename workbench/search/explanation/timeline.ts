@@ -23,7 +23,7 @@ import { isDestructive } from "./state_changes.ts";
 
 /** The number of characters of a message's fields. */
 const MAX_FIELDS = 150;
-/** The number of faults of nodes and links to show if some may be unnecessary. */
+/** The number of outages to show, besides those that touch the path, if some may be unnecessary. */
 const MAX_UNPROVEN_FAULTS = 12;
 
 const LOSSES: Readonly<Record<Loss, string>> = {
@@ -70,10 +70,10 @@ export function timelineOf(
   ) => a.at - b.at);
 }
 
-/** Of many faults of messages, the path has only those of its own messages. */
+/** Of many faults, the path has the main outages and all that touch its messages. */
 function faultsOnPath(
   { deviations, index, symptom: { end, values } }: FailureFacts,
-  { all }: Selection,
+  { all, major }: Selection,
   isMinimal: boolean,
 ): TimelineEntry[] {
   const outages = deviations.filter(({ steps }) => !("message" in steps[0]));
@@ -87,15 +87,15 @@ function faultsOnPath(
     ).slice(-MAX_UNPROVEN_FAULTS);
   return deviations.flatMap((deviation, position): TimelineEntry[] => {
     const entry = faultEntry(deviation, position);
-    if (shown.includes(deviation)) {
+    const touches = (moments: ReadonlySet<Moment>) =>
+      deviation.touched.some((moment) => moments.has(moment));
+    if (shown.includes(deviation) || touches(major)) {
       const [brief, verbose] = [BRIEF, VERBOSE].map((room) =>
         describeRestart(deviation, index, values, room)
       );
       return [{ ...entry, ...detailFields(brief, verbose) }];
     }
-    // The entry of a message already says that it was lost, late or duplicated.
-    const isOnPath = deviation.effects.some((moment) => all.has(moment));
-    return isOnPath ? [{ ...entry, isMinor: true }] : [];
+    return touches(all) ? [{ ...entry, isMinor: true }] : [];
   });
 }
 
