@@ -8,9 +8,10 @@ import { relative } from "node:path";
 import process from "node:process";
 import { counted } from "@glomers/common";
 import { plain } from "@glomers/checkers/findings";
-import { commandFor } from "@glomers/cluster/options";
+import { commandFor, simulateCommandFor } from "@glomers/cluster/options";
 import { type FailingRun, type SeedRunner, type Seeds } from "@glomers/search";
 import {
+  describeStop,
   formatExplanation,
   type FoundFailure,
   isReducible,
@@ -20,9 +21,15 @@ import {
   replayable,
   sizeOfFailure,
 } from "@glomers/search/explain";
-import { ignoringLimits } from "@glomers/search/pool";
+import { ignoringLimits, startCpuStopwatch } from "@glomers/search/pool";
+import {
+  FAILURE_CPU_SECONDS,
+  SHRINK_RUNS,
+  TRACED_SHRINK_RUNS,
+} from "@glomers/search/shrink-budget";
 import { inform } from "@glomers/terminal";
 import { ProgressLine } from "@glomers/terminal/streams";
+import { type ShrinkLimits } from "./shrink_flags.ts";
 import {
   type PoolOpener,
   replayIntoStore,
@@ -37,13 +44,24 @@ const UNRECORDED = {
     "The variables were recorded only for the shrunk run. Replay this run to record them.",
 };
 
+/** The default limits. The rest of the time is for analyzing, storing and reporting. */
+const CPU_LIMITS = {
+  seconds: 0.6 * FAILURE_CPU_SECONDS,
+  graceSeconds: 0.15 * FAILURE_CPU_SECONDS,
+};
+
 /** A failure after shrinking, with its stored replay. */
 export interface Investigated extends ReducedFailure {
   readonly stored: StoredReplay;
 }
 
 /** The workers and limits of an investigation. */
-export interface Means extends Omit<ReduceOptions, "spare" | "onSmaller"> {
+export interface Means
+  extends Pick<ReduceOptions, "nodeCost" | "signal" | "wantsTwin"> {
+  /** The user's limits, either of which replaces the limit of CPU time. */
+  readonly limits: ShrinkLimits;
+  /** The number of runs, unless the user has set one. */
+  readonly defaultRuns?: number;
   readonly pool: SeedRunner;
   readonly openPool: PoolOpener;
   /** Whether to print the command that replays the run before it is shrunk. */
@@ -62,11 +80,17 @@ export async function secureFailure(
   occasion: string,
   means: Means,
 ): Promise<() => Promise<Investigated>> {
-  const { pool, openPool } = means;
+  const { pool, openPool, limits: { shrinkRuns, shrinkTime } } = means;
+  const options = {
+    ...means,
+    runs: shrinkRuns ?? means.defaultRuns,
+    seconds: shrinkTime,
+  };
+  const sinceFailure = startCpuStopwatch();
   const original = replayable(found);
   const [finding] = found.verdict.findings;
   inform(finding ? `${occasion}: ${plain(finding.headline)}` : `${occasion}.`);
-  const variables = isReducible(found, means) ? UNRECORDED : undefined;
+  const variables = isReducible(found, options) ? UNRECORDED : undefined;
   const first = await replayIntoStore({ ...original, variables }, openPool);
   const folder = first.result?.storePath;
   if (folder && !means.isDetailed) {
@@ -75,8 +99,10 @@ export async function secureFailure(
     // A script that could not be stored is printed only once it is short.
     inform(row("as found", commandFor(first.run)).join(""));
   }
+  // A search may continue before the failure is shrunk.
+  const storingSeconds = sinceFailure();
   return async () => {
-    if (!isReducible(found, means)) {
+    if (!isReducible(found, options)) {
       return { ...original, runs: 0, stored: first };
     }
     using progress = new ShrinkProgress(original);
@@ -86,13 +112,43 @@ export async function secureFailure(
         yield* ignoringLimits(fresh).all(jobs);
       },
     };
-    const reduced = await reduceFailure(found, ignoringLimits(pool), {
-      ...means,
+    const sinceResuming = startCpuStopwatch();
+    const limitsCpu = shrinkRuns === undefined && shrinkTime === undefined;
+    // Further workers would spend CPU time on candidates that become obsolete.
+    const runner = ignoringLimits(pool, limitsCpu ? 1 : pool.size);
+    const reduced = await reduceFailure(found, runner, {
+      ...options,
+      ...limitsCpu &&
+        { ...CPU_LIMITS, stopwatch: () => storingSeconds + sinceResuming() },
       spare,
       onSmaller: (smaller) => progress.show(smaller),
     });
     return { ...reduced, stored: await replayIntoStore(reduced, openPool) };
   };
+}
+
+/** Returns the command that continues from the best run, if shrinking was cut off. */
+export function shrinkFurtherCommand(
+  { stoppedBy, stored: { run } }: Investigated,
+  { shrinkRuns = 0 }: ShrinkLimits,
+): string | undefined {
+  if (stoppedBy === undefined || stoppedBy === "replay") return undefined;
+  const usual = run.isExecutable ? TRACED_SHRINK_RUNS : SHRINK_RUNS;
+  // The same budget could end before it reaches a candidate that was not tried.
+  const runs = 2 * Math.max(usual, shrinkRuns);
+  return simulateCommandFor(run, ["--shrink", "--shrink-runs", `${runs}`]);
+}
+
+/** Returns the lines that say why shrinking did not finish, and how to continue. */
+export function stopText(
+  failure: Investigated,
+  limits: ShrinkLimits,
+): string[] {
+  const command = shrinkFurtherCommand(failure, limits);
+  return [
+    ...failure.stoppedBy ? [describeStop(failure.stoppedBy)] : [],
+    ...command ? [`To shrink it further, run: ${command}`] : [],
+  ];
 }
 
 /** Returns the number of columns, if the output goes to a terminal. */
@@ -101,17 +157,18 @@ export const terminalWidth = (): number | undefined =>
 
 /** Returns the paragraphs that follow a failure's findings. */
 export function explanationText(
-  { explanation, stored, verdict }: Investigated,
+  { explanation, stored, verdict, variables }: Investigated,
   verbose: boolean,
 ): string[] {
   const [finding] = (stored.result ?? verdict).findings;
-  return explanation
+  const paragraphs = explanation
     ? formatExplanation(explanation, {
       finding,
       verbose,
       width: terminalWidth(),
     })
     : [];
+  return variables?.note ? [...paragraphs, variables.note] : paragraphs;
 }
 
 /** Formats the size of a run, as in "3 operations and 1 fault step". */

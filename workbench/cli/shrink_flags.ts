@@ -4,7 +4,11 @@
  * @module
  */
 import { number, optional } from "@glomers/flags";
-import { SHRINK_RUNS, TRACED_SHRINK_RUNS } from "@glomers/search/shrink-budget";
+import {
+  FAILURE_CPU_SECONDS,
+  SHRINK_RUNS,
+  TRACED_SHRINK_RUNS,
+} from "@glomers/search/shrink-budget";
 
 /** The limits of shrinking that the user has set. */
 export interface ShrinkLimits {
@@ -24,10 +28,9 @@ export const shrinkFlags = {
   })),
   "shrink-time": optional(number("notNegative", {
     value: "S",
-    help:
-      "how long to shrink and explain a failure at most, in seconds; the result then " +
-      "depends on the machine's speed",
+    help: "how long to shrink and explain a failure at most, in seconds",
     default: 40,
-    defaultText: "unlimited",
+    defaultText:
+      `${FAILURE_CPU_SECONDS} CPU seconds, or unlimited with \`--shrink-runs\``,
   })),
 };

@@ -66,10 +66,14 @@ export async function unknownAtLimit(run: Promise<Verdict>): Promise<Verdict> {
  * Returns a runner for the shrinker's candidates. A candidate that reaches a
  * limit of the simulator has no anomalies, so the shrinker passes over it.
  */
-export function ignoringLimits(pool: SeedRunner): Seeds {
+export function ignoringLimits(
+  pool: SeedRunner,
+  parallelRuns: number = pool.size,
+): Seeds {
   return {
     all: (jobs) =>
-      inOrder(jobs, (job) => unknownAtLimit(pool.run(job)), pool.size),
+      inOrder(jobs, (job) => unknownAtLimit(pool.run(job)), parallelRuns),
+    abandon: () => pool.abandon?.(),
   };
 }
 

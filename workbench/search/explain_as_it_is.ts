@@ -20,7 +20,7 @@ export async function explainAsItIs(
 ): Promise<Explanation | undefined> {
   const { explanation } = await explainFailure(
     { ...failure, run: anchored(failure) },
-    new ShrinkBudget(seeds, RUNS, Infinity, signal),
+    new ShrinkBudget(seeds, RUNS, { signal }),
     { isMinimal: false },
   );
   return explanation;

@@ -14,7 +14,11 @@ import { compareWithExt4 } from "./explanation/gentler_file_system.ts";
 import { hasFixedSettings, type SearchSpace } from "./fuzz/search_space.ts";
 import { type FuzzJob } from "./fuzz/swarm.ts";
 import { runOne, type Seeds } from "./seeds.ts";
-import { ShrinkBudget } from "./shrink/budget.ts";
+import {
+  ShrinkBudget,
+  startStopwatch,
+  type Stopwatch,
+} from "./shrink/budget.ts";
 import { hasRandomNetwork } from "./shrink/explicit_steps.ts";
 import {
   type FailingRun,
@@ -50,11 +54,19 @@ export interface ReduceOptions {
   readonly nodeCost?: number;
   /** The longest time, in seconds. @default Infinity */
   readonly seconds?: number;
+  /**
+   * The further seconds for recording variables and for the comparison with ext4.
+   *
+   * @default Infinity
+   */
+  readonly graceSeconds?: number;
+  /** The measure of those times. @default the real time since the call */
+  readonly stopwatch?: Stopwatch;
   /** Ends the work early. The result is then the best run so far. */
   readonly signal?: AbortSignal;
   /**
-   * The runner that records the best run for its explanation if the work was
-   * cut off, because the other runner may then be busy or closed.
+   * The runner that records the best run for its explanation after the signal,
+   * which may close the other runner.
    *
    * @default there is then no explanation
    */
@@ -121,20 +133,21 @@ export async function reduceFailure(
   const {
     runs = found.run.isExecutable ? TRACED_SHRINK_RUNS : SHRINK_RUNS,
     seconds = Infinity,
+    graceSeconds = Infinity,
+    stopwatch = startStopwatch(),
     nodeCost,
     signal,
     spare,
     onSmaller,
   } = options;
   const { run, verdict, fuzzed } = found;
-  const total = new ShrinkBudget(seeds, runs, seconds, signal);
-  const budget = new ShrinkBudget(
-    total,
-    SHRINKING_SHARE * runs,
-    SHRINKING_SHARE * seconds,
+  const total = new ShrinkBudget(seeds, runs, { seconds, stopwatch, signal });
+  const budget = new ShrinkBudget(total, SHRINKING_SHARE * runs, {
+    seconds: SHRINKING_SHARE * seconds,
+    stopwatch,
     signal,
     nodeCost,
-  );
+  });
   const shrinker = new Shrinker(
     budget,
     { run, verdict, faultPlan: fuzzed?.faultPlan },
@@ -147,11 +160,13 @@ export async function reduceFailure(
     return { ...smallest, runs: budget.runs, stoppedBy: "replay" };
   }
 
-  const isBusy = budget.stoppedBy === "time";
-  // The recording is exempt from the number of runs, but not from the signal.
-  const recorder = isBusy
-    ? budget
-    : new ShrinkBudget(seeds, Infinity, Infinity, signal);
+  // The recording and the comparison are exempt from the number of runs.
+  const grace = new ShrinkBudget(seeds, Infinity, {
+    seconds: seconds + graceSeconds,
+    stopwatch,
+    signal,
+  });
+  const unlimited = new ShrinkBudget(seeds, Infinity, { signal });
   const stoppedBy = budget.stoppedBy && !await needsEveryPart(shrinker, total)
     ? budget.stoppedBy
     : undefined;
@@ -160,15 +175,16 @@ export async function reduceFailure(
     isMinimal: stoppedBy === undefined && delays.length <= MAX_DELAYS &&
       !hasRandomNetwork(smallest.run),
     wantsTwin: options.wantsTwin,
-    record: async (job) =>
-      await runOne(recorder, job) ?? (spare && await runOne(spare, job)),
+    record: async (job) => {
+      // An executable's recording is no faster without variables.
+      const isOptional = job.want === "events" && !run.isExecutable;
+      return await runOne(isOptional ? grace : unlimited, job) ??
+        (signal?.aborted ? spare && await runOne(spare, job) : undefined);
+    },
   });
-  const comparer = isBusy
-    ? spare && new ShrinkBudget(spare, Infinity, Infinity, signal)
-    : recorder;
   const explanation = explained.explanation && {
     ...explained.explanation,
-    onExt4: comparer && await compareWithExt4(explained, comparer),
+    onExt4: await compareWithExt4(explained, grace),
   };
   const { faultPlan } = planned;
   return {

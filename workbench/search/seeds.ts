@@ -11,6 +11,8 @@ export interface Seeds {
   all<J extends SeedJob>(
     jobs: Iterable<J>,
   ): AsyncGenerator<[job: J, verdict: Verdict]>;
+  /** Ends the unfinished jobs, whose verdicts the caller must then ignore. */
+  abandon?(): void;
 }
 
 /** A runner that also accepts single jobs. */

@@ -102,3 +102,21 @@ Deno.test("fuzz: --shrink-time ends shrinking, and the run is still reported", {
     assert.deepEqual([code, json.reproduced], [1, true]);
     assert.deepEqual(json.shrinking, { runs: 0, stoppedEarly: true });
   }));
+
+Deno.test("simulate: unfinished shrinking prints a command that finishes it", {
+  ignore: !TRIES_ALL,
+}, () =>
+  withStore(files, async (folder) => {
+    const { json: first } = await interrupt(
+      folder,
+      "simulate --shrink --shrink-runs 2 --node-count 2 --time-limit 3",
+    );
+    const { stdout } = await new Deno.Command("sh", {
+      args: ["-c", `${first.shrinkFurther} --json`],
+      cwd: folder,
+    }).output();
+    const second = JSON.parse(new TextDecoder().decode(stdout));
+    assert.deepEqual(second.before, first.after);
+    assert.ok(second.after.operations < first.after.operations);
+    assert.deepEqual([second.valid, second.shrinkFurther], [false, undefined]);
+  }));

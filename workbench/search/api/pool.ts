@@ -16,5 +16,6 @@ export {
   NOT_DETERMINISTIC,
 } from "../describe.ts";
 export { jobsFlags } from "../jobs_flag.ts";
+export { startCpuStopwatch } from "../pool/cpu_time.ts";
 export { type SeedPoolOptions } from "../pool/options.ts";
 export { SeedPool, UnusableProgram } from "../pool/seed_pool.ts";

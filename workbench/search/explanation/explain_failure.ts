@@ -31,6 +31,13 @@ import { faultEntry, timelineOf } from "./timeline.ts";
 /** The number of faults above which the last one says little about the failure. */
 const MAX_TWIN_FAULTS = 8;
 
+/** The variables of a run whose recording took too long. */
+const UNRECORDED: KnownVariables = {
+  steps: [],
+  note:
+    "The variables were not recorded within the time limit. Replay this run to record them.",
+};
+
 export interface ExplainedFailure extends FailingRun {
   /** The explanation, unless the failure does not repeat or is too long. */
   readonly explanation?: Explanation;
@@ -43,7 +50,10 @@ interface ExplainOptions {
   readonly wantsTwin?: boolean;
   /** Whether each fault was shown to be necessary. @default true */
   readonly isMinimal?: boolean;
-  /** Performs the one replay without which there is no explanation. */
+  /**
+   * Performs the one replay without which there is no explanation. If it declines
+   * to record the variables, it is asked for the other events alone.
+   */
   readonly record?: (job: SeedJob) => Promise<Verdict | undefined>;
 }
 
@@ -61,11 +71,18 @@ export async function explainFailure(
 ): Promise<ExplainedFailure> {
   const steps = failure.run.faultScript?.steps ?? [];
   const run = withSteps(failure.run, steps, "id");
-  const { events, fingerprint, ...verdict } =
-    await record({ run, want: "events" }) ??
-      failure.verdict;
+  const full = await record({ run, want: "events" });
+  const partial = full
+    ? undefined
+    : await record({ run, want: "events-without-variables" });
+  const { events, fingerprint, ...verdict } = full ?? partial ??
+    failure.verdict;
   if (events === undefined || !showsSameFailure(failure.verdict, verdict)) {
-    return { run, verdict: failure.verdict };
+    return {
+      run,
+      verdict: failure.verdict,
+      ...partial && { variables: UNRECORDED },
+    };
   }
   // A sync takes up to one and a half times the mean.
   const waitingTime = (run.disk ? 1.5 * run.diskLatencyMs : 0) + 1;
@@ -106,7 +123,7 @@ export async function explainFailure(
       ? await compareWithTwin(failure.run, events, deviations, seeds)
       : undefined,
   };
-  const variables = {
+  const variables = partial ? UNRECORDED : {
     steps: events.events.flatMap((event) =>
       event.kind === "state" ? [event.step] : []
     ),

@@ -1,10 +1,11 @@
 /**
- * Limits the CPU time of a process and its descendants. A wall-clock limit
- * would fail runs merely because the machine is busy.
+ * Measures and limits the CPU time of worker processes. A wall-clock limit would
+ * fail runs merely because the machine is busy.
  *
  * @module
  */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { basename } from "node:path";
 import { readStat } from "@glomers/cluster/system";
 
 /**
@@ -102,4 +103,54 @@ export function afterCpuTime(
     }, seconds * 1000);
   };
   return () => clearTimeout(timer);
+}
+
+/** The last known CPU time of each running worker of this thread, by process ID. */
+const workers = new Map<number, number>();
+/** The CPU time that this thread's workers are known to have used, in seconds. */
+let workerSeconds = 0;
+
+/** Adds the time that a worker has used since it was last sampled. */
+function sample(pid: number): void {
+  const known = workers.get(pid);
+  if (known === undefined) return;
+  const seconds = Math.max(known, cpuSecondsWithChildren(pid));
+  workers.set(pid, seconds);
+  workerSeconds += seconds - known;
+}
+
+/**
+ * Includes a worker in {@linkcode startCpuStopwatch}.
+ *
+ * @returns a function to call before the worker is killed, or once it has exited
+ */
+export function meterWorker(pid: number): () => void {
+  if (hasProcStat) workers.set(pid, 0);
+  return () => {
+    sample(pid);
+    workers.delete(pid);
+  };
+}
+
+/** Omits the other threads of the process, because they may run other commands. */
+function cpuSecondsOfCommand(): number {
+  for (const pid of workers.keys()) sample(pid);
+  const thread = Number(basename(readlinkSync("/proc/thread-self")));
+  return workerSeconds + readStat(Deno.pid, thread).seconds;
+}
+
+/**
+ * Returns a function that reports the CPU seconds that this thread and its
+ * workers have used since this call. Without `/proc`, it reports real time.
+ */
+export function startCpuStopwatch(): () => number {
+  const read = hasProcStat ? cpuSecondsOfCommand : wallSeconds;
+  const start = read();
+  let last = { at: -Infinity, seconds: 0 };
+  return () => {
+    if (wallSeconds() - last.at >= 2 * PRECISION) {
+      last = { seconds: read() - start, at: wallSeconds() };
+    }
+    return last.seconds;
+  };
 }

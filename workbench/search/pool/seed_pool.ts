@@ -115,7 +115,7 @@ export class SeedPool implements SeedRunner {
   }
 
   #next(setup: WorkerSetup): void {
-    if (this.#closed) this.#rejectQueued();
+    if (this.#closed) this.rejectQueued();
     while (this.#queue.length > 0) {
       let process = this.#idle.pop();
       if (process === undefined) {
@@ -129,9 +129,19 @@ export class SeedPool implements SeedRunner {
     }
   }
 
-  #rejectQueued(): void {
+  /** Rejects the jobs that no worker has begun. */
+  rejectQueued(): void {
     for (const { reject } of this.#queue.splice(0)) {
       reject(new Error("interrupted"));
+    }
+  }
+
+  /** Rejects the queued jobs, and kills the busy workers. The pool stays open. */
+  abandon(): void {
+    this.rejectQueued();
+    for (const process of this.#processes.difference(new Set(this.#idle))) {
+      process.alive = false;
+      process.kill();
     }
   }
 
@@ -216,7 +226,7 @@ export class SeedPool implements SeedRunner {
   async close(): Promise<void> {
     this.#closed = true;
     const ends = [...this.#processes].map((process) => process.kill());
-    this.#rejectQueued();
+    this.rejectQueued();
     await Promise.all(ends);
     await this.#setup.catch(() => {}); // wait for `deno info` to exit too
     await this.#watchdog[Symbol.asyncDispose]();

@@ -12,7 +12,7 @@ import {
   signalGroup,
   Watchdog,
 } from "@glomers/cluster/system";
-import { afterCpuTime } from "./cpu_time.ts";
+import { afterCpuTime, meterWorker } from "./cpu_time.ts";
 import { warn } from "@glomers/terminal";
 import { type SeedProgress, trafficNotice } from "../seed_progress.ts";
 import { type SeedJob, type WorkerAnswer } from "../verdict.ts";
@@ -42,6 +42,7 @@ export class SeedProcess {
   readonly #writer: WritableStreamDefaultWriter<Uint8Array>;
   readonly #lines: AsyncGenerator<string>;
   readonly #log: WorkerLog;
+  readonly #stopMetering: () => void;
 
   constructor(
     private readonly setup: WorkerSetup,
@@ -72,8 +73,10 @@ export class SeedProcess {
     }).spawn();
     const { pid } = this.#process;
     watchdog.watch(pid);
+    this.#stopMetering = meterWorker(pid);
     this.#process.status.then(() => {
       this.#hasEnded = true;
+      this.#stopMetering();
       watchdog.forget(pid);
     });
     this.#writer = this.#process.stdin.getWriter();
@@ -186,6 +189,7 @@ export class SeedProcess {
   }
 
   async kill(): Promise<void> {
+    this.#stopMetering();
     if (!this.#hasEnded) signalGroup(this.#process.pid, "SIGKILL");
     await this.#process.status;
     await this.#log.ended;

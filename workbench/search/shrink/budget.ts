@@ -1,6 +1,6 @@
 /**
- * Limits the effort of shrinking. By default, the budget counts runs and not
- * time, so the result is the same on every machine.
+ * Limits the effort of shrinking, in runs and in time. With a limit of runs alone,
+ * the result is the same on every machine.
  *
  * @module
  */
@@ -10,8 +10,29 @@ import { type SeedJob, type Verdict } from "../verdict.ts";
 /** The number of messages for which a long run counts as one more run. */
 const MESSAGES_PER_RUN = 2000;
 
-/** The longest delay that `setTimeout` supports, in ms. */
-const MAX_TIMER = 2 ** 31 - 1;
+/** The interval at which the clock is read during a run, in ms. */
+const POLL_INTERVAL = 100;
+
+/** A function that returns the seconds that have been spent. */
+export type Stopwatch = () => number;
+
+/** Starts to measure real time. */
+export function startStopwatch(): Stopwatch {
+  const start = performance.now();
+  return () => (performance.now() - start) / 1000;
+}
+
+/** The limits of a budget besides its number of runs. */
+interface Limits {
+  /** The reading of the stopwatch at which the budget ends. */
+  readonly seconds?: number;
+  /** @default the real time since the budget was created */
+  readonly stopwatch?: Stopwatch;
+  /** A signal that ends the budget, and may close the runner. */
+  readonly signal?: AbortSignal;
+  /** The number of runs that each node of a slow program counts as. */
+  readonly nodeCost?: number;
+}
 
 /** A runner that yields no more verdicts once its budget is spent. */
 export class ShrinkBudget implements Seeds {
@@ -20,28 +41,25 @@ export class ShrinkBudget implements Seeds {
   /** The limit because of which a run was refused, if any. */
   stoppedBy: "runs" | "time" | "signal" | undefined;
   #remaining: number;
-  readonly #start = performance.now();
-  readonly #deadline: number;
+  readonly #timeShare: () => number;
+  readonly #signal: AbortSignal | undefined;
+  readonly #nodeCost: number;
 
-  /**
-   * @param signal ends the budget, and may close the runner
-   * @param nodeCost the number of runs that each node of a slow program counts as
-   */
   constructor(
     private readonly seeds: Seeds,
     readonly maxRuns: number,
-    private readonly seconds: number = Infinity,
-    private readonly signal?: AbortSignal,
-    private readonly nodeCost: number = 0,
+    { seconds = Infinity, stopwatch = startStopwatch(), signal, nodeCost = 0 }:
+      Limits = {},
   ) {
     this.#remaining = maxRuns;
-    this.#deadline = this.#start + 1000 * seconds;
+    this.#timeShare = () => stopwatch() / seconds;
+    this.#signal = signal;
+    this.#nodeCost = nodeCost;
   }
 
   /** The share of the runs or of the time that is spent, whichever is larger. */
   get spentShare(): number {
-    const seconds = (performance.now() - this.#start) / 1000;
-    return Math.max(1 - this.#remaining / this.maxRuns, seconds / this.seconds);
+    return Math.max(1 - this.#remaining / this.maxRuns, this.#timeShare());
   }
 
   async *all<J extends SeedJob>(
@@ -56,29 +74,34 @@ export class ShrinkBudget implements Seeds {
       if (count++ > 0 && this.#refuses()) return;
       this.runs++;
       const [{ run }, { messages }] = result;
-      this.#remaining -= Math.max(1, this.nodeCost * run.nodeIds.length) *
+      this.#remaining -= Math.max(1, this.#nodeCost * run.nodeIds.length) *
         (1 + Math.floor(messages / MESSAGES_PER_RUN));
       yield result;
     }
-    if (this.signal?.aborted) this.stoppedBy ??= "signal";
+    if (this.#signal?.aborted) this.stoppedBy ??= "signal";
     if (count === limit && !wanted.next().done) this.stoppedBy ??= "runs";
+  }
+
+  abandon(): void {
+    this.seeds.abandon?.();
   }
 
   /** Waits for the next result, but not beyond the deadline or the signal. */
   async #next<T>(results: AsyncGenerator<T>): Promise<T | undefined> {
     const { promise: late, resolve } = Promise.withResolvers<undefined>();
-    const wait = this.#deadline - performance.now();
-    const timer = wait > MAX_TIMER ? undefined : setTimeout(() => {
+    const timer = setInterval(() => {
+      if (this.#timeShare() < 1) return;
       this.stoppedBy ??= "time";
       resolve(undefined);
-    }, wait);
+      this.abandon();
+    }, POLL_INTERVAL);
     try {
       return (await Promise.race([results.next(), late]))?.value;
     } catch (error) {
-      if (!this.signal?.aborted) throw error;
+      if (!this.#signal?.aborted) throw error;
       return undefined; // The signal has closed the runner.
     } finally {
-      clearTimeout(timer);
+      clearInterval(timer);
     }
   }
 
@@ -92,8 +115,8 @@ export class ShrinkBudget implements Seeds {
   }
 
   #refuses(): boolean {
-    if (this.signal?.aborted) this.stoppedBy ??= "signal";
-    if (performance.now() >= this.#deadline) this.stoppedBy ??= "time";
+    if (this.#signal?.aborted) this.stoppedBy ??= "signal";
+    if (this.#timeShare() >= 1) this.stoppedBy ??= "time";
     if (this.#remaining <= 0) this.stoppedBy ??= "runs";
     return this.stoppedBy !== undefined;
   }

@@ -8,3 +8,5 @@
 export const SHRINK_RUNS = 4000;
 /** The same budget for executables, which run much more slowly. */
 export const TRACED_SHRINK_RUNS = 200;
+/** The CPU seconds that a command spends on a failure, unless the user sets a limit. */
+export const FAILURE_CPU_SECONDS = 30;

@@ -27,11 +27,12 @@ import {
   SeedPool,
 } from "@glomers/search/pool";
 import { type SeedRunner } from "@glomers/search";
-import { describeStop, sizeOfFailure } from "@glomers/search/explain";
+import { sizeOfFailure } from "@glomers/search/explain";
 import {
   explanationText,
   type Investigated,
   secureFailure,
+  stopText,
 } from "../../investigate.ts";
 import { type PoolOpener } from "../../store_failure.ts";
 import { row } from "../../terminal/summary.ts";
@@ -178,10 +179,10 @@ export async function simulateBurst(
       openPool,
       isDetailed: settings.verbose,
       // The detector's report needs no smaller run.
-      runs: verdict.kinds.includes("data-race")
-        ? 0
-        : settings.shrinkRuns ?? TRACED_STAGE_SHRINK_RUNS,
-      seconds: settings.shrinkTime,
+      limits: verdict.kinds.includes("data-race")
+        ? { shrinkRuns: 0 }
+        : settings,
+      defaultRuns: TRACED_STAGE_SHRINK_RUNS,
       signal,
     },
   );
@@ -219,8 +220,8 @@ async function runSeeds(
         pool,
         openPool,
         isDetailed: settings.verbose,
-        runs: settings.shrinkRuns ?? runs,
-        seconds: settings.shrinkTime,
+        limits: settings,
+        defaultRuns: runs,
         nodeCost,
         signal,
       });
@@ -250,7 +251,7 @@ function describeSize(failure: Investigated): string {
   ]);
   return failure.stoppedBy === undefined
     ? `The smallest failing run has ${size}.`
-    : `This failing run has ${size}.\n${describeStop(failure.stoppedBy)}`;
+    : `This failing run has ${size}.`;
 }
 
 async function printFailure(
@@ -258,6 +259,7 @@ async function printFailure(
   settings: CheckSettings,
 ): Promise<void> {
   if (failure.runs > 0) inform(describeSize(failure));
+  for (const line of stopText(failure, settings)) inform(line);
   const { run, result, advice } = failure.stored;
   const replay = commandFor({ ...run, logStderr: true });
   if (result !== undefined) {

@@ -97,6 +97,8 @@ export async function searchRandomly(context: SearchContext): Promise<number> {
     statistics.add(result);
     const startupNote = startups.add(result);
     if (isFailure(result.verdict)) {
+      // The runs that were queued ahead would spend the time for shrinking.
+      if (!options.keepGoing) pool.rejectQueued();
       await addFailure(result, startupNote);
       if (!options.keepGoing) break;
     }

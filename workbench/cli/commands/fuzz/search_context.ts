@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type PoolOpener } from "../../store_failure.ts";
+import { type SeedPool, type SeedPoolOptions } from "@glomers/search/pool";
 import { type FuzzOptions } from "./options.ts";
 
 /** The options of a search, and the means to run it. */
@@ -12,5 +12,5 @@ export interface SearchContext {
   /** The command line, without the name of the command. */
   readonly args: readonly string[];
   readonly signal: AbortSignal;
-  readonly openPool: PoolOpener;
+  readonly openPool: (overrides?: Partial<SeedPoolOptions>) => SeedPool;
 }

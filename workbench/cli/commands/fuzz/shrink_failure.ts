@@ -9,11 +9,7 @@ import {
   type SeedRunner,
   type Verdict,
 } from "@glomers/search";
-import {
-  describeStop,
-  replayable,
-  sizeOfFailure,
-} from "@glomers/search/explain";
+import { replayable, sizeOfFailure } from "@glomers/search/explain";
 import { captureFailure } from "@glomers/search/fuzz";
 import { quoted } from "@glomers/flags";
 import { inform } from "@glomers/terminal";
@@ -22,7 +18,10 @@ import {
   formatSize,
   type Investigated,
   secureFailure,
+  shrinkFurtherCommand,
+  stopText,
 } from "../../investigate.ts";
+import { type ShrinkLimits } from "../../shrink_flags.ts";
 import {
   abortedFailure,
   type Discovery,
@@ -74,15 +73,14 @@ export async function announceFailure(
   const {
     openPool,
     signal,
-    options: { space, shrinkTime, shrinkRuns, verbose, json },
+    options: { space, verbose, json },
   } = context;
   const found = { run, verdict, fuzzed: { space, faultPlan } };
   const means = {
     pool,
     openPool,
     signal,
-    runs: shrinkRuns,
-    seconds: shrinkTime,
+    limits: context.options,
     wantsTwin: verbose || json,
     isDetailed: verbose || json,
   };
@@ -96,7 +94,11 @@ export async function announceFailure(
       smallest.planned ?? job,
     );
     const explanation = [...explanationText(smallest, verbose), kept.text];
-    const { text, fields } = describeShrinking(replayable(found), smallest);
+    const { text, fields } = describeShrinking(
+      replayable(found),
+      smallest,
+      context.options,
+    );
     return {
       stored: storedFailure(context, smallest, smallest.stored, explanation),
       text,
@@ -139,6 +141,7 @@ function keep(
 function describeShrinking(
   original: FailingRun,
   smallest: Investigated,
+  limits: ShrinkLimits,
 ): Discovery {
   const { runs, stoppedBy, explanation, run } = smallest;
   if (runs === 0 && stoppedBy === undefined) return { text: "", fields: {} };
@@ -150,18 +153,19 @@ function describeShrinking(
     `\n${change} on ${
       countOf(run.nodeIds.length, "node")
     }, not counting the final reads.`,
+    ...stopText(smallest, limits),
   ];
-  if (stoppedBy === "runs" || stoppedBy === "time") {
-    lines.push(
-      `Shrinking stopped early, after ${countOf(runs, "run")}; ` +
-        `raise --shrink-${stoppedBy} for a smaller run.`,
-    );
-  } else if (stoppedBy !== undefined) lines.push(describeStop(stoppedBy));
   const [before, after] = [original, smallest].map(sizeOfFailure)
     .map(({ operations, steps }) => ({ operations, steps }));
   const shrinking = { runs, stoppedEarly: stoppedBy !== undefined };
   return {
     text: lines.join("\n"),
-    fields: { before, after, shrinking, path: explanation },
+    fields: {
+      before,
+      after,
+      shrinking,
+      shrinkFurther: shrinkFurtherCommand(smallest, limits),
+      path: explanation,
+    },
   };
 }

@@ -19,11 +19,13 @@ import {
   type SeedRunner,
   UNKNOWN_IS_NOT_SHRUNK,
 } from "@glomers/search";
-import { describeStop, sizeOfFailure } from "@glomers/search/explain";
+import { sizeOfFailure } from "@glomers/search/explain";
 import {
   explanationText,
   type Investigated,
   secureFailure,
+  shrinkFurtherCommand,
+  stopText,
 } from "../../investigate.ts";
 import { type ShrinkLimits } from "../../shrink_flags.ts";
 import { type PoolOpener } from "../../store_failure.ts";
@@ -55,8 +57,7 @@ export async function shrink(
     signal,
     isDetailed,
     wantsTwin: isDetailed,
-    runs: run.shrinkRuns,
-    seconds: run.shrinkTime,
+    limits: run,
   };
   const investigate = await secureFailure(
     { run, verdict },
@@ -84,9 +85,8 @@ export async function shrink(
     : { trace: undefined };
   const script = smallest.run.faultScript;
   const newScript = script?.file === run.faultScript?.file ? undefined : script;
-  const before = { operations: verdict.mainOperations, faults: verdict.faults };
-  const { operations, faults } = sizeOfFailure(isolated);
-  const after = { operations, faults };
+  const [before, after] = [{ run, verdict }, isolated].map(sizeOfFailure)
+    .map(({ operations, faults }) => ({ operations, faults }));
   const outcome = verdict.valid === "unknown"
     ? UNKNOWN_IS_NOT_SHRUNK
     : `Shrunk in ${counted(isolated.runs, "run")}, from ${
@@ -109,6 +109,7 @@ export async function shrink(
         },
       before,
       after,
+      shrinkFurther: shrinkFurtherCommand(isolated, run),
       path: isolated.explanation,
     },
     text: [
@@ -119,7 +120,7 @@ export async function shrink(
       ...advice ? [advice] : [],
       ...trace ? [`\n${trace}`] : [],
       `\n${outcome}`,
-      ...isolated.stoppedBy ? [describeStop(isolated.stoppedBy)] : [],
+      ...stopText(isolated, run),
     ].join("\n"),
     findings,
   });

@@ -3,8 +3,11 @@
  * time.
  */
 import assert from "node:assert/strict";
-import { afterCpuTime } from "../../pool/cpu_time.ts";
-import { needs } from "@glomers/test-support/system";
+import { setTimeout } from "node:timers/promises";
+import { parseRun } from "@glomers/cluster/options";
+import { SeedPool } from "../../pool/seed_pool.ts";
+import { afterCpuTime, startCpuStopwatch } from "../../pool/cpu_time.ts";
+import { folderWith, needs } from "@glomers/test-support/system";
 import { TRIES_ALL } from "@glomers/test-support";
 
 /**
@@ -54,3 +57,37 @@ Deno.test(
     assert.ok(looping < 60 && idle < 60);
   },
 );
+
+Deno.test({
+  name:
+    "seeds: the stopwatch counts an abandoned run, and the pool stays usable",
+  ...needs("linux"),
+}, async () => {
+  using folder = folderWith({
+    "node.js": `export default (node) => node.serve("echo", {
+      echo({ echo }) {
+        while (node.peers.length > 0);
+        return { type: "echo_ok", echo };
+      },
+    });`,
+  });
+  const file = `${folder.path}/node.js`;
+  await using pool = new SeedPool({ programs: [file], size: 1, timeout: 60 });
+  const runOn = (nodes: number) =>
+    pool.run({
+      run: parseRun([
+        "--program",
+        file,
+        ...`-w echo --seed 1 --time-limit 2 --node-count ${nodes}`.split(" "),
+      ]),
+    });
+  await runOn(1);
+  const [during, after] = [startCpuStopwatch(), startCpuStopwatch()];
+  const looping = Promise.allSettled([runOn(2), runOn(2)]);
+  while (during() < 0.3) await setTimeout(100);
+  pool.abandon();
+  const [, queued] = await looping;
+  assert.equal(queued.status, "rejected");
+  assert.ok(0.3 <= after() && after() < 60);
+  assert.equal((await runOn(1)).valid, true);
+});
