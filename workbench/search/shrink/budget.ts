@@ -41,6 +41,8 @@ export class ShrinkBudget implements Seeds {
   /** The limit because of which a run was refused, if any. */
   stoppedBy: "runs" | "time" | "signal" | undefined;
   #remaining: number;
+  /** The timer that watches the clock during a run. */
+  #timer: ReturnType<typeof setInterval> | undefined;
   readonly #timeShare: () => number;
   readonly #signal: AbortSignal | undefined;
   readonly #nodeCost: number;
@@ -83,6 +85,8 @@ export class ShrinkBudget implements Seeds {
   }
 
   abandon(): void {
+    // The timer would otherwise abandon the next job, which has another budget.
+    clearInterval(this.#timer);
     this.seeds.abandon?.();
   }
 
@@ -95,6 +99,7 @@ export class ShrinkBudget implements Seeds {
       resolve(undefined);
       this.abandon();
     }, POLL_INTERVAL);
+    this.#timer = timer;
     try {
       return (await Promise.race([results.next(), late]))?.value;
     } catch (error) {

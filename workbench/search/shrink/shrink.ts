@@ -153,12 +153,16 @@ export async function needsEveryPart(
   reserve: ShrinkBudget,
 ): Promise<boolean> {
   const { smallest, original, run } = shrinker;
+  // For a large run, even listing the removals takes seconds.
+  const isLarge = stepsOf(run).length > script.MAX_EXPLICIT_STEPS ||
+    hasManyOperations(shrinker);
+  if (isLarge || hasRandomNetwork(run)) return false;
   const affordable = reserve.maxRuns - reserve.runs;
   const open = PARTS.values()
     .flatMap((parts) => withoutChunks(parts(smallest), 1))
     .filter((candidate) => shrinker.isOpen(candidate)).take(affordable + 1)
     .toArray();
-  if (hasRandomNetwork(run) || open.length > affordable) return false;
+  if (open.length > affordable) return false;
   for await (const [, verdict] of reserve.all(open)) {
     if (showsSameFailure(original.verdict, verdict)) return false;
   }

@@ -1,5 +1,6 @@
 /** Tests shrinking and explaining a run with hundreds of faults. */
 import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
 import { shownEntries } from "@glomers/analysis/explanation";
 import { type FaultStep } from "@glomers/cluster/faults";
 import { parseRun } from "@glomers/cluster/options";
@@ -8,7 +9,7 @@ import { sequentialRunner } from "@glomers/test-support/runs";
 import { explainAsItIs } from "../explain_as_it_is.ts";
 import { reduceFailure } from "../reduce_failure.ts";
 import { inOrder, type Seeds } from "../seeds.ts";
-import { type FailingRun, stepsOf } from "../shrink/failing_run.ts";
+import { anchored, type FailingRun, stepsOf } from "../shrink/failing_run.ts";
 import { type SeedJob, type Verdict } from "../verdict.ts";
 
 const tick = message("tick", { number: integer });
@@ -49,7 +50,9 @@ async function noisyFailure(): Promise<FailingRun> {
     ...parseRun(flags.split(" ")),
     faultScript: { file: "", steps: [...delays, ...outages] },
   };
-  return { run, verdict: await runner.run({ run }) };
+  const verdict = await runner.run({ run });
+  const exact = anchored({ run, verdict });
+  return { run: exact, verdict: await runner.run({ run: exact }) };
 }
 
 const countOf = ({ run }: FailingRun, kind: FaultStep["do"]): number =>
@@ -118,4 +121,21 @@ Deno.test("many faults: a slow recording is abandoned for a path without variabl
   assert.equal(abandoned, 1);
   assert.ok(explanation?.timeline.some(({ type }) => type === "tick"));
   assert.ok(variables?.note);
+});
+
+Deno.test("many faults: the recording after an abandoned candidate is left to finish", async () => {
+  let [seconds, abandoned] = [0, 0];
+  const perform = async (job: SeedJob): Promise<Verdict> => {
+    seconds = 30;
+    // The recording lasts until every timer of the budgets has been due.
+    await (job.want === "events" ? setTimeout(250) : new Promise(() => {}));
+    return await runner.run(job);
+  };
+  const { explanation } = await reduceFailure(
+    await noisyFailure(),
+    { all: (jobs) => inOrder(jobs, perform, 1), abandon: () => abandoned++ },
+    { seconds: 20, stopwatch: () => seconds },
+  );
+  assert.ok(explanation);
+  assert.equal(abandoned, 1);
 });
