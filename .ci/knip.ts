@@ -51,7 +51,8 @@ const PROGRAMS = [
 /** The modules that Deno or a worker starts. */
 const SCRIPTS = [
   "**/*_test.{ts,tsx}",
-  "dev/bench/{fuzzing/search_process,fuzzing/techniques,peers/baseline,peers/minimal_simulator}.ts",
+  "dev/bench/fuzzing/{rate_process,search_process,techniques}.ts",
+  "dev/bench/peers/{baseline,minimal_simulator}.ts",
   "dev/test_support/runner/slowest.ts",
   "dev/tests/corpus/rewrite.ts",
   "dev/tools/{databases,fuzz,lint_style,oldest_deno,take_pictures}.ts",

@@ -50,11 +50,13 @@ const costRows = (
 ];
 
 /** Selects the results of fuzzing one protocol. */
-function protocolRows(area: string, name: string, limit: number): Selection[] {
+function rateRows(area: string): Selection[] {
   return [
-    named(area, `${name}: bugs found within ${limit} CPU s`),
-    named(area, `${name}: false alarms`),
-  ];
+    "failures per CPU second",
+    "bugs found within 30 CPU s",
+    "false alarms",
+  ]
+    .map((figure) => named(area, figure));
 }
 
 /** A way to run broadcast.ts: a pattern for the names of its rows, and a label. */
@@ -419,25 +421,24 @@ export const documented: readonly Section[] = [
   },
   {
     title: "Fuzzing",
-    method: "Bugs are planted one at a time, and a bug counts as found if " +
-      "at least three of five searches find it in time. A false alarm " +
-      "is a failure of the correct program. The fuzzer was tuned on " +
-      "every protocol.",
-    selections: [
-      "Raft",
-      "Viewstamped Replication",
-      "CASPaxos",
-      "Kafka's ISR",
-      "Percolator",
-      "Multi-Paxos",
-    ]
-      .flatMap((name) => protocolRows("fuzzing", name, 30)),
+    method: "Bugs are planted one at a time in six protocols, on which the " +
+      "fuzzer was tuned. A search continues after a failure, and the rate " +
+      "is the geometric mean over the bugs, so higher is better. A false " +
+      "alarm is a failure of the correct program.",
+    selections: rateRows("fuzzing"),
+  },
+  {
+    title: "Fuzzing held-out protocols",
+    method: "The same method is applied to two protocols on which the fuzzer " +
+      "was not tuned. A bug counts as found if two of three searches find it.",
+    selections: rateRows("fuzzing_held_out"),
   },
   {
     title: "Fuzzing an executable",
-    method: "The same method is applied to a native Go node around etcd's " +
-      "Raft library, with mistakes in the integration.",
-    selections: protocolRows("fuzzing_etcd", "etcd's Raft", 120),
+    method: "A native Go node around etcd's Raft library has mistakes in the " +
+      "integration. One counts as found if three of five searches find it.",
+    selections: ["bugs found within 120 CPU s", "false alarms"]
+      .map((figure) => named("fuzzing_etcd", `etcd's Raft: ${figure}`)),
   },
   {
     title: "Fuzzing our solutions",

@@ -100,11 +100,15 @@ const areas: Record<
     return { rows: () => longRunRows("kafka_long_run") };
   },
   speed: () => import("./peers/areas/speed.ts"),
-  fuzzing: () => import("./fuzzing/protocols.ts"),
-  fuzzing_etcd: async () => {
-    const { etcdRows } = await import("./fuzzing/protocols.ts");
-    return { rows: etcdRows };
+  fuzzing: async () => {
+    const { rows } = await import("./fuzzing/rates.ts");
+    return { rows: () => rows("fuzzing") };
   },
+  fuzzing_held_out: async () => {
+    const { rows } = await import("./fuzzing/rates.ts");
+    return { rows: () => rows("fuzzing_held_out") };
+  },
+  fuzzing_etcd: () => import("./fuzzing/etcd.ts"),
   fuzzing_mutants: () => import("./fuzzing/mutants.ts"),
 };
 

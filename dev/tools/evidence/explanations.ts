@@ -12,7 +12,7 @@ import { type ReducedFailure, reduceFailure } from "@glomers/search/explain";
 import { fuzz, isFailure, parseSearchSpace } from "@glomers/search/fuzz";
 import { verifyExplanation } from "@glomers/test-support/evidence";
 import { completeRun, sequentialRunner } from "@glomers/test-support/runs";
-import { protocols } from "../../bench/fuzzing/protocols.ts";
+import { programFlags, protocols } from "../../bench/fuzzing/protocols.ts";
 import { findingsIn, verifyOutcome } from "../../tests/evidence/outcome.ts";
 import { type Tally, tallyOf } from "./tally.ts";
 
@@ -45,15 +45,15 @@ export async function* verifyExplanations(
       yield await verify(name, { ...smallest, explanation }, program);
     }
   }
-  for (const { name: protocol, claims, bugs, program } of protocols) {
-    for (const bug of bugs) {
-      const name = `explanations/bugs/${protocol}/${bug}`;
+  for (const protocol of protocols) {
+    for (const bug of protocol.bugs) {
+      const name = `explanations/bugs/${protocol.name}/${bug}`;
       if (!selection.test(name)) continue;
       for (let i = 0; i < seedCount; i++) {
         const seed = `--seed ${bug}-${i}`;
         yield* verifyBug(`${name} ${seed}`, [
-          ...`${claims} ${seed}`.split(" "),
-          ...program(bug),
+          ...`${protocol.claims} ${seed}`.split(" "),
+          ...programFlags(protocol, bug),
         ]);
       }
     }

@@ -19,3 +19,4 @@ export { jobsFlags } from "../jobs_flag.ts";
 export { startCpuStopwatch } from "../pool/cpu_time.ts";
 export { type SeedPoolOptions } from "../pool/options.ts";
 export { SeedPool, UnusableProgram } from "../pool/seed_pool.ts";
+export { v8Flags } from "../pool/worker_flags.ts";
