@@ -1,6 +1,6 @@
 /**
- * Turns some runs into focused runs, whose settings widen one kind of narrow
- * window. Independent draws would rarely produce such a combination.
+ * Turns some runs into focused runs, whose settings suit one way of aiming
+ * faults. Independent draws would rarely produce such a combination.
  *
  * @module
  */
@@ -16,9 +16,9 @@ type Focus = FaultPlan["focus"];
  */
 const SHARES = {
   unsynced: 0.1,
-  durability: 0.22,
-  quorums: 0.13,
-  chain: 0.23,
+  durability: 0.2,
+  quorums: 0.14,
+  paced: 0.46,
 } as const;
 
 /** Draws the focus of a run, or returns undefined for an ordinary run. */
@@ -28,9 +28,7 @@ export function drawFocus(
 ): Focus {
   let rest = new Random(seed).fork("focus").float();
   const focus = FOCUSES.find((name) => (rest -= SHARES[name]) < 0);
-  const isClaimed = aimsAtSyncs(focus)
-    ? disk && nemesis.includes("kill")
-    : focus !== "chain" || nemesis.length > 0;
+  const isClaimed = !aimsAtSyncs(focus) || disk && nemesis.includes("kill");
   return isClaimed ? focus : undefined;
 }
 
@@ -41,12 +39,11 @@ interface FocusedLoad {
   /** Whether the size of the run is never doubled. */
   readonly staysSmall?: true;
   readonly clientsPerNode?: number;
-  readonly nodeCounts?: readonly number[];
 }
 
 /** Returns the load that a focus requires. */
 export function loadOf(focus: Focus): FocusedLoad {
-  const dense = { requestFactor: 2, clientsPerNode: 8, nodeCounts: [3] };
+  const dense = { requestFactor: 2, clientsPerNode: 8 };
   switch (focus) {
     case "unsynced":
       // Requests must overlap.
@@ -54,9 +51,9 @@ export function loadOf(focus: Focus): FocusedLoad {
     case "durability":
     case "quorums":
       return { ...dense, lengthFactor: 1 / 5, staysSmall: true };
-    case "chain":
-      // Steps wait for progress, and need a majority without the leader.
-      return { ...dense, lengthFactor: 1 / 2, nodeCounts: [3, 3, 3, 3, 3, 5] };
+    case "paced":
+      // Some clients must be free while others wait for an isolated node.
+      return { lengthFactor: 1, requestFactor: 2.2, clientsPerNode: 8 };
     case undefined:
       return { lengthFactor: 1, requestFactor: 1 };
   }
@@ -66,16 +63,25 @@ export function loadOf(focus: Focus): FocusedLoad {
 type Latencies = Pick<SimulatedRun, "latencyMs" | "diskLatencyMs">;
 
 /**
- * Draws latencies under which requests overlap, if the focus requires that.
+ * Draws the latencies of a focus. Except in a paced run, they make requests
+ * overlap.
  *
  * @param interval the mean time between requests, in ms
+ * @param timeScale the program's time scale, in ms
  */
 export function drawFocusedLatencies(
   focus: Focus,
   interval: number,
+  timeScale: number,
   random: Random,
 ): Latencies | undefined {
-  if (!aimsAtSyncs(focus) && focus !== "quorums") return undefined;
+  if (focus === undefined) return undefined;
+  if (focus === "paced") {
+    return {
+      latencyMs: timeScale * random.logUniform(1 / 250, 1 / 8),
+      diskLatencyMs: timeScale * random.logUniform(1 / 400, 1 / 10),
+    };
+  }
   const slow = interval *
     (aimsAtSyncs(focus)
       ? random.logUniform(1 / 8, 1)
