@@ -17,13 +17,14 @@ import {
 } from "../network/journal.ts";
 import { type Network } from "../network/network.ts";
 import { type RunOptions } from "../run_options.ts";
+import { Chain } from "./chain.ts";
 import { Coverage } from "./coverage.ts";
 import { FaultInjector } from "./fault_injector.ts";
 import { aimsAtSyncs, type FaultPlan, permits } from "./fault_plan.ts";
 import { MessageFaults } from "./message_faults.ts";
 import { MessageShapes, mixHash } from "./message_shapes.ts";
 import { NodeFaults } from "./node_faults.ts";
-import { Pacer } from "./pacer.ts";
+import { OldMessages } from "./old_messages.ts";
 import { lastingPhase, type Phase, Tactics } from "./tactics.ts";
 import { CALM_SHARE, TimeScaleMeter } from "./time_scale.ts";
 import { Windows } from "./windows.ts";
@@ -38,6 +39,8 @@ export interface AdversaryReport {
   readonly phaseStarts: readonly number[];
   /** The hashes of the run's behaviors. */
   readonly behaviors: readonly number[];
+  /** The name of the scenario that the run followed, if any. */
+  readonly scenario?: string;
   /** The estimates of the program's time scale in ms, if it was measured. */
   readonly timeScales?: readonly number[];
 }
@@ -63,7 +66,7 @@ export class Adversary {
   readonly #tactics: Tactics;
   #faults: Faults | undefined;
   #meter: TimeScaleMeter | undefined;
-  #pacer: Pacer | undefined;
+  #chain: Chain | undefined;
   /** The current phase, or undefined while no faults are injected. */
   #phase: Phase | undefined;
   readonly #phaseStarts: number[] = [];
@@ -81,10 +84,7 @@ export class Adversary {
 
   constructor(
     private readonly plan: FaultPlan,
-    private readonly options: Pick<
-      RunOptions,
-      "nodeIds" | "disk" | "timeLimitSeconds"
-    >,
+    private readonly options: Pick<RunOptions, "nodeIds" | "timeLimitSeconds">,
     private readonly scheduler: Scheduler,
   ) {
     this.#random = new Random(plan.seed).fork("instants");
@@ -110,13 +110,17 @@ export class Adversary {
       nodes,
     );
     const faults = this.#faults = { injector, nodes, messages };
-    if (plan.focus === "paced" && plan.timeScale !== undefined) {
-      this.#pacer = new Pacer(plan, options, messages, {
-        latency: network.latency,
-        timeScale: plan.timeScale,
-        now: () => scheduler.now(),
-        endPhaseAt: (time) => this.#endPhaseAt(time),
-      });
+    if (plan.focus === "chain") {
+      this.#chain = new Chain(
+        plan,
+        options.nodeIds,
+        new OldMessages(messages),
+        {
+          latency: network.latency,
+          now: () => scheduler.now(),
+          endPhaseAt: (time) => this.#endPhaseAt(time),
+        },
+      );
     }
     network.afterSend = (packet) => this.#onSend(packet, faults);
     const start = this.#start = scheduler.now() + idle;
@@ -133,7 +137,7 @@ export class Adversary {
     const { dest } = packet;
     if (type !== "recv") return;
     if (this.#phase !== undefined && !involvesClient(packet)) {
-      this.#pacer?.onReceive(packet, this.#shapes.of(packet.body));
+      this.#chain?.onReceive(packet, this.#shapes.of(packet.body));
     }
     if (!this.options.nodeIds.includes(dest)) return;
     this.#meter?.onInput(dest, this.scheduler.now());
@@ -146,7 +150,6 @@ export class Adversary {
   onSync(node: string, ms: number): void {
     this.#meter?.onInput(node, this.scheduler.now() + ms);
     this.#coverage.add(node, SYNC_BEGINS);
-    if (this.#phase !== undefined) this.#pacer?.onSync(node);
     this.#windows.onSync(node, this.scheduler.now() + ms);
     // A node may send its message first, and then begin the sync.
     const sent = this.#lastSent.get(node);
@@ -165,6 +168,7 @@ export class Adversary {
       counts,
       phaseStarts: this.#phaseStarts,
       behaviors: this.#coverage.behaviors,
+      scenario: this.#chain?.name,
       timeScales: this.#meter?.timeScales,
     };
   }
@@ -197,12 +201,12 @@ export class Adversary {
       this.#faults?.injector.isOver
     ) return this.#end();
     this.#phaseStarts.push(this.scheduler.now() - this.#start);
-    const drawn = this.#tactics.phase(number, timeScale, this.#involved);
-    const phase = this.#pacer?.aim(drawn) ?? drawn;
+    const phase = this.#chain?.phase(number, timeScale) ??
+      this.#tactics.phase(number, timeScale, this.#involved);
     this.#endPhaseAt(this.scheduler.now() + phase.duration);
     this.#enter({ ...phase, restarts: [...phase.restarts, ...this.#victims] });
     this.#victims = [];
-    this.#pacer?.deliver();
+    this.#chain?.deliver();
   }
 
   #enter(phase: Phase): void {
@@ -230,7 +234,7 @@ export class Adversary {
     const phase = injector.isOver ? undefined : this.#phase;
     const isBlocked = isInternal && phase !== undefined &&
       messages.onSend(packet, shape, phase);
-    if (phase) this.#pacer?.onSend(packet, shape);
+    if (phase) this.#chain?.onSend(packet, shape);
     if (!isFromNode) return;
     if (isInternal) {
       this.#meter?.onSend(src, body.type, this.scheduler.now());

@@ -15,7 +15,7 @@ export type FaultKind =
   | "duplicate";
 
 /** The values of {@linkcode FaultPlan.focus}. */
-export const FOCUSES = ["unsynced", "durability", "quorums", "paced"] as const;
+export const FOCUSES = ["unsynced", "durability", "quorums", "chain"] as const;
 
 /**
  * The input of an adversary. A plan is plain data, and a run with the same
@@ -36,13 +36,13 @@ export interface FaultPlan {
    */
   readonly variety: number;
   /**
-   * The moments at which the faults are aimed. @default none
+   * The narrow window at which the faults are aimed. @default none
    *
    * - `unsynced`: a node restarts just after sending a message during a sync.
    * - `durability`: the same in a partitioned cluster, and also when any node
    *   replies to a client during that sync.
    * - `quorums`: the reachable majority changes within single requests.
-   * - `paced`: a fault strikes when an update has succeeded, or at a rare event.
+   * - `chain`: a damaging step is followed by one that exposes the damage.
    */
   readonly focus?: typeof FOCUSES[number];
   /** The probability that a kill is a process crash. */

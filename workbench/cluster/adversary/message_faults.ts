@@ -106,18 +106,11 @@ export class MessageFaults {
     action: "delay" | "duplicate",
     random: Random,
   ): Held | undefined {
-    if (this.#hasFault(packet)) return undefined;
+    // A second delay of a blocked message would exceed the longest one.
+    if (this.#blocked.at(-1)?.packet === packet) return undefined;
     if (action === "duplicate" && !this.#rates.duplicates()) return undefined;
     const at = justBefore(this.injector.scheduler.now());
     return this.#hold(packet, action, at, random);
-  }
-
-  /** May delay a message that has just been sent, by up to `limit` ms. */
-  delaySometimes(packet: Packet, limit: number, random: Random): void {
-    if (this.#hasFault(packet) || !random.chance(this.#staleShare / 2)) return;
-    const by = Math.min(this.#maxHold, limit) * random.float();
-    const at = justBefore(this.injector.scheduler.now());
-    this.injector.inject({ do: "delay", message: packet.id, by }, at);
   }
 
   /** Returns whether a message has yet to reach the longest permitted delay. */
@@ -140,15 +133,6 @@ export class MessageFaults {
       this.nodeFaults.letPass(held.packet.src, held.packet.dest, arrival);
       return [held.packet];
     });
-  }
-
-  /**
-   * Returns whether a message that has just been sent already has a fault. A
-   * second delay could exceed the longest permitted one.
-   */
-  #hasFault({ id }: Packet): boolean {
-    const step = this.injector.steps.at(-1);
-    return step !== undefined && "message" in step && step.message === id;
   }
 
   #duplicate(packet: Packet, at: number, random: Random): void {

@@ -119,7 +119,7 @@ export class Tactics {
       : [...partition, ...others];
     const staleShare =
       random.chance(STALE_RUN_SHARE) && !aimsAtSyncs(plan.focus) &&
-        plan.focus !== "paced"
+        plan.focus !== "chain"
         ? drawFor("delay", [0.2, 0.2, 0.6])
         : 0;
     this.mayBeStale = randomSubset(

@@ -1,6 +1,6 @@
 /**
- * Turns some runs into focused runs, whose settings suit one way of aiming
- * faults. Independent draws would rarely produce such a combination.
+ * Turns some runs into focused runs, whose settings widen one kind of narrow
+ * window. Independent draws would rarely produce such a combination.
  *
  * @module
  */
@@ -16,9 +16,9 @@ type Focus = FaultPlan["focus"];
  */
 const SHARES = {
   unsynced: 0.1,
-  durability: 0.2,
-  quorums: 0.14,
-  paced: 0.46,
+  durability: 0.22,
+  quorums: 0.13,
+  chain: 0.23,
 } as const;
 
 /** Draws the focus of a run, or returns undefined for an ordinary run. */
@@ -28,7 +28,9 @@ export function drawFocus(
 ): Focus {
   let rest = new Random(seed).fork("focus").float();
   const focus = FOCUSES.find((name) => (rest -= SHARES[name]) < 0);
-  const isClaimed = !aimsAtSyncs(focus) || disk && nemesis.includes("kill");
+  const isClaimed = aimsAtSyncs(focus)
+    ? disk && nemesis.includes("kill")
+    : focus !== "chain" || nemesis.length > 0;
   return isClaimed ? focus : undefined;
 }
 
@@ -39,11 +41,12 @@ interface FocusedLoad {
   /** Whether the size of the run is never doubled. */
   readonly staysSmall?: true;
   readonly clientsPerNode?: number;
+  readonly nodeCounts?: readonly number[];
 }
 
 /** Returns the load that a focus requires. */
 export function loadOf(focus: Focus): FocusedLoad {
-  const dense = { requestFactor: 2, clientsPerNode: 8 };
+  const dense = { requestFactor: 2, clientsPerNode: 8, nodeCounts: [3] };
   switch (focus) {
     case "unsynced":
       // Requests must overlap.
@@ -51,9 +54,9 @@ export function loadOf(focus: Focus): FocusedLoad {
     case "durability":
     case "quorums":
       return { ...dense, lengthFactor: 1 / 5, staysSmall: true };
-    case "paced":
-      // Some clients must be free while others wait for an isolated node.
-      return { lengthFactor: 1, requestFactor: 2.2, clientsPerNode: 8 };
+    case "chain":
+      // Steps wait for progress, and need a majority without the leader.
+      return { ...dense, lengthFactor: 1 / 2, nodeCounts: [3, 3, 3, 3, 3, 5] };
     case undefined:
       return { lengthFactor: 1, requestFactor: 1 };
   }
@@ -63,25 +66,16 @@ export function loadOf(focus: Focus): FocusedLoad {
 type Latencies = Pick<SimulatedRun, "latencyMs" | "diskLatencyMs">;
 
 /**
- * Draws the latencies of a focus. Except in a paced run, they make requests
- * overlap.
+ * Draws latencies under which requests overlap, if the focus requires that.
  *
  * @param interval the mean time between requests, in ms
- * @param timeScale the program's time scale, in ms
  */
 export function drawFocusedLatencies(
   focus: Focus,
   interval: number,
-  timeScale: number,
   random: Random,
 ): Latencies | undefined {
-  if (focus === undefined) return undefined;
-  if (focus === "paced") {
-    return {
-      latencyMs: timeScale * random.logUniform(1 / 250, 1 / 8),
-      diskLatencyMs: timeScale * random.logUniform(1 / 400, 1 / 10),
-    };
-  }
+  if (!aimsAtSyncs(focus) && focus !== "quorums") return undefined;
   const slow = interval *
     (aimsAtSyncs(focus)
       ? random.logUniform(1 / 8, 1)

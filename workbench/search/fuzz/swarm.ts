@@ -38,7 +38,6 @@ function weighted(weights: Readonly<Record<number, number>>): number[] {
  * The sizes of the cluster. Most bugs appear with three nodes, at a low cost.
  */
 const NODE_COUNTS = weighted({ 1: 2, 2: 3, 3: 26, 4: 2, 5: 6, 7: 1 });
-const PACED_NODE_COUNTS = weighted({ 1: 1, 2: 1, 3: 46, 4: 2, 5: 9, 7: 1 });
 const CLIENTS_PER_NODE = weighted({ 1: 1, 2: 2, 4: 1, 8: 2 });
 
 /** The cluster that finds the most bugs per message. */
@@ -54,12 +53,9 @@ const OTHER_NODE_COUNTS = [1, 5, 2, 5, 4, 7];
  * a run without any of them, and another needs several at once.
  */
 const VARIETIES = [0, 0.15, 0.3, 0.6];
-const PACED_VARIETIES = [0, 0, 0.15, 0.3];
 
 /** The number of first runs that have no focus, since most bugs need none. */
 const ORDINARY_RUNS = 30;
-/** The same number for executables, whose searches have few runs. */
-const TRACED_ORDINARY_RUNS = 8;
 
 /** The number of requests in a run of the smallest size. */
 const SMALLEST_RUN = 100;
@@ -160,15 +156,9 @@ function typicalNodeCount({ nodeCounts = NODE_COUNTS }: SearchSpace): number {
 function clustersOf(
   { isExecutable }: SimulatedRun,
   number: number,
-  focus: FaultPlan["focus"],
 ): Record<"nodeCounts" | "clientCounts", readonly number[]> {
   if (!isExecutable) {
-    const nodeCounts = focus === undefined
-      ? NODE_COUNTS
-      : focus === "paced"
-      ? PACED_NODE_COUNTS
-      : [TYPICAL_NODES];
-    return { nodeCounts, clientCounts: CLIENTS_PER_NODE };
+    return { nodeCounts: NODE_COUNTS, clientCounts: CLIENTS_PER_NODE };
   }
   if (number % TRACED_CLUSTER_PERIOD !== 0) {
     return { nodeCounts: [TYPICAL_NODES], clientCounts: [TYPICAL_CLIENTS] };
@@ -192,9 +182,9 @@ class RunDraw {
     private readonly focus: FaultPlan["focus"],
   ) {
     this.#base = space.base;
-    this.variety = aimsAtSyncs(focus)
+    this.variety = aimsAtSyncs(focus) || focus === "chain"
       ? 0
-      : random.pick(focus === "paced" ? PACED_VARIETIES : VARIETIES);
+      : random.pick(VARIETIES);
   }
 
   /** Decides whether the run uses an optional technique or setting. */
@@ -226,16 +216,12 @@ class RunDraw {
     );
     const requests = SMALLEST_RUN * 2 ** doublings * focused.requestFactor;
     const rate = rounded(Math.min(maxRequests, requests) / timeLimitSeconds);
-    const { nodeCounts, clientCounts } = clustersOf(
-      this.#base,
-      number,
-      this.focus,
-    );
+    const { nodeCounts, clientCounts } = clustersOf(this.#base, number);
     const nodeIds = unlessFixed(
       this.space,
       "nodeIds",
       numberedNodeIds(
-        random.pick(space.nodeCounts ?? nodeCounts),
+        random.pick(space.nodeCounts ?? focused.nodeCounts ?? nodeCounts),
       ),
     );
     const clientsPerNode = space.clientsPerNode ??
@@ -257,7 +243,7 @@ class RunDraw {
     const { recoversWithinSeconds, availability } = this.#base;
     const isClaimed = recoversWithinSeconds !== undefined ||
       availability !== undefined;
-    return isClaimed && (this.focus === undefined || this.focus === "paced") &&
+    return isClaimed && (this.focus === undefined || this.focus === "chain") &&
       this.random.chance(LIVENESS_SHARE);
   }
 
@@ -282,12 +268,7 @@ class RunDraw {
     const limited = (ms: number) => rounded(Math.min(maxLatency, ms));
     const drawLatency = (lowest: number, highest: number) =>
       limited(timeScale * random.logUniform(lowest, highest));
-    const focused = drawFocusedLatencies(
-      this.focus,
-      1000 / rate,
-      timeScale,
-      random,
-    );
+    const focused = drawFocusedLatencies(this.focus, 1000 / rate, random);
     const latencyMs = focused
       ? limited(focused.latencyMs)
       : !this.#uses()
@@ -393,8 +374,7 @@ export function drawJob(
 ): FuzzJob {
   const { base, fixed } = space;
   const random = new Random(seed).fork("swarm");
-  const ordinaryRuns = base.isExecutable ? TRACED_ORDINARY_RUNS : ORDINARY_RUNS;
-  const focus = mayFocus && number > ordinaryRuns
+  const focus = mayFocus && number > ORDINARY_RUNS
     ? drawFocus(base, seed)
     : undefined;
   const draw = new RunDraw(space, random, focus);

@@ -132,12 +132,12 @@ function recovering(onOldState: (time: number) => void): Program {
   };
 }
 
-Deno.test("focus: a paced run answers a second recovery with the first, and then isolates a node", async () => {
+Deno.test("focus: a chain answers a second recovery with the first, and then isolates a node", async () => {
   let exposures = 0;
   const jobs = jobsWith(
-    "paced",
+    "chain",
     "--nemesis kill,partition --p-duplicate 0.1",
-    300,
+    70,
   );
   for (const { run, faultPlan } of jobs) {
     const times: number[] = [];
@@ -155,8 +155,8 @@ Deno.test("focus: a paced run answers a second recovery with the first, and then
 });
 
 for (const claims of ["kill", "kill,partition,pause --p-duplicate 0.1"]) {
-  Deno.test(`focus: a paced run under ${claims} replays, and holds no message twice`, async () => {
-    for (const { run, faultPlan } of jobsWith("paced", `--nemesis ${claims}`)) {
+  Deno.test(`focus: a chain under ${claims} replays, and holds no message twice`, async () => {
+    for (const { run, faultPlan } of jobsWith("chain", `--nemesis ${claims}`)) {
       const program = recovering(() => {});
       const live = await simulate(run, program, {
         faultPlan,
@@ -169,56 +169,3 @@ for (const claims of ["kill", "kill,partition,pause --p-duplicate 0.1"]) {
     }
   });
 }
-
-Deno.test("focus: a paced run strikes between the two syncs of a rare handler", async () => {
-  let strikes = 0;
-  const claims = "--disk --disk-latency 0.5 --latency 5 --nemesis kill";
-  for (const { run, faultPlan } of jobsWith("paced", claims, 30)) {
-    await simulate(run, (node) => {
-      const disk = node.disk() ?? assert.fail("the node needs a disk");
-      node.serve("echo", { echo: ({ echo }) => ({ type: "echo_ok", echo }) });
-      node.onInit(async () => {
-        if ((await disk.read("state"))?.length === 0) strikes++;
-      });
-      // No message reveals this window.
-      node.after(700, async () => {
-        await disk.replace("state", new Uint8Array(0));
-        await disk.replace("state", new Uint8Array(1));
-      });
-    }, { faultPlan });
-  }
-  assert.ok(strikes >= 3, `${strikes} strikes`);
-});
-
-Deno.test("focus: a paced run changes the partition just after a request has succeeded", async () => {
-  const offsets: number[] = [];
-  for (const { run, faultPlan } of jobsWith("paced", "--nemesis partition")) {
-    const replies: number[] = [];
-    const { adversary } = await simulate(run, (node) => {
-      node.serve("echo", {
-        echo({ echo }) {
-          replies.push(node.now());
-          return { type: "echo_ok", echo };
-        },
-      });
-    }, { faultPlan });
-    for (const { do: action, at } of adversary?.steps ?? []) {
-      const last = replies.findLast((time) => time < at) ?? -Infinity;
-      if (action === "cut") offsets.push(at - last);
-    }
-  }
-  assert.ok(countBetween(offsets, 0, 0.2) > offsets.length / 4);
-});
-
-Deno.test("focus: paced runs need no claim, and cover executables and all cluster sizes", () => {
-  const space = parseSearchSpace("--program node.ts -w echo".split(" "));
-  for (const isExecutable of [false, true]) {
-    const base = { ...space.base, isExecutable };
-    const sizes = Array.from(
-      { length: 1000 },
-      (_, i) => drawJob({ ...space, base }, `sizes/${i}`, i + 1, [300]),
-    ).filter(({ faultPlan }) => faultPlan.focus === "paced")
-      .map(({ run }) => run.nodeIds.length);
-    assert.deepEqual(new Set(sizes), new Set([1, 2, 3, 4, 5, 7]));
-  }
-});
