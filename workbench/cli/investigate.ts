@@ -106,11 +106,14 @@ export async function secureFailure(
       return { ...original, runs: 0, stored: first };
     }
     using progress = new ShrinkProgress(original);
+    await using resources = new AsyncDisposableStack();
+    let fresh: SeedRunner | undefined;
     const spare: Seeds = {
-      async *all(jobs) {
-        await using fresh = openPool({ size: 1, signal: undefined });
-        yield* ignoringLimits(fresh).all(jobs);
+      all(jobs) {
+        fresh ??= resources.use(openPool({ size: 1, signal: undefined }));
+        return ignoringLimits(fresh).all(jobs);
       },
+      abandon: () => fresh?.abandon?.(),
     };
     const sinceResuming = startCpuStopwatch();
     const limitsCpu = shrinkRuns === undefined && shrinkTime === undefined;
@@ -135,7 +138,7 @@ export function shrinkFurtherCommand(
   if (stoppedBy === undefined || stoppedBy === "replay") return undefined;
   const usual = run.isExecutable ? TRACED_SHRINK_RUNS : SHRINK_RUNS;
   // The same budget could end before it reaches a candidate that was not tried.
-  const runs = 2 * Math.max(usual, shrinkRuns);
+  const runs = (stoppedBy === "runs" ? 2 : 1) * Math.max(usual, shrinkRuns);
   return simulateCommandFor(run, ["--shrink", "--shrink-runs", `${runs}`]);
 }
 

@@ -34,6 +34,9 @@ import { type StopReason } from "./shrink/stop_reason.ts";
 /** The share of the budget that is not kept for verifying and explaining the result. */
 const SHRINKING_SHARE = 0.9;
 
+/** The time for recording variables once the user has asked to stop. */
+const SECONDS_AFTER_SIGNAL = 4;
+
 /** The number of delays above which most only preserve the timing of a run. */
 const MAX_DELAYS = 12;
 
@@ -178,8 +181,10 @@ export async function reduceFailure(
     record: async (job) => {
       // An executable's recording is no faster without variables.
       const isOptional = job.want === "events" && !run.isExecutable;
-      return await runOne(isOptional ? grace : unlimited, job) ??
-        (signal?.aborted ? spare && await runOne(spare, job) : undefined);
+      const recorded = await runOne(isOptional ? grace : unlimited, job);
+      if (recorded || !spare || !signal?.aborted) return recorded;
+      const seconds = isOptional ? SECONDS_AFTER_SIGNAL : Infinity;
+      return await runOne(new ShrinkBudget(spare, Infinity, { seconds }), job);
     },
   });
   const explanation = explained.explanation && {

@@ -22,6 +22,7 @@ import {
 import { sizeOfFailure } from "@glomers/search/explain";
 import {
   explanationText,
+  formatSize,
   type Investigated,
   secureFailure,
   shrinkFurtherCommand,
@@ -89,6 +90,10 @@ export async function shrink(
     .map(({ operations, faults }) => ({ operations, faults }));
   const outcome = verdict.valid === "unknown"
     ? UNKNOWN_IS_NOT_SHRUNK
+    : formatSize({ run, verdict }) === formatSize(isolated)
+    ? `After ${counted(isolated.runs, "run")}, the failure still has ${
+      formatSize(isolated)
+    }.`
     : `Shrunk in ${counted(isolated.runs, "run")}, from ${
       counted(before.operations, "operation")
     } to ${after.operations}.`;
