@@ -373,13 +373,11 @@ const pages = [
   "README.md",
   "CONTRIBUTING.md",
   "CHANGELOG.md",
-  "dev/architecture.md",
   "lessons/README.md",
-  "dev/solutions.md",
   "dev/bench/README.md",
   ...["checkers/", "workbench/"].flatMap(filesBelow)
     .filter((path) => path.endsWith("/README.md")),
-  ...["docs", "docs/data"].flatMap((folder) =>
+  ...["dev", "docs", "docs/data"].flatMap((folder) =>
     [...Deno.readDirSync(new URL(folder, root))]
       .filter(({ name }) => name.endsWith(".md"))
       .map(({ name }) => `${folder}/${name}`)
@@ -659,7 +657,15 @@ Deno.test("docs: every JSON example is a message body", () => {
 });
 
 Deno.test("docs: the files and folders that the overview pages mention exist", () => {
-  for (const page of ["README.md", "CONTRIBUTING.md", "dev/architecture.md"]) {
+  const overviews = [
+    "README.md",
+    "CONTRIBUTING.md",
+    "dev/architecture.md",
+    "dev/ci.md",
+    "dev/releasing.md",
+    "dev/testing.md",
+  ];
+  for (const page of overviews) {
     for (
       const [, path] of prose(page).matchAll(
         /`((?:lib|checkers|workbench|tests|dev|docs)\/[\w./]*)`/g,
