@@ -20,3 +20,4 @@ export {
   randomChoicesNote,
   shownEntries,
 } from "../explanation/headings.ts";
+export { Exchanges } from "../run/exchanges.ts";

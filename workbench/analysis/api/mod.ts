@@ -26,6 +26,7 @@ export {
   type Variables,
 } from "../run/document.ts";
 export { eventsOf } from "../run/events.ts";
+export { exchangesIn } from "../run/exchanges.ts";
 export {
   type ListedRun,
   type Listing,

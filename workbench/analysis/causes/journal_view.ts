@@ -12,6 +12,7 @@ import {
   ROUNDING,
   type RunDocument,
 } from "../run/document.ts";
+import { Exchanges, exchangesIn } from "../run/exchanges.ts";
 import { isClient } from "../run/recording.ts";
 import { messageId } from "../run/references.ts";
 
@@ -119,7 +120,7 @@ export class JournalView {
   readonly #bySender: ReadonlyMap<string, readonly Message[]>;
   readonly #byRecipient: ReadonlyMap<string, readonly Message[]>;
   readonly #byLink: ReadonlyMap<string, readonly Message[]>;
-  #exchanges: Exchanges | undefined;
+  #cachedExchanges: Exchanges | undefined;
 
   /** Returns the view of a run, which is empty if the run has no journal. */
   static of(run: RunDocument): JournalView {
@@ -142,6 +143,13 @@ export class JournalView {
     );
   }
 
+  get #exchanges(): Exchanges {
+    const { messages } = this.#run;
+    return this.#cachedExchanges ??= messages
+      ? exchangesIn(messages)
+      : new Exchanges([]);
+  }
+
   sentBy(sender: string): readonly Message[] {
     return this.#bySender.get(sender) ?? [];
   }
@@ -159,14 +167,20 @@ export class JournalView {
    * delivered.
    */
   repliesTo(request: Message): readonly Message[] {
-    this.#exchanges ??= matchReplies(this.messages);
-    return this.#exchanges.replies.get(request) ?? [];
+    return this.#exchanges.repliesTo(request.position).map((reply) =>
+      this.messages[reply]
+    );
+  }
+
+  /** Checks whether the journal proves that a request has no reply. */
+  isUnanswered(request: Message): boolean {
+    return this.isComplete && this.#exchanges.isUnanswered(request.position);
   }
 
   /** Returns the request that a message replies to. */
   requestOf(reply: Message): Message | undefined {
-    this.#exchanges ??= matchReplies(this.messages);
-    return this.#exchanges.requests.get(reply);
+    const receipt = this.#exchanges.receiptOf(reply.position);
+    return receipt && this.messages[receipt.request.position];
   }
 
   /**
@@ -174,14 +188,15 @@ export class JournalView {
    * client's name as its `src`.
    */
   forwardOf(request: Message): Message | undefined {
-    this.#exchanges ??= matchReplies(this.messages);
-    return this.#exchanges.forwards.get(request);
+    const copy = this.#exchanges.forwards.get(request.position);
+    return copy === undefined ? undefined : this.messages[copy];
   }
 
   /** Returns all requests that nodes forwarded in the name of a client. */
   forwarded(): readonly Message[] {
-    this.#exchanges ??= matchReplies(this.messages);
-    return [...this.#exchanges.forwards.values()];
+    return [...this.#exchanges.forwards.values()].map((copy) =>
+      this.messages[copy]
+    );
   }
 
   /** Returns the first request that a client sent for an operation. */
@@ -233,57 +248,4 @@ function isComplete(run: RunDocument, messages: readonly Message[]): boolean {
   const lastAnswered = run.operations.findLast(({ type }) => type === "ok");
   return last.id === messages.length - 1 &&
     !isBefore(last, lastAnswered?.start ?? 0);
-}
-
-interface Exchanges {
-  readonly replies: ReadonlyMap<Message, readonly Message[]>;
-  readonly requests: ReadonlyMap<Message, Message>;
-  readonly forwards: ReadonlyMap<Message, Message>;
-}
-
-/**
- * Pairs replies with requests. A `msg_id` may be reused by a retry or after a
- * restart, so each reply is paired with the most recently delivered request
- * that has the matching ID. A client never reuses an ID and accepts a reply from
- * any node, so such a reply answers its request and all forwarded copies.
- */
-function matchReplies(messages: readonly Message[]): Exchanges {
-  const replies = new Map<Message, Message[]>();
-  const requests = new Map<Message, Message>();
-  const delivered = new Map<string, Message[]>();
-  const forwards = new Map<Message, Message>();
-  const clientRequests = new Map<string, Message[]>();
-  for (const message of messages) {
-    const { from, to, sent, body } = message;
-    if (isClient(from) && !message.isReply && body.msg_id !== undefined) {
-      const copies = clientRequests.getOrInsert(`${from} ${body.msg_id}`, []);
-      const previous = copies.at(-1);
-      if (previous !== undefined) forwards.set(previous, message);
-      copies.push(message);
-      continue;
-    }
-    if (isClient(to) && message.isReply) {
-      const copies = (clientRequests.get(`${to} ${body.in_reply_to}`) ?? [])
-        .filter(({ isDelivered, ended }) =>
-          isDelivered && ended <= sent + ROUNDING
-        );
-      for (const copy of copies) replies.getOrInsert(copy, []).push(message);
-      const request = copies.findLast((copy) => copy.to === from) ??
-        copies.at(0);
-      if (request !== undefined) requests.set(message, request);
-      continue;
-    }
-    const request = message.isReply
-      ? delivered.get(`${to} ${from} ${body.in_reply_to}`)
-        ?.findLast(({ ended }) => ended <= sent + ROUNDING)
-      : undefined;
-    if (request !== undefined) {
-      replies.getOrInsert(request, []).push(message);
-      requests.set(message, request);
-    }
-    if (body.msg_id !== undefined && message.isDelivered) {
-      delivered.getOrInsert(`${from} ${to} ${body.msg_id}`, []).push(message);
-    }
-  }
-  return { replies, requests, forwards };
 }

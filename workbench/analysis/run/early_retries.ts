@@ -2,11 +2,12 @@
  * Counts the requests that a node retried before the reply arrived.
  *
  * This analysis also runs for valid runs, so it needs to be fast. It therefore
- * searches message bodies with regular expressions instead of parsing them.
+ * pairs replies with requests only if enough requests were repeated.
  *
  * @module
  */
 import { ARRIVED, type Messages, ROUNDING } from "./document.ts";
+import { exchangesIn } from "./exchanges.ts";
 import { isClient } from "./recording.ts";
 
 /**
@@ -15,8 +16,8 @@ import { isClient } from "./recording.ts";
  */
 const MIN_SHARE = 0.05;
 
-const MESSAGE_ID = /"msg_id":(\d+),?/;
-const IN_REPLY_TO = /"in_reply_to":(\d+)/;
+const MESSAGE_ID = /"msg_id":\d+,?/;
+const SERVICE = /-(kv|tso)$/;
 
 /** Requests that were repeated before the reply to an earlier copy arrived. */
 export interface EarlyRetries {
@@ -33,68 +34,56 @@ export interface EarlyRetries {
  * only a sample of the messages.
  */
 export function findEarlyRetries(messages: Messages): EarlyRetries | undefined {
-  const { count: length, names, from, to, bodies, sent, ended } = messages;
+  const { names, from, to, bodies, sent, ended, fate } = messages;
   if (messages.sampling !== 1) return undefined;
-  const replyTimes = replyTimesOf(messages);
-  /**
-   * The index of the latest answered copy of each request, keyed by sender,
-   * recipient and payload.
-   */
-  const answered = new Map<string, number>();
+  // Identical requests are not always retries, because different client
+  // operations often read the same key or are forwarded with the same body.
+  // Requests to a service and requests triggered by a client are therefore
+  // not counted.
+  const isService = names.map((name) => SERVICE.test(name));
+  const betweenNodes: number[] = [];
+  /** The copies of each message, keyed by sender, recipient and payload. */
+  const copies = new Map<string, number[]>();
+  const repetitions = new Set<number>();
   /** The time at which each node last got a request from a client. */
   const clientRequests = new Map<number, number>();
-  let count = 0;
   let total = 0;
-  let roundTrip = 0;
-  for (let i = 0; i < length; i++) {
+  for (let i = 0; i < messages.count; i++) {
     if (isClient(names[from[i]])) clientRequests.set(to[i], ended[i]);
     if (isClient(names[from[i]]) || isClient(names[to[i]])) continue;
     total++;
-    if (!MESSAGE_ID.test(bodies[i]) || IN_REPLY_TO.test(bodies[i])) continue;
-    // Identical requests are not always retries, because different client
-    // operations often read the same key or are forwarded with the same body.
-    // Requests to a service and requests triggered by a client are therefore
-    // not counted.
+    if (isService[from[i]] || isService[to[i]]) continue;
+    betweenNodes.push(i);
+    if (!MESSAGE_ID.test(bodies[i])) continue;
+    const payload = bodies[i].replace(MESSAGE_ID, "");
+    const earlier = copies.getOrInsert(`${from[i]} ${to[i]} ${payload}`, []);
     const isForClient =
       Math.abs(sent[i] - (clientRequests.get(from[i]) ?? NaN)) <= ROUNDING;
-    const isToService = SERVICE.test(names[to[i]]);
-    const request = `${from[i]} ${to[i]} ${bodies[i].replace(MESSAGE_ID, "")}`;
-    const earlier = answered.get(request);
-    if (
-      earlier !== undefined && sent[earlier] < sent[i] &&
-      sent[i] < replyTimes[earlier] && !isForClient && !isToService
-    ) {
-      count++;
-      roundTrip = Math.max(roundTrip, replyTimes[earlier] - sent[earlier]);
-    }
-    if (!Number.isNaN(replyTimes[i])) answered.set(request, i);
+    if (earlier.length > 0 && !isForClient) repetitions.add(i);
+    earlier.push(i);
   }
-  return count === 0 || count < MIN_SHARE * total
-    ? undefined
-    : { count, total, roundTrip };
-}
+  const minCount = Math.max(1, MIN_SHARE * total);
+  if (repetitions.size < minCount) return undefined;
 
-const SERVICE = /-(kv|tso)$/;
-
-/** Returns the time at which each message's reply arrived, or NaN. */
-function replyTimesOf(messages: Messages): Float64Array {
-  const { count, from, to, bodies, ended, fate } = messages;
-  const times = new Float64Array(count).fill(NaN);
-  const requests = new Map<string, number>();
-  for (let i = 0; i < count; i++) {
-    if (fate[i] !== ARRIVED) continue;
-    const [, replyTo] = IN_REPLY_TO.exec(bodies[i]) ?? [];
-    if (replyTo === undefined) {
-      const [, id] = MESSAGE_ID.exec(bodies[i]) ?? [];
-      if (id !== undefined) requests.set(`${from[i]} ${to[i]} ${id}`, i);
-      continue;
-    }
-    const request = requests.get(`${to[i]} ${from[i]} ${replyTo}`);
-    if (request !== undefined && Number.isNaN(times[request])) {
-      times[request] = ended[i];
+  const exchanges = exchangesIn(messages, betweenNodes);
+  let count = 0;
+  let roundTrip = 0;
+  for (const group of copies.values()) {
+    /** The round trip of the latest copy that was answered. */
+    let trip: { start: number; end: number } | undefined;
+    for (const copy of group.filter((i) => exchanges.isRequest(i))) {
+      const start = sent[copy];
+      if (
+        repetitions.has(copy) && trip && trip.start < start && start < trip.end
+      ) {
+        count++;
+        roundTrip = Math.max(roundTrip, trip.end - trip.start);
+      }
+      const reply = exchanges.repliesTo(copy).find((i) => fate[i] === ARRIVED);
+      if (reply !== undefined) trip = { start, end: ended[reply] };
     }
   }
-  return times;
+  return count < minCount ? undefined : { count, total, roundTrip };
 }
 
 /**

@@ -101,10 +101,10 @@ function executedRequests(journal: JournalView): StoreRequest[] {
   for (const reply of journal.messages) {
     if (!STORES.includes(reply.from)) continue;
     const request = journal.requestOf(reply);
-    if (request === undefined) {
+    if (!request?.isReadable || !reply.isReadable) {
       if (reply.type === "error") continue;
-      // The reply cannot be matched to its request, for example because a body
-      // was truncated, so the store's state is unknown from here on.
+      // The request is missing or a body was truncated, so the store's state is
+      // unknown from here on.
       return [];
     }
     const { type, key, from, to, value } = request.body;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { Exchanges } from "@glomers/analysis/explanation";
 import { isClient } from "@glomers/checkers/history";
 import { parseJson, stringifyJson, truncate } from "@glomers/common";
 import { isObject } from "@glomers/maelstrom/basics";
@@ -44,9 +45,8 @@ export class MessageIndex {
   readonly #origins = new Map<number, Moment>();
   /** The moments in which each message arrived or was lost. */
   readonly #ends = new Map<number, Moment[]>();
-  /** The arrival of the request of each reply. */
-  readonly #requests = new Map<number, Moment>();
-  readonly #replies = new Map<Moment, RecordedMessage>();
+  /** The requests and replies, with the indexes of moments as their times. */
+  readonly #exchanges: Exchanges;
   /** The last arrivals at the node of each moment that has no message. */
   readonly #recent = new Map<Moment, Moment[]>();
   /** The moments whose content is not a routine repetition. */
@@ -60,6 +60,14 @@ export class MessageIndex {
     this.moments = momentsOf(record);
     this.changesOf = changeFilterOf(record);
     this.#linkMoments();
+    this.#exchanges = new Exchanges(record.messages.map((message) => ({
+      position: message.id,
+      from: message.src,
+      to: message.dest,
+      text: message.text,
+      sent: this.originOf(message)?.index ?? 0,
+      arrivals: this.arrivalsOf(message.id).map(({ index }) => index),
+    })));
     const groups = Map.groupBy(
       this.moments,
       (moment) => this.contentOf(moment),
@@ -72,7 +80,6 @@ export class MessageIndex {
   }
 
   #linkMoments(): void {
-    const requests = new Map<string, Moment>();
     const arrivals = new Map<string, Moment[]>();
     for (const moment of this.moments) {
       const { message, node, loss } = moment;
@@ -81,22 +88,8 @@ export class MessageIndex {
       if (message === undefined) {
         this.#recent.set(moment, earlier.slice(-MAX_RECENT));
       } else this.#ends.getOrInsert(message.id, []).push(moment);
-      if (message !== undefined && loss === undefined) {
-        earlier.push(moment);
-        const id = this.bodyOf(message).msg_id;
-        if (id !== undefined) {
-          requests.set(`${message.src} ${node} ${id}`, moment);
-        }
-      }
-      for (const sent of moment.sent) {
-        this.#origins.set(sent.id, moment);
-        const request = requests.get(
-          `${sent.dest} ${node} ${this.bodyOf(sent).in_reply_to}`,
-        );
-        if (request === undefined) continue;
-        this.#requests.set(sent.id, request);
-        this.#replies.getOrInsert(request, sent);
-      }
+      if (message !== undefined && loss === undefined) earlier.push(moment);
+      for (const sent of moment.sent) this.#origins.set(sent.id, moment);
     }
   }
 
@@ -189,7 +182,10 @@ export class MessageIndex {
   exchangeOf(moment: Moment): Moment[] {
     const request = moment.message && this.requestOf(moment.message);
     if (request !== undefined) return [request, moment];
-    const reply = this.#replies.get(moment);
+    const reply = moment.message &&
+      this.#exchanges.repliesTo(moment.message.id).map((id) =>
+        this.record.messages[id]
+      ).find((reply) => this.requestOf(reply) === moment);
     return [moment, ...reply ? this.endsOf(reply.id).slice(0, 1) : []];
   }
 
@@ -232,7 +228,20 @@ export class MessageIndex {
 
   /** Returns the arrival of the request that a message replies to. */
   requestOf(reply: RecordedMessage): Moment | undefined {
-    return this.#requests.get(reply.id);
+    const receipt = this.#exchanges.receiptOf(reply.id);
+    return receipt && this.moments[receipt.time];
+  }
+
+  /** Returns whether a message certainly asked for a reply and got none. */
+  isUnanswered(message: RecordedMessage): boolean {
+    const { id } = message;
+    return this.isReadable(message) && this.#exchanges.isRequest(id) &&
+      this.#exchanges.isUnanswered(id);
+  }
+
+  /** Returns whether a message's body was recorded in full. */
+  isReadable(message: RecordedMessage): boolean {
+    return Object.keys(this.bodyOf(message)).length > 0;
   }
 
   /**

@@ -13,22 +13,12 @@ const FEW_MESSAGES = 2;
 
 /** Returns the arrivals and losses of the requests whose `msg_id` got no reply. */
 export function unansweredRequests(index: MessageIndex): Set<Moment> {
-  const answered = new Set<string>();
-  /** The last message to each party that was too long to record. */
-  const unreadable = new Map<string, number>();
-  for (const message of index.record.messages) {
-    const { type, in_reply_to } = index.bodyOf(message);
-    if (type === undefined) unreadable.set(message.dest, message.id);
-    else answered.add(`${message.dest} ${in_reply_to}`);
-  }
-  return new Set(index.moments.filter((moment) => {
-    const { message } = moment;
-    if (message === undefined || isSetup(moment)) return false;
-    const { msg_id, in_reply_to } = index.bodyOf(message);
-    return msg_id !== undefined && in_reply_to === undefined &&
-      !answered.has(`${message.src} ${msg_id}`) &&
-      message.id > (unreadable.get(message.src) ?? -1);
-  }));
+  return new Set(
+    index.moments.filter((moment) =>
+      moment.message !== undefined && !isSetup(moment) &&
+      index.isUnanswered(moment.message)
+    ),
+  );
 }
 
 /** The last message of its type on a link, to which no response arrived. */

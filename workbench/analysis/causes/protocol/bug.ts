@@ -61,7 +61,7 @@ export const nameOf = (id: string): string => isClient(id) ? "its client" : id;
  */
 export function describeReply(reply: Message): string {
   const { code, text } = reply.body;
-  if (reply.type !== "error") return typeOf(reply);
+  if (reply.type !== "error" || !reply.isReadable) return typeOf(reply);
   const title = errorTitle(typeof code === "number" ? code : NaN);
   if (typeof text !== "string" || text === "") return title;
   const [line] = text.split("\n", 1);

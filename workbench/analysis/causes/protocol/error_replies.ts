@@ -42,7 +42,7 @@ export function findRejections(traffic: Traffic): Rejection[] {
   return traffic.journal.messages.flatMap((reply) => {
     if (reply.type !== "error" || !BUG_CODES.has(reply.body.code)) return [];
     const request = traffic.journal.requestOf(reply);
-    if (request === undefined || request.isReply) return [];
+    if (!request?.isReadable || request.isReply) return [];
     const root = rootOf(traffic, request, Infinity);
     return root.kind === "error" && root.reply === reply
       ? [{ request, reply }]

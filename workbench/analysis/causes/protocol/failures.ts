@@ -210,7 +210,7 @@ function rootOfError(
   const below = preferredRoot(traffic, awaited, reply.sent, depth);
   // A request that was merely in progress does not account for the error.
   const isInProgress = below?.kind === "unknown" ||
-    below?.kind === "silent" && !traffic.isUnanswered(below.message);
+    below?.kind === "silent" && !traffic.journal.isUnanswered(below.message);
   return below === undefined || isInProgress ? own : below;
 }
 
@@ -218,7 +218,7 @@ function rootOfError(
  * Checks whether an error reply repeats the code or the text of an earlier one.
  */
 function isPassedOn(earlier: Message, reply: Message): boolean {
-  if (earlier.type !== "error") return false;
+  if (earlier.type !== "error" || !earlier.isReadable) return false;
   const { code, text } = earlier.body;
   return code === reply.body.code ||
     reply.body.code === ErrorCode.crash && typeof text === "string" &&

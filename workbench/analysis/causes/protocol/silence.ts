@@ -57,7 +57,7 @@ export function findSilences(
  */
 function isNeglected(traffic: Traffic, failure: FailureAt<"silent">): boolean {
   const request = failure.root.message;
-  return traffic.isUnanswered(request) &&
+  return traffic.journal.isUnanswered(request) &&
     !(traffic.answersTo(request.type).isEverAnswered &&
       traffic.isDisturbed(request, deadlineOf(failure)));
 }
@@ -71,7 +71,7 @@ const lastReplyStep = (reply: Message): Step =>
 function noReply(traffic: Traffic, request: Message): Bug {
   const { delivered, isEverAnswered } = traffic.answersTo(request.type);
   const unanswered = isEverAnswered
-    ? delivered.filter((message) => traffic.isUnanswered(message))
+    ? delivered.filter((message) => traffic.journal.isUnanswered(message))
     : delivered;
   // A truncated message may or may not be a reply.
   const isExact = traffic.journal.messages.every(({ isReadable }) =>

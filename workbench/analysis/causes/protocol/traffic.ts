@@ -25,35 +25,12 @@ export const contentOf = ({ text }: Message): string =>
 export const isRequest = (message: Message): boolean =>
   !message.isReply && (message.body.msg_id ?? undefined) !== undefined;
 
-/**
- * A summary of the messages from one sender to one recipient, used to determine
- * whether a request may have been answered.
- */
-interface Link {
-  /** The time of the last message whose body is truncated. */
-  readonly lastTruncated: number;
-  /** The time of the last message with each `in_reply_to`. */
-  readonly lastReplies: ReadonlyMap<unknown, number>;
-}
-
-function summarizeLink(messages: readonly Message[]): Link {
-  const truncated = messages.findLast(({ isReadable }) => !isReadable);
-  const replies = messages.filter(({ isReply }) => isReply);
-  return {
-    lastTruncated: truncated?.sent ?? -Infinity,
-    lastReplies: new Map(
-      replies.map(({ body, sent }) => [body.in_reply_to, sent]),
-    ),
-  };
-}
-
 /** The messages of a run, indexed by recipient and by type. */
 export class Traffic {
   readonly journal: JournalView;
   readonly #nodes: ReadonlySet<string>;
   readonly #deliveries = new Map<string, readonly Message[]>();
   readonly #answers = new Map<string, Answers>();
-  readonly #links = new Map<string, Link>();
 
   constructor(readonly run: RunDocument) {
     this.journal = JournalView.of(run);
@@ -97,21 +74,6 @@ export class Traffic {
     return this.journal.repliesTo(request)[0];
   }
 
-  /** Checks whether the journal proves that a request has no reply. */
-  isUnanswered(request: Message): boolean {
-    const { from, to, sent } = request;
-    if (!this.journal.isComplete || this.replyTo(request) !== undefined) {
-      return false;
-    }
-    const { lastTruncated, lastReplies } = this.#links.getOrInsertComputed(
-      `${to} ${from}`,
-      () => summarizeLink(this.journal.between(to, from)),
-    );
-    // A reply to a retry with the same `msg_id` answers this request too.
-    const lastReply = lastReplies.get(request.body.msg_id) ?? -Infinity;
-    return Math.max(lastTruncated, lastReply) < sent;
-  }
-
   /**
    * Checks whether a fault was active between the delivery of a message and a
    * deadline, and the recipient communicates with other nodes. Even a correct
@@ -136,7 +98,7 @@ export class Traffic {
       return {
         delivered,
         isEverAnswered: !delivered.every((request) =>
-          this.isUnanswered(request)
+          this.journal.isUnanswered(request)
         ),
       };
     });

@@ -75,7 +75,7 @@ export function findWaitCycles(
       ]),
     },
     failures: waits.map(({ failure }) => failure),
-    isNoteworthy: cycle.every((call) => traffic.isUnanswered(call)),
+    isNoteworthy: cycle.every((call) => traffic.journal.isUnanswered(call)),
   }];
 }
 

@@ -72,7 +72,11 @@ export class Ledger {
   #addCall(arrival: Delivery): void {
     if (arrival.loss) return;
     const { index } = this;
-    const reply = index.exchangeOf(arrival).at(1)?.message;
+    const answer = index.exchangeOf(arrival).at(1)?.message;
+    // A description quotes both bodies, and attributes the reply to this node.
+    const isDescribable = answer?.src === arrival.node &&
+      index.isReadable(arrival.message) && index.isReadable(answer);
+    const reply = isDescribable ? answer : undefined;
     this.calls.push({
       arrival,
       request: index.bodyOf(arrival.message),

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { ROUNDING } from "@glomers/analysis";
+import { exchangesIn, ROUNDING } from "@glomers/analysis";
 import { lowerBound } from "../operations/spans.ts";
 import { type Scene } from "../scene.ts";
 
@@ -20,26 +20,19 @@ export function exchangeOf(
   const { client, start, end = duration } = operations[operation];
   const ids = new Set(clients[client]?.ids ?? []);
   const isOperationClient = messages.names.map((name) => ids.has(name));
-  const { count, sent, from, to, bodies } = messages;
-  const found: number[] = [];
-  /** The client ID and message ID of each request. */
-  const requests = new Set<string>();
-  const first = lowerBound(sent, start - ROUNDING);
-  for (let i = first; i < count; i++) {
-    if (isOperationClient[from[i]]) {
-      const id = numberOf(bodies[i], "msg_id");
-      // Ignore requests that belong to later operations.
-      if (sent[i] > end + ROUNDING || id === undefined) continue;
-      requests.add(`${from[i]} ${id}`);
-      found.push(i);
-    } else if (isOperationClient[to[i]] && requests.size > 0) {
-      const id = numberOf(bodies[i], "in_reply_to");
-      if (requests.has(`${to[i]} ${id}`)) found.push(i);
-    }
+  const { count, sent, from, to } = messages;
+  const candidates: number[] = [];
+  for (let i = lowerBound(sent, start - ROUNDING); i < count; i++) {
+    // Ignore requests that belong to later operations.
+    const isCandidate = isOperationClient[from[i]]
+      ? sent[i] <= end + ROUNDING
+      : isOperationClient[to[i]];
+    if (isCandidate) candidates.push(i);
   }
-  return found;
+  const exchanges = exchangesIn(messages, candidates);
+  return candidates.filter((i) =>
+    isOperationClient[from[i]]
+      ? exchanges.isRequest(i)
+      : exchanges.receiptOf(i) !== undefined
+  );
 }
-
-/** Extracts a numeric field such as `msg_id` without parsing the body. */
-const numberOf = (body: string, name: string): string | undefined =>
-  new RegExp(`"${name}":(\\d+)`).exec(body)?.[1];
